@@ -82,6 +82,8 @@ final class TimeOverflowTest {
         byte[] micros = written(format, "Int64", "1712345678123456");
         assertThatThrownBy(() -> read(format, "DateTime64(3)", micros, STRICT)).hasMessageContaining("Int64")
                 .hasMessageContaining(SETTING);
+        assertThat(read(format, "DateTime64(3)", micros, STRICT.with(SETTING, "saturate")))
+                .startsWith("9999-12-31 23:59:59");
         assertRefusedOrSaturated(format, "Date32", written(format, "Int32", "-25568"), STRICT, "1900-01-01");
         assertRefusedOrSaturated(format, "DateTime", written(format, "Int64", "4294967296"), STRICT,
                 "2106-02-07 06:28:15");
@@ -103,6 +105,22 @@ final class TimeOverflowTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            DateTime64(3)   | 9999-12-31 00:00:00  | Date32   | 2299-12-31
+            UInt64          | 18446744073709551615 | Date32   | 2299-12-31
+            Float64         | -1.5                 | DateTime | 1970-01-01 00:00:00
+            Decimal(38, 20) | 5000000000.5         | DateTime | 2106-02-07 06:28:15""")
+    void everyKindOfSourceHasItsEdge(String source, String value, String type, String edge) {
+        assertRefusedOrSaturated("Parquet", type, written("Parquet", source, value), STRICT, edge);
+    }
+
+    @Test
+    void aFarDayIsIgnoredAsEarlierReleasesDid() {
+        byte[] far = written("Parquet", "DateTime64(3)", "9999-12-31 00:00:00");
+        assertThat(read("Parquet", "Date32", far, STRICT.with(SETTING, "ignore"))).isEqualTo("2299-12-31");
+    }
+
     @Test
     void aProtobufTimestampIsChecked() {
         FormatSettings settings = STRICT.with("format_schema_source", "string")
@@ -122,7 +140,9 @@ final class TimeOverflowTest {
             Date32        | best_effort | 1899-12-31            | 1900-01-01
             DateTime      | basic       | 2023-02-29 10:00:00   | 2023-03-01 10:00:00
             DateTime      | basic       | 2023-01-05 25:00:00   | 2023-01-06 01:00:00
+            DateTime      | best_effort | 2023-01-05 10:61:00   | 2023-01-05 11:01:00
             DateTime      | best_effort | 2023-00-00 10:00:00   | 2023-01-01 10:00:00
+            DateTime64(1) | best_effort | 5 Jan 2023 24:30:00.5 | 2023-01-06 00:30:00.5
             DateTime      | best_effort | 2150-01-01T00:00:00Z  | 2106-02-07 06:28:15""")
     void badTextIsRefusedOrCounted(String type, String notation, String text, String stored) {
         FormatSettings settings = STRICT.with("date_time_input_format", notation);

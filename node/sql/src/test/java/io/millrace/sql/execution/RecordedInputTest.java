@@ -14,6 +14,8 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -82,7 +84,9 @@ final class RecordedInputTest {
         Random random = new Random(1);
         for (Case c : cases()) {
             boolean isRandomizable = c.from().shape() instanceof Shape.OfInteger shape && shape.widthBytes() >= 4;
-            if (!isRandomizable || c.from().equals(c.to()) || c.to().valueCastFrom(c.from(), ZoneOffset.UTC) == null
+            boolean isNarrowerThanCast = c.to() == DateType.DATE32 && c.from() instanceof TimeType;
+            if (!isRandomizable || isNarrowerThanCast || c.from().equals(c.to())
+                    || c.to().valueCastFrom(c.from(), ZoneOffset.UTC) == null
                     || c.to() == IpType.IPV4 && c.from() == NumberType.INT64) {
                 continue;
             }

@@ -14,14 +14,14 @@ import io.millrace.values.type.time.TimeRange;
 import io.millrace.values.type.time.TimeType;
 import java.time.ZoneId;
 
-/** Casts under {@code date_time_overflow_behavior = 'throw'}. As in ClickHouse, that does not concern numbers and texts. */
+/** Casts under {@code date_time_overflow_behavior = 'throw'}. As in ClickHouse, that concerns only casts of a time to Date or DateTime. */
 final class CheckedTimeCasts {
     private CheckedTimeCasts() {}
 
     /** The conversion, failing with VALUE_IS_OUT_OF_RANGE_OF_DATA_TYPE (321) where it would move a value to the edge. */
     static Conversion of(DataType from, DataType to, ZoneId zone, Conversion conversion) {
         if (!(from instanceof DateType || from instanceof DateTime64Type)
-                || !(to instanceof DateType || to instanceof DateTimeType)) {
+                || !(to == DateType.DATE || to instanceof DateTimeType)) {
             return conversion;
         }
         TimeRange fitting = TimeRange.ofCast(from, (TimeType) to, zone);

@@ -79,10 +79,9 @@ final class InputRoute {
     void append(byte[] wide, ColumnBuilder out) {
         source.clear();
         Append.bytes(source, wide, 0, wide.length);
-        if (times != null) {
-            times.check(WideIntegers.at(source.build(), 0));
+        if (times == null || !times.tryAppendEdge(WideIntegers.at(source.build(), 0), out)) {
+            cast(true, out);
         }
-        cast(true, out);
     }
 
     private boolean isInRange(long bits) {

@@ -8,7 +8,7 @@ import io.millrace.values.text.Integers;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.TimeOverflow;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.time.TimeGuard;
 import io.millrace.values.type.time.TimeRange;
 import io.millrace.values.type.time.TimeType;
@@ -26,8 +26,8 @@ final class TimeRoute {
     /** Digits after the point of a number. */
     private final int scale;
     private final long unit;
-    /** CAST only changes the unit between these, and knows no edge. */
-    private final boolean isBetweenInstants;
+    /** Whether what does not fit becomes the edge of the range, which CAST does not always give. */
+    private final boolean storesEdge;
 
     TimeRoute(DataType from, TimeType to, FormatSettings settings) {
         this.from = from;
@@ -37,7 +37,9 @@ final class TimeRoute {
         this.isSigned = from.shape().isSigned();
         this.scale = from instanceof TimeType ? 0 : from.scale();
         this.unit = from.shape().widthBytes() > Long.BYTES ? 1 : Integers.powerOfTen(scale);
-        this.isBetweenInstants = from instanceof DateTime64Type && to instanceof DateTime64Type;
+        // CAST lets a Date32 hold any day of a time, but input stops at 2299.
+        this.storesEdge = guard.overflow() == TimeOverflow.SATURATE
+                || to == DateType.DATE32 && from instanceof TimeType;
     }
 
     boolean fits(long bits) {
@@ -56,20 +58,28 @@ final class TimeRoute {
      */
     boolean tryAppendEdge(long bits, ColumnBuilder out) {
         report(() -> text(bits));
-        boolean isBeyondLong = !isFloat && !isSigned && bits < 0;
-        if (!isBetweenInstants && !isBeyondLong || guard.overflow() != TimeOverflow.SATURATE) {
-            return false;
+        if (isFloat) {
+            double value = Double.longBitsToDouble(bits);
+            return !Double.isNaN(value) && tryAppendEdge(value < 0, out);
         }
-        Append.bits(out, bits < 0 && isSigned ? guard.range().least() : guard.range().most());
-        return true;
+        return tryAppendEdge(isSigned && bits < fitting.least(), out);
     }
 
-    /** For a decimal of more than 64 bits. */
-    void check(BigInteger unscaled) {
+    /** The same for a decimal of more than 64 bits, which may also fit. */
+    boolean tryAppendEdge(BigInteger unscaled, ColumnBuilder out) {
         BigDecimal value = new BigDecimal(unscaled, scale);
-        if (!fits(value.doubleValue())) {
-            report(value::toPlainString);
+        if (fits(value.doubleValue())) {
+            return false;
         }
+        report(value::toPlainString);
+        return tryAppendEdge(value.signum() < 0, out);
+    }
+
+    private boolean tryAppendEdge(boolean isBelow, ColumnBuilder out) {
+        if (storesEdge) {
+            Append.bits(out, isBelow ? guard.range().least() : guard.range().most());
+        }
+        return storesEdge;
     }
 
     private void report(Supplier<String> value) {

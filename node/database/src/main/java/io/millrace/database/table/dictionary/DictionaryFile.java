@@ -4,6 +4,8 @@ import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -47,7 +49,9 @@ record DictionaryFile(DictionaryDefinition meaning, ServerDefaults server) imple
 
     @Override
     public BlockStream open(Reading reading) {
-        return new DecodedRows(meaning, server.formats(), reading.context(), () -> Files.newInputStream(path()),
+        // A file that an earlier release read must still load, or the views that ask the dictionary stall.
+        FormatSettings formats = server.formats().with(FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR, "ignore");
+        return new DecodedRows(meaning, formats, reading.context(), () -> Files.newInputStream(path()),
                 this::unreadable);
     }
 

@@ -54,6 +54,11 @@ public final class BestEffort {
         return parts.hasTime;
     }
 
+    /** False for a time such as 25:00, which runs over into the next day. */
+    boolean hasRealTime() {
+        return TimeParts.isReal(parts.hour, parts.minute, parts.second);
+    }
+
     public boolean hasFraction() {
         return fractionDigits > 0;
     }

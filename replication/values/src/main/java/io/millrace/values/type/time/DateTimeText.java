@@ -178,7 +178,7 @@ final class DateTimeText {
             q = bestEffort.read(b, p, end);
             seconds = bestEffort.seconds;
         }
-        isUnreal = hasZeroPart(b, p, q);
+        isUnreal = !bestEffort.hasRealTime() || hasZeroPart(b, p, q);
         fraction = bestEffort.fraction;
         fractionDigits = bestEffort.fractionDigits;
         return q;

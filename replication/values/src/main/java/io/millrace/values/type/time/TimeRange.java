@@ -10,8 +10,6 @@ import java.util.Objects;
 /** The values that a date or time type can take, as the integers that are stored. Both bounds are inclusive. */
 public record TimeRange(long least, long most) {
     private static final long DAY_SECONDS = 86_400;
-    private static final long FIRST_SECOND = CivilDate.epochDay(0, 1, 1) * DAY_SECONDS;
-    private static final long LAST_SECOND = CivilDate.epochDay(10_000, 1, 1) * DAY_SECONDS - 1;
     private static final TimeRange DATE = new TimeRange(0, CivilDate.MAX_DATE);
     private static final TimeRange DATE32 = new TimeRange(CivilDate.MIN_DATE32, CivilDate.MAX_DATE32);
     private static final TimeRange DATE_TIME = new TimeRange(0, 0xFFFF_FFFFL);
@@ -32,8 +30,8 @@ public record TimeRange(long least, long most) {
             case DateTime64Type time -> {
                 // The first and the last day count both in UTC and on the type's own clock.
                 ZoneClock clock = clockOf(type, serverZone);
-                yield new TimeRange(Math.min(FIRST_SECOND, clock.toUnix(FIRST_SECOND)),
-                        Math.max(LAST_SECOND, clock.toUnix(LAST_SECOND)))
+                yield new TimeRange(Math.min(ZoneClock.FIRST_SECOND, clock.toUnix(ZoneClock.FIRST_SECOND)),
+                        Math.max(ZoneClock.LAST_SECOND, clock.toUnix(ZoneClock.LAST_SECOND)))
                         .finer(Integers.powerOfTen(time.precision()));
             }
         };
