@@ -278,9 +278,11 @@ final class MergeScheduler {
 
     private Duration run(RunningMerge.Reason reason, List<PartFact> sources) {
         String partition = sources.getFirst().tablePartition();
+        MergeRule extraRule = reason == RunningMerge.Reason.BACKGROUND && isSettledPartition(sources)
+                ? recipe.get().settledRule()
+                : MergeRule.KEEP_ALL;
         try (Allowance allowance = new Allowance(context.memory(), context.limits().totalBytes(), 0, false)) {
-            switch (runner.run(reason, sources.stream().map(PartFact::partId).toList(), MergeRule.KEEP_ALL,
-                    allowance)) {
+            switch (runner.run(reason, sources.stream().map(PartFact::partId).toList(), extraRule, allowance)) {
                 case COMMITTED -> backOffs.remove(partition);
                 case OVERTAKEN -> takenOver.remove(partition);
                 case NOT_NOW -> {
@@ -289,6 +291,15 @@ final class MergeScheduler {
             }
             return Duration.ZERO;
         }
+    }
+
+    /** A part that arrives from now on is newer than all sources, so nothing older can be left out. */
+    private boolean isSettledPartition(List<PartFact> sources) {
+        long ageMs = recipe.get().settings().forceAfterMs();
+        long nowMs = context.replicas().clock().millis();
+        List<PartRecord> all = index.inPartition(sources.getFirst().tablePartition());
+        return ageMs > 0 && all.size() == sources.size()
+                && all.stream().allMatch(part -> nowMs - part.changedAtMs() >= ageMs);
     }
 
     private static long sizeBytes(List<PartFact> parts) {

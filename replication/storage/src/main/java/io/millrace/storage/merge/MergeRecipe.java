@@ -16,6 +16,14 @@ public interface MergeRecipe {
     /** Asked once for each merge. */
     MergeRule rule();
 
+    /**
+     * Follows the {@link #rule} in a background merge of a whole table partition whose parts have all reached
+     * {@link MergeSettings#forceAfterMs}.
+     */
+    default MergeRule settledRule() {
+        return MergeRule.KEEP_ALL;
+    }
+
     MergeSettings settings();
 
     /** The same rows, written with other indexes or codecs. */

@@ -148,7 +148,7 @@ final class MergeTreeEngine implements TableEngine {
                 new BackPressure(entry.name().toString(), table.replica().storage().index(), settings,
                         storage.merging(), storage.ticker()));
         MergeRecipe plain = new MergeTreeRecipe(table.meaning().layout(), table.added(), this::compileKeys,
-                this::mergeRule, settings, table.mutator());
+                this::mergeRule, table.meaning().variant().backgroundCleanup(), settings, table.mutator());
         recipe.set(storage.retention().open(entry, table.replica(), plain, storage.macros(), server.contexts()));
         merges().ifPresentOrElse(TableMerges::reconsider,
                 () -> storage.merging()

@@ -50,7 +50,7 @@ public final class AttachedRows implements RowAdapter {
                     "Table " + entry.name() + " is being altered. Send the statement again");
         }
         MergeRecipe recipe = new MergeTreeRecipe(table.meaning().layout(), table.added(), table.keys(),
-                () -> MergeRule.KEEP_ALL, MergeSettings.DEFAULT, table.mutator());
+                () -> MergeRule.KEEP_ALL, MergeRule.KEEP_ALL, MergeSettings.DEFAULT, table.mutator());
         return new PartitionTable(entry.name().toString(), table.replica(), merges, recipe,
                 new AttachedRows(entry, table, contexts));
     }

@@ -31,7 +31,8 @@ import java.util.stream.IntStream;
  * @param rules asked once for each merge
  */
 public record MergeTreeRecipe(TableLayout layout, AddedColumns added, Supplier<MergeTreeRows> keys,
-        Supplier<MergeRule> rules, MergeSettings settings, Mutator mutator) implements MergeRecipe {
+        Supplier<MergeRule> rules, MergeRule settledRule, MergeSettings settings,
+        Mutator mutator) implements MergeRecipe {
     @Override
     public SortedRows read(VisiblePart part) {
         ReadRequest request = new ReadRequest(layout.columns(), GranulePruner.NONE, added.constants());

@@ -103,6 +103,11 @@ final class ExpiringTable {
         }
 
         @Override
+        public MergeRule settledRule() {
+            return plain.settledRule();
+        }
+
+        @Override
         public MergeSettings settings() {
             return plain.settings();
         }

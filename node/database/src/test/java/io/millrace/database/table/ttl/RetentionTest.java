@@ -360,6 +360,40 @@ final class RetentionTest {
         assertThat(levels()).containsExactly(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"min(n) - 1", "min(n) - 40", "max(n) + 40", "cityHash64(sum(n)) % 20000"})
+    void aSetOfAKeyColumnLeavesThePartSorted(String value) {
+        catalog = Catalogs.after("CREATE TABLE t (k UInt64, n Int64, d DateTime, v UInt64) ENGINE = MergeTree"
+                + " ORDER BY (k, n) TTL d GROUP BY k SET v = sum(v), n = " + value).at(DdlLog.START);
+        lifecycle.start(catalog);
+        insert("SELECT intDiv(number, 300) AS k, toInt64(number * 2) AS n,"
+                + " toDateTime(if(cityHash64(number) % 9 = 0, 1000000, 10)) AS d, toUInt64(1) AS v FROM numbers(20000)");
+        roundAt(DAY);
+        assertThat(roundAt(2 * DAY)).isLessThan(5000);
+        assertThat(value("sum(v)")).isEqualTo("20000");
+        assertThat(value("groupArray((k, n)) = arraySort(groupArray((k, n)))")).isEqualTo("1");
+        assertThat(value("countIf(v = 1 AND d < 100 AND n % 2 = 0) > 0")).isEqualTo(value.endsWith("- 1") ? "0" : "1");
+    }
+
+    @Test
+    void aBackgroundMergeOfAnOldPartitionRemovesDeletedRows() {
+        catalog = Catalogs.after("CREATE TABLE t (k UInt8, v UInt8, gone UInt8) ENGINE = ReplacingMergeTree(v, gone)"
+                + " ORDER BY k SETTINGS allow_experimental_replacing_merge_with_cleanup = 1,"
+                + " enable_replacing_merge_with_cleanup_for_min_age_to_force_merge = 1,"
+                + " min_age_to_force_merge_on_partition_only = 1, min_age_to_force_merge_seconds = 30")
+                .at(DdlLog.START);
+        lifecycle.start(catalog);
+        insert("SELECT arrayJoin([1, 2]) AS k, 1 AS v, 0 AS gone");
+        insert("SELECT 1 AS k, 2 AS v, 1 AS gone");
+        nowSeconds = clock.instant().getEpochSecond() + 30;
+        tableMerges().reconsider();
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
+        while (levels().size() > 1) {
+            assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(5))).isTrue();
+        }
+        assertThat(value("groupArray(k)")).isEqualTo("[2]");
+    }
+
     @Test
     void nothingExpiresWhileStopped() {
         create("", "TTL d", "");
