@@ -44,7 +44,8 @@ public enum EngineName {
     REDIS("Redis", TableKind.REDIS),
     DICTIONARY(DictionaryClauses.ENGINE, TableKind.DICTIONARY),
     BUFFER("Buffer", TableKind.BUFFER),
-    DISTRIBUTED("Distributed", TableKind.DISTRIBUTED);
+    DISTRIBUTED("Distributed", TableKind.DISTRIBUTED),
+    MERGE("Merge", TableKind.MERGE);
 
     private final String text;
     private final TableKind kind;

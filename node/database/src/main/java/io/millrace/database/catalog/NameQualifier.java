@@ -123,7 +123,7 @@ public final class NameQualifier {
                     : new FromItem.Table(t.name().inDatabase(database), t.alias(), t.isFinal(), t.sample());
             case FromItem.Function f ->
                 new FromItem.Function(f.database() == null && f.hasNamedArguments() ? database : f.database(),
-                        call(TableArguments.qualify(f.call(), database, otherNames)), f.alias());
+                        call(TableArguments.qualify(f.call(), database, otherNames)), f.alias(), f.isFinal());
             case FromItem.QuerySource q -> new FromItem.QuerySource(query(q.query()), q.alias());
             case FromItem.Join j ->
                 new FromItem.Join(present(j.left()), present(j.right()), j.kind(), j.strictness(),

@@ -2,13 +2,16 @@ package io.millrace.database.catalog;
 
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Arguments of engines and functions that name another table. Pure. */
 public final class TableArguments {
@@ -21,7 +24,7 @@ public final class TableArguments {
 
     private static Optional<QualifiedName> destination(DdlStatement.Storage storage) {
         int at = databasePosition(storage);
-        if (at < 0) {
+        if (at < 0 || isMerge(storage)) {
             return Optional.empty();
         }
         List<Expression> arguments = Objects.requireNonNull(storage.engine()).argumentList();
@@ -31,14 +34,14 @@ public final class TableArguments {
                         : Optional.empty();
     }
 
-    /** Writes the names in the arguments of Buffer and Distributed as strings, with the session's database filled in. */
+    /** Writes the names in the arguments of Buffer, Distributed and Merge as strings, with the session's database filled in. */
     public static DdlStatement qualify(DdlStatement statement, String database) {
         return switch (statement) {
             case DdlStatement.CreateTable s -> {
                 DdlStatement.Storage storage = qualify(s.storage(), database);
                 // Without columns, they take those of their destination.
                 DdlStatement.CreateSource as = s.as() == null && s.definition().isEmpty()
-                        ? destination(storage).map(DdlStatement.CreateSource.OfTable::new).orElse(null)
+                        ? sourceOfColumns(storage)
                         : s.as();
                 yield new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), s.name(), s.uuid(),
                         s.cluster(), s.definition(), storage, as, s.comment());
@@ -51,6 +54,25 @@ public final class TableArguments {
         };
     }
 
+    private static DdlStatement.@Nullable CreateSource sourceOfColumns(DdlStatement.Storage storage) {
+        if (!isMerge(storage)) {
+            return destination(storage).map(DdlStatement.CreateSource.OfTable::new).orElse(null);
+        }
+        FromItem tables = new FromItem.Function(
+                new Expression.FunctionCall("merge", List.of(),
+                        Objects.requireNonNull(storage.engine()).argumentList()),
+                null);
+        return new DdlStatement.CreateSource.OfQuery(
+                new Query.Select(List.of(), false, List.of(new Expression.Asterisk(List.of(), List.of())), tables, null,
+                        null, null, null, List.of(), null, null, null, List.of()),
+                false);
+    }
+
+    private static boolean isMerge(DdlStatement.Storage storage) {
+        DdlStatement.Engine engine = storage.engine();
+        return engine != null && engine.name().equals(EngineName.MERGE.text()) && engine.argumentList().size() == 2;
+    }
+
     private static DdlStatement.Storage qualify(DdlStatement.Storage s, String database) {
         int at = databasePosition(s);
         if (at < 0) {
@@ -59,6 +81,9 @@ public final class TableArguments {
         DdlStatement.Engine engine = Objects.requireNonNull(s.engine());
         List<Expression> arguments = new ArrayList<>(engine.argumentList());
         arguments.set(at, database(arguments.get(at), database));
+        if (isMerge(s)) {
+            arguments.replaceAll(argument -> withCurrent(argument, database));
+        }
         for (int i = 0; i <= at + 1; i++) {
             if (arguments.get(i) instanceof Expression.Identifier name) {
                 arguments.set(i, new Literal.StringLiteral(name.joined()));
@@ -81,7 +106,7 @@ public final class TableArguments {
                     : database(arguments.get(1), database));
         } else if (!arguments.isEmpty() && call.name().equals("merge")) {
             arguments.addFirst(arguments.size() == 1 ? new Literal.StringLiteral(database)
-                    : database(arguments.removeFirst(), database));
+                    : withCurrent(database(arguments.removeFirst(), database), database));
         } else if (!arguments.isEmpty() && call.name().matches("joinGet.*|dictGet.*|dictHas|dictionary")) {
             arguments.set(0, table(arguments.getFirst(), database, aliases));
         }
@@ -110,13 +135,22 @@ public final class TableArguments {
         return isCurrent ? new Literal.StringLiteral(current) : written;
     }
 
+    /** Replaces {@code currentDatabase()} at any depth, as in {@code REGEXP(concat('^', currentDatabase()))}. */
+    private static Expression withCurrent(Expression written, String current) {
+        return written instanceof Expression.FunctionCall call
+                ? database(new Expression.FunctionCall(call.name(), call.parameters(),
+                        call.arguments().stream().map(each -> withCurrent(each, current)).toList()), current)
+                : written;
+    }
+
     /** The table's name follows the database. -1 if the engine has no such arguments. */
     private static int databasePosition(DdlStatement.Storage storage) {
         DdlStatement.Engine engine = storage.engine();
         if (engine == null) {
             return -1;
         }
-        int at = List.of(EngineName.BUFFER.text(), EngineName.DISTRIBUTED.text()).indexOf(engine.name());
+        int at = isMerge(storage) ? 0
+                : List.of(EngineName.BUFFER.text(), EngineName.DISTRIBUTED.text()).indexOf(engine.name());
         return at + 1 < engine.argumentList().size() ? at : -1;
     }
 }

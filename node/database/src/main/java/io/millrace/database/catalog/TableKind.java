@@ -28,6 +28,8 @@ public enum TableKind {
     BUFFER(Feature.ADD_COLUMN),
     /** Reads and writes another table, on a cluster of one shard. */
     DISTRIBUTED(Feature.ADD_COLUMN, Feature.SETTINGS),
+    /** Reads all tables whose names match. */
+    MERGE(Feature.ADD_COLUMN),
     /** A copy of other rows in this node's memory, for dictGet. */
     DICTIONARY(Feature.PRIMARY_KEY),
     /** A stored query. */

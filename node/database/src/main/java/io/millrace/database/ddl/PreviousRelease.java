@@ -19,6 +19,7 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.syntax.TypeName;
+import io.millrace.sql.table.TablePattern;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.FormatSettings;
 import java.io.IOException;
@@ -99,7 +100,8 @@ final class PreviousRelease {
             case Expression.Identifier name when BareCalls.callOf(name).isPresent()
                     && SyntaxTrees.any(tree, Query.class::isInstance) ->
                 Stream.of(name.joined() + " without brackets");
-            case FromItem.Function from when from.database() == null -> unlisted("table function", from.call().name());
+            case FromItem.Function from when from.database() == null ->
+                Stream.concat(unlisted("table function", from.call().name()), merge(from));
             case FromItem.Table from when from.name().equals(new QualifiedName("system", "kafka_outboxes")) ->
                 SyntaxTrees.nodes(tree)
                         .flatMap(PreviousRelease::columnName)
@@ -142,6 +144,12 @@ final class PreviousRelease {
             return Stream.of("the source " + clauses.source().name());
         }
         return Stream.of("INVALIDATE_QUERY").filter(clauses.source().options()::containsKey);
+    }
+
+    private static Stream<String> merge(FromItem.Function from) {
+        boolean hasRegexp = from.call().name().equals("merge")
+                && from.call().arguments().stream().anyMatch(each -> TablePattern.regexpOf(each).isPresent());
+        return from.isFinal() || hasRegexp ? Stream.of("merge with REGEXP or FINAL") : Stream.empty();
     }
 
     private Stream<String> arguments(DdlStatement.Engine engine) {

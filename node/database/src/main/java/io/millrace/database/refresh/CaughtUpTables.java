@@ -35,4 +35,9 @@ record CaughtUpTables(LiveTables tables) implements TableResolver {
     public List<String> tableNames(String database) {
         return tables.tableNames(database);
     }
+
+    @Override
+    public List<String> databaseNames() {
+        return tables.databaseNames();
+    }
 }

@@ -183,6 +183,11 @@ public final class LiveTables implements TableResolver {
     }
 
     @Override
+    public List<String> databaseNames() {
+        return names().databaseNames();
+    }
+
+    @Override
     public boolean databaseExists(String database) {
         return names().databaseExists(database);
     }

@@ -48,6 +48,12 @@ public record VisibleNames(Catalog catalog, @Nullable SystemTables systemTables)
         return known.toList();
     }
 
+    List<String> databaseNames() {
+        return Stream.concat(Stream.of(SystemTables.DATABASE), catalog.databases().keySet().stream())
+                .distinct()
+                .toList();
+    }
+
     boolean databaseExists(String database) {
         return database.equals(SystemTables.DATABASE) || SystemTables.STANDARD_DATABASES.contains(database)
                 || catalog.database(database).isPresent();

@@ -49,6 +49,18 @@ final class CatalogRecordsTest {
     }
 
     @Test
+    void theEnginesOfLevel7AreReadFromTheirGoldenFile() throws IOException {
+        Catalog catalog = Catalogs.after(
+                "CREATE TABLE s (a UInt8) ENGINE = SharedMergeTree('/t/{uuid}', '{replica}') ORDER BY a",
+                "CREATE TABLE c (a UInt8, b Nullable(UInt8)) ENGINE = CoalescingMergeTree(b) ORDER BY a",
+                "CREATE TABLE m (a UInt8) ENGINE = Merge(REGEXP('^d'), '^[sc]$')");
+        try (InputStream golden = getClass().getResourceAsStream("engines-7.golden")) {
+            space.put("catalog", golden.readAllBytes());
+        }
+        assertThat(records.load()).contains(catalog);
+    }
+
+    @Test
     void everyChangeIsFoundAfterARestart() {
         Catalog catalog = LARGE;
         for (String statement : List.of(create("a"), create("b"), "CREATE DATABASE d", create("d.c"), "DROP TABLE b",

@@ -43,11 +43,13 @@ final class AltersIT {
                         "CREATE TABLE s (latest AggregateFunction(sumArgMax, UInt8, UInt8)) ENGINE = AggregatingMergeTree ORDER BY ()",
                         "INSERT INTO s SELECT sumArgMaxState(3, 2)", "INSERT INTO s SELECT sumArgMaxState(50, 1)");
                 first.run("RENAME TABLE t TO u", "DROP TABLE u");
+                combineRows(first, second);
             }
             readsOldPartsAndRefusesWhatWouldBreak(first);
             first.run("UNDROP TABLE u", "CREATE TABLE t (k UInt8) ENGINE = Null", "EXCHANGE TABLES t AND u",
                     "ALTER TABLE t MODIFY COLUMN v Float64", "OPTIMIZE TABLE t FINAL");
             try (TestNode restarted = start("n2", zooKeeper)) {
+                expectCombinedRows(restarted);
                 expect(restarted, totals);
                 restarted.run("INSERT INTO s SELECT sumArgMaxState(4, 2)", "OPTIMIZE TABLE s FINAL");
                 assertThat(restarted.ask("SELECT finalizeAggregation(latest) FROM s"))
@@ -60,6 +62,25 @@ final class AltersIT {
                 assertThat(restarted.ask("SELECT count() FROM system.dropped_tables")).isEqualTo("0");
             }
         }
+    }
+
+    /** One replica merges, and the other gets the result. */
+    private void combineRows(TestNode first, TestNode second) throws IOException, InterruptedException {
+        first.run("CREATE TABLE kept_last (k UInt8, v Nullable(UInt8)) ENGINE = SharedCoalescingMergeTree ORDER BY k",
+                "CREATE TABLE kept_live (k UInt8, v UInt8, gone UInt8) ENGINE = ReplacingMergeTree(v, gone) ORDER BY k"
+                        + " SETTINGS allow_experimental_replacing_merge_with_cleanup = 1",
+                "CREATE TABLE kept AS kept_last ENGINE = Merge(currentDatabase(), '^kept_')",
+                "INSERT INTO kept_last VALUES (1, 5)", "INSERT INTO kept_live VALUES (2, 1, 0), (3, 1, 0)");
+        second.run("INSERT INTO kept_last VALUES (1, NULL)", "INSERT INTO kept_live VALUES (2, 2, 1)",
+                "OPTIMIZE TABLE kept_last FINAL");
+        first.run("OPTIMIZE TABLE kept_live FINAL CLEANUP");
+        expectCombinedRows(first);
+        expectCombinedRows(second);
+    }
+
+    private void expectCombinedRows(TestNode node) throws IOException, InterruptedException {
+        node.run("SYSTEM SYNC REPLICA kept_last", "SYSTEM SYNC REPLICA kept_live");
+        assertThat(node.ask("SELECT k, v FROM kept ORDER BY k")).isEqualTo("1\t5\n3\t1");
     }
 
     private void expect(TestNode node, String totals) throws IOException, InterruptedException {

@@ -273,15 +273,18 @@ final class QueryReader {
 
     private FromItem source(TableItemContext context, @Nullable String alias) {
         boolean isFinal = context.FINAL() != null;
-        if ((isFinal || context.sample() != null) && !(context.tablePrimary() instanceof NamedTableContext)) {
-            throw SyntaxErrors.notSupported((isFinal ? "FINAL" : "SAMPLE") + " of anything but a table");
+        boolean isMerge = context.tablePrimary() instanceof FunctionTableContext function && function.namePart() == null
+                && function.functionCall().getStart().getText().equals("merge");
+        if (((isFinal && !isMerge) || context.sample() != null)
+                && !(context.tablePrimary() instanceof NamedTableContext)) {
+            throw SyntaxErrors.notSupported((isFinal && !isMerge ? "FINAL" : "SAMPLE") + " of anything but a table");
         }
         return switch (context.tablePrimary()) {
             case NamedTableContext table -> new FromItem.Table(tree.name(table.qualifiedName()), alias, isFinal,
                     context.sample() == null ? null : sample(context.sample()));
             case FunctionTableContext function ->
                 new FromItem.Function(function.namePart() == null ? null : tree.namePart(function.namePart()),
-                        expressions().primaries().call(function.functionCall()), alias);
+                        expressions().primaries().call(function.functionCall()), alias, isFinal);
             case NullTableContext function -> new FromItem.Function(
                     Expression.FunctionCall.of("null", expressions().list(function.expressionList())), alias);
             case PermittedTableContext view -> {

@@ -14,11 +14,11 @@ public sealed interface FromItem {
         }
     }
 
-    /** A table function, {@code numbers(10)}, or a view with parameters. Only a view can have a database. */
-    record Function(@Nullable String database, Expression.FunctionCall call,
-            @Nullable String alias) implements FromItem {
+    /** A table function, {@code numbers(10)}, or a view with parameters. Only a view has a database, only merge has FINAL. */
+    record Function(@Nullable String database, Expression.FunctionCall call, @Nullable String alias,
+            boolean isFinal) implements FromItem {
         public Function(Expression.FunctionCall call, @Nullable String alias) {
-            this(null, call, alias);
+            this(null, call, alias, false);
         }
 
         /** Whether it is written like a view: {@code name(a = 1)}. In {@code numbers(a = 1)} that is a comparison. */

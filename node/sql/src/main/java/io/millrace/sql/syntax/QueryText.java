@@ -315,6 +315,9 @@ final class QueryText {
                 }
                 expressions.write(function.call());
                 alias(function.alias());
+                if (function.isFinal()) {
+                    out.line().text("FINAL");
+                }
             }
             case QuerySource query -> {
                 parenthesized(query.query());

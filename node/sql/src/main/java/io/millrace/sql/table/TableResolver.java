@@ -46,7 +46,17 @@ public interface TableResolver {
 
     /** @throws UserException NOT_IMPLEMENTED (48) where the tables that a query reads must not change */
     default List<String> tableNames(String database) {
-        throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Table function merge is not supported here");
+        throw namesNotListed();
+    }
+
+    /** @throws UserException as {@link #tableNames} */
+    default List<String> databaseNames() {
+        throw namesNotListed();
+    }
+
+    private static UserException namesNotListed() {
+        return new UserException(ErrorCode.NOT_IMPLEMENTED,
+                "Table function merge is not supported here, and neither is a Merge table");
     }
 
     /** The table function {@code input}: the data that follow an INSERT. */

@@ -65,4 +65,9 @@ public interface TableSource {
     default Optional<Query> viewQuery() {
         return Optional.empty();
     }
+
+    /** The tables of a Merge table, which are read in place of a scan. */
+    default Optional<TablePattern> mergedTables() {
+        return Optional.empty();
+    }
 }

@@ -66,6 +66,11 @@ final class TablesWithInput implements TableResolver {
     }
 
     @Override
+    public List<String> databaseNames() {
+        return tables.databaseNames();
+    }
+
+    @Override
     public List<String> similarTables(String database, String name) {
         return tables.similarTables(database, name);
     }

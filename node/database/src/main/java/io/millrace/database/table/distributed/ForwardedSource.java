@@ -15,6 +15,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableOpener;
+import io.millrace.sql.table.TablePattern;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -56,6 +57,12 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     @Override
     public Optional<Expression> samplingKey() {
         return storing().samplingKey();
+    }
+
+    /** Over a Merge table it acts as one, so that filters and FINAL reach the tables and the analyzer finds cycles. */
+    @Override
+    public Optional<TablePattern> mergedTables() {
+        return storing().mergedTables().map(_ -> TablePattern.of(destination));
     }
 
     /** The table that has the rows. */

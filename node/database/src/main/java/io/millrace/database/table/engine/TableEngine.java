@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The thread {@code ddl} opens, closes and drops. Any thread may read and write an open engine.
  */
 public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullEngine, KafkaEngine, ViewEngine,
-        MaterializedViewEngine, SmallEngine, UnreadableEngine {
+        MaterializedViewEngine, MergeEngine, SmallEngine, UnreadableEngine {
     /**
      * Never fails, so that a table with a wrong definition can be dropped.
      *
@@ -43,6 +43,7 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
             case KEEPER_MAP -> new KeeperMapEngine(entry, server, storage);
             case REDIS -> new RedisEngine(entry, server, storage.ticker());
             case BUFFER, DISTRIBUTED -> new ForwardingEngine(entry, server, resolver);
+            case MERGE -> new MergeEngine(entry, server);
             case NULL -> new NullEngine(entry, server);
             case KAFKA -> new KafkaEngine(entry, services);
             case VIEW -> new ViewEngine(entry, server, resolver);

@@ -21,6 +21,8 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.BuiltInTables;
 import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TablePattern;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -30,6 +32,7 @@ import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +48,9 @@ public final class FromAnalyzer {
     private final Analyzer analyzer;
     private final ExpressionBinder binder;
     private final List<ScanColumns> finalScans = new ArrayList<>();
+    private final List<MergedTables> merges = new ArrayList<>();
+    /** The Merge tables whose own tables are being analysed. */
+    private final Set<String> openMerges = new LinkedHashSet<>();
     /** The aliases of the ARRAY JOIN clauses that are being analyzed. */
     private final List<String> comingElements = new ArrayList<>();
 
@@ -77,7 +83,7 @@ public final class FromAnalyzer {
         return switch (name) {
             case "cluster", "clusterAllReplicas" -> analyze(new Lookups(binder).behindCluster(f));
             case "dictionary" -> analyze(new Lookups(binder).behindDictionary(f));
-            case "merge" -> new MergedTables(binder).analyze(f, this);
+            case "merge" -> newMerge().ofFunction(f);
             default -> function(f);
         };
     }
@@ -133,6 +139,10 @@ public final class FromAnalyzer {
 
     private FromClause read(FromItem.Table t, TableSource source, List<List<String>> qualifiers) {
         TableSource stored = behindMaterializedViews(source);
+        Optional<TablePattern> merged = stored.mergedTables();
+        if (merged.isPresent()) {
+            return merge(t, stored.definition(), merged.get(), qualifiers);
+        }
         if (stored.samplingKey().isEmpty()) {
             refuseSample(t);
         }
@@ -140,7 +150,7 @@ public final class FromAnalyzer {
             return scan(stored, "table", t.alias(), qualifiers, true, t.sample());
         }
         // Other engines ignore FINAL, because stored views may have it. After a plain view it does not reach the view's tables.
-        if (t.isFinal() && stored.definition().engine().endsWith("MergeTree") && !analyzer.isMaterializedView()) {
+        if (t.isFinal() && isMergeTree(stored) && !analyzer.isMaterializedView()) {
             throw new UserException(ErrorCode.ILLEGAL_FINAL, "Storage " + stored.definition().engine()
                     + " doesn't support FINAL: table " + stored.definition().fullName());
         }
@@ -152,9 +162,41 @@ public final class FromAnalyzer {
                 : scan(source, "table", t.alias(), qualifiers, false, null);
     }
 
+    private MergedTables newMerge() {
+        merges.add(new MergedTables(binder, this));
+        return merges.getLast();
+    }
+
+    private FromClause merge(FromItem.Table t, TableDefinition table, TablePattern pattern,
+            List<List<String>> qualifiers) {
+        if (!openMerges.add(table.fullName())) {
+            throw new UserException(ErrorCode.TOO_DEEP_RECURSION, "Table " + table.fullName() + " reads itself: "
+                    + String.join(" -> ", openMerges) + " -> " + table.fullName());
+        }
+        try {
+            return newMerge().ofTable(t, table, pattern, qualifiers);
+        } finally {
+            openMerges.remove(table.fullName());
+        }
+    }
+
+    /** Whether FINAL after this table's name has an effect. */
+    boolean takesFinal(QualifiedName name) {
+        return analyzer.tables()
+                .open(name)
+                .map(this::behindMaterializedViews)
+                .filter(table -> table.supportsFinal() || table.mergedTables().isPresent())
+                .isPresent();
+    }
+
+    /** A view is not asked for its definition: that takes another analyzer, which would not see a cycle of views. */
+    private static boolean isMergeTree(TableSource table) {
+        return table.viewQuery().isEmpty() && table.definition().engine().endsWith("MergeTree");
+    }
+
     /** A materialized view is {@code SELECT *} of its target. Without that subquery, the filter reaches the target's indexes. */
     private static boolean readsLikeItsViews(TableSource target) {
-        return target.definition().engine().endsWith("MergeTree")
+        return isMergeTree(target)
                 && target.definition().columns().stream().allMatch(ColumnDefinition::isOrdinary);
     }
 
@@ -185,6 +227,7 @@ public final class FromAnalyzer {
             return;
         }
         Parts.each(prewhere, part -> {
+            merges.forEach(merge -> merge.inEachTable(part).forEach(this::checkPrewhere));
             if (part instanceof Bound.Slot slot
                     && finalScans.stream().anyMatch(scan -> scan.isOutsideSortingKey(slot))) {
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED,

@@ -6,16 +6,25 @@ import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
 import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.analysis.scope.ScopeTable;
+import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.UnionNode;
+import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.values.cast.Supertype;
+import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TablePattern;
+import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
@@ -24,88 +33,182 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code merge([database,] 'regexp')}: the rows of all matching tables. A column that a table lacks has its type's default there. */
+/**
+ * A Merge table, or {@code merge([database,] 'regexp')}: the rows of all matching tables. A column that a table lacks has its type's
+ * default there. Used once.
+ */
 final class MergedTables {
     private static final DataType NAME_TYPE = new LowCardinalityType(StringType.STRING);
 
     private final ExpressionBinder binder;
     private final Analyzer analyzer;
+    private final FromAnalyzer sources;
     private final Map<QualifiedName, FromClause> members = new LinkedHashMap<>();
+    private final Map<String, NamedColumn> columns = new LinkedHashMap<>();
     private final Map<String, Bound.Slot> used = new LinkedHashMap<>();
 
-    MergedTables(ExpressionBinder binder) {
+    MergedTables(ExpressionBinder binder, FromAnalyzer sources) {
         this.binder = binder;
         this.analyzer = binder.scope().analyzer();
+        this.sources = sources;
     }
 
-    FromClause analyze(FromItem.Function function, FromAnalyzer sources) {
-        matching(function.call()).forEach(name -> members.put(name, sources.analyze(FromItem.Table.of(name))));
-        Map<String, List<NamedColumn>> byName = members.values()
+    /** It has the columns of all its tables. */
+    FromClause ofFunction(FromItem.Function function) {
+        List<Expression> arguments = function.call().arguments();
+        Signatures.count("merge", arguments, 1, 2);
+        TablePattern pattern = new TablePattern(
+                arguments.size() == 1 ? new Literal.StringLiteral("") : arguments.getFirst(), arguments.getLast());
+        matching(pattern).forEach(name -> addMember(name, function.isFinal(), null));
+        if (members.isEmpty()) {
+            throw new UserException(ErrorCode.CANNOT_EXTRACT_TABLE_STRUCTURE,
+                    "No table matches " + QueryLine.of(function.call()));
+        }
+        addColumnsOfMembers(_ -> true);
+        List<List<String>> qualifiers = function.alias() == null ? List.of() : List.of(List.of(function.alias()));
+        return clause(new ScopeTable("table_function", qualifiers, "merge", List.copyOf(columns.values())));
+    }
+
+    /** It has its own columns, and the virtual columns of its tables. */
+    FromClause ofTable(FromItem.Table written, TableDefinition table, TablePattern pattern,
+            List<List<String>> qualifiers) {
+        QualifiedName self = QualifiedName.of(table.database(), table.name());
+        matching(pattern).stream()
+                .filter(name -> !name.equals(self))
+                .forEach(name -> addMember(name, written.isFinal(), written.sample()));
+        for (ColumnDefinition column : table.columns()) {
+            if (column.isStored()) {
+                addColumn(column.name(), column.declaredType(), column.isOrdinary());
+            } else if (column.kind() == ColumnDefinition.Kind.ALIAS) {
+                columns.put(column.name(),
+                        new NamedColumn(column.name(), column.type(), false, () -> computed(column, table)));
+            }
+        }
+        addColumnsOfMembers(column -> !column.inStar() && column.name().startsWith("_"));
+        return clause(new ScopeTable("table", qualifiers, table.fullName(), List.copyOf(columns.values())));
+    }
+
+    private List<QualifiedName> matching(TablePattern pattern) {
+        Predicate<String> isWanted = matcher(pattern.tables());
+        return databases(pattern.database()).stream()
+                .flatMap(database -> analyzer.resolver()
+                        .tableNames(database)
+                        .stream()
+                        .filter(isWanted)
+                        .sorted()
+                        .map(name -> QualifiedName.of(database, name)))
+                .toList();
+    }
+
+    private List<String> databases(Expression written) {
+        Optional<Expression> regexp = TablePattern.regexpOf(written);
+        if (regexp.isPresent()) {
+            return analyzer.resolver().databaseNames().stream().filter(matcher(regexp.get())).sorted().toList();
+        }
+        String name = written instanceof Expression.Identifier word ? word.joined()
+                : ConstantValues.of(binder.bind(written), Expression.FunctionCall.of("merge", written)).toString();
+        String database = name.isEmpty() ? analyzer.context().currentDatabase() : name;
+        analyzer.resolver().requireDatabase(database);
+        return List.of(database);
+    }
+
+    private Predicate<String> matcher(Expression regexp) {
+        Bound pattern = binder.bind(regexp);
+        Expression.FunctionCall call = Expression.FunctionCall.of("merge", regexp);
+        return name -> ConstantValues.of(binder.calls().call("match", List.of(text(name), pattern)), call).equals(1L);
+    }
+
+    private void addMember(QualifiedName name, boolean isFinal, FromItem.@Nullable Sample sample) {
+        analyzer.context().checkRunning();
+        members.put(name, sources.analyze(new FromItem.Table(name, null, isFinal && sources.takesFinal(name), sample)));
+    }
+
+    private void addColumnsOfMembers(Predicate<NamedColumn> isWanted) {
+        members.values()
                 .stream()
                 .flatMap(member -> member.tables().getFirst().columns().stream())
-                .collect(Collectors.groupingBy(NamedColumn::name, LinkedHashMap::new, Collectors.toList()));
-        List<NamedColumn> columns = new ArrayList<>();
-        byName.forEach((name,
-                same) -> columns.add(column(name,
-                        same.stream().map(NamedColumn::type).distinct().reduce(Supertype::of).orElseThrow(),
-                        same.getFirst().inStar())));
+                .filter(column -> isWanted.test(column) && !columns.containsKey(column.name()))
+                .collect(Collectors.groupingBy(NamedColumn::name, LinkedHashMap::new, Collectors.toList()))
+                .forEach((name, same) -> addColumn(name, commonType(same), same.getFirst().inStar()));
         Stream.of("_database", "_table")
-                .filter(name -> !byName.containsKey(name))
-                .forEach(name -> columns.add(column(name, NAME_TYPE, false)));
-        List<List<String>> qualifiers = function.alias() == null ? List.of() : List.of(List.of(function.alias()));
-        return FromClause.of(new ScopeTable("table_function", qualifiers, "merge", columns), this::build,
-                id -> used.values().stream().anyMatch(slot -> slot.id() == id), null);
+                .filter(name -> !columns.containsKey(name))
+                .forEach(name -> addColumn(name, NAME_TYPE, false));
     }
 
-    private List<QualifiedName> matching(Expression.FunctionCall call) {
-        Signatures.count(call.name(), call.arguments(), 1, 2);
-        String written = call.arguments().size() == 1 ? ""
-                : call.arguments().getFirst() instanceof Expression.Identifier name ? name.joined()
-                        : ConstantValues.of(binder.bind(call.arguments().getFirst()), call).toString();
-        String database = written.isEmpty() ? analyzer.context().currentDatabase() : written;
-        analyzer.resolver().requireDatabase(database);
-        Bound pattern = binder.bind(call.arguments().getLast());
-        List<QualifiedName> names = analyzer.resolver()
-                .tableNames(database)
-                .stream()
-                .filter(name -> ConstantValues.of(binder.calls().call("match", List.of(text(name), pattern)), call)
-                        .equals(1L))
-                .sorted()
-                .map(name -> QualifiedName.of(database, name))
-                .toList();
-        if (names.isEmpty()) {
-            throw new UserException(ErrorCode.CANNOT_EXTRACT_TABLE_STRUCTURE,
-                    "No table of database " + database + " matches " + QueryLine.of(call.arguments().getLast()));
-        }
-        return names;
+    private DataType commonType(List<NamedColumn> same) {
+        List<DataType> types = same.stream().map(NamedColumn::type).distinct().toList();
+        return types.size() == 1 ? types.getFirst() : CastSettings.commonOrVariant(types, analyzer.context());
     }
 
-    private NamedColumn column(String name, DataType type, boolean inStar) {
-        return new NamedColumn(name, type, inStar, () -> used.computeIfAbsent(name, _ -> analyzer.newSlot(type, name)));
+    private void addColumn(String name, DataType type, boolean inStar) {
+        columns.put(name, new NamedColumn(name, type.valueType(), inStar,
+                () -> used.computeIfAbsent(name, _ -> analyzer.newSlot(type, name))));
+    }
+
+    private Bound computed(ColumnDefinition alias, TableDefinition table) {
+        SelectScope inner = new SelectScope(analyzer, null, null);
+        inner.use(clause(new ScopeTable("table", List.of(), table.fullName(),
+                columns.values().stream().filter(column -> !column.name().equals(alias.name())).toList())));
+        return analyzer.cast(new ExpressionBinder(inner).bind(Objects.requireNonNull(alias.expression())),
+                alias.type());
+    }
+
+    private FromClause clause(ScopeTable table) {
+        return FromClause.of(table, this::build, id -> used.values().stream().anyMatch(slot -> slot.id() == id), null);
+    }
+
+    /** What a column of this table is in each of its tables; nothing for another expression. */
+    List<Bound> inEachTable(Bound column) {
+        return column instanceof Bound.Slot slot && used.containsValue(slot)
+                ? members.keySet().stream().map(table -> value(table, slot)).toList()
+                : List.of();
     }
 
     private PlanNode build(@Nullable Bound filter, long limit) {
         Layout layout = new Layout(List.copyOf(used.values()));
         List<PlanNode> inputs = new ArrayList<>();
         members.forEach((name, member) -> {
-            Map<Bound, Bound> values = new LinkedHashMap<>();
-            layout.slots().forEach(slot -> values.put(slot, analyzer.cast(value(name, member, slot), slot.type())));
-            PlanNode rows = member.build().apply(filter == null ? null : filter.replace(values::get), limit);
-            inputs.add(new ProjectNode(rows, List.copyOf(values.values()), layout));
+            if (filter == null || !rulesOut(filter, name)) {
+                Map<Bound, Bound> values = new LinkedHashMap<>();
+                layout.slots().forEach(slot -> values.put(slot, analyzer.cast(value(name, slot), slot.type())));
+                PlanNode rows = member.build().apply(filter == null ? null : filter.replace(values::get), limit);
+                inputs.add(new ProjectNode(rows, List.copyOf(values.values()), layout));
+            }
         });
-        return new UnionNode(inputs, layout);
+        return inputs.isEmpty() ? new ValuesNode(layout, List.of()) : new UnionNode(inputs, layout);
     }
 
-    private static Bound value(QualifiedName table, FromClause member, Bound.Slot slot) {
-        return member.tables()
+    /** Whether the name of a table says that none of its rows can pass. */
+    private boolean rulesOut(Bound filter, QualifiedName table) {
+        Map<Bound, Bound> names = new HashMap<>();
+        for (Bound.Slot slot : used.values()) {
+            if (slot.name().matches("_database|_table") && value(table, slot) instanceof Bound.Constant name) {
+                names.put(slot, analyzer.cast(name, slot.type()));
+            }
+        }
+        return JoinCondition.conjuncts(filter.replace(names::get))
+                .stream()
+                .filter(part -> !part.isVolatile() && JoinCondition.isOf(part, _ -> false))
+                .anyMatch(part -> {
+                    Column holds = new Evaluator(ValuesNode.oneRow().batches().getFirst()).evaluate(part);
+                    return LogicFunctions.truths(holds, part.type(), 1)[0] != 1;
+                });
+    }
+
+    private Bound value(QualifiedName table, Bound.Slot slot) {
+        return Objects.requireNonNull(members.get(table))
+                .tables()
                 .getFirst()
                 .column(slot.name())
                 .map(column -> column.value().get())
