@@ -12,6 +12,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.Integers;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
@@ -24,6 +25,7 @@ import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
 import java.util.ArrayList;
@@ -41,6 +43,7 @@ import org.apache.arrow.flatbuf.FloatingPoint;
 import org.apache.arrow.flatbuf.Int;
 import org.apache.arrow.flatbuf.KeyValue;
 import org.apache.arrow.flatbuf.Precision;
+import org.apache.arrow.flatbuf.Time;
 import org.apache.arrow.flatbuf.Timestamp;
 import org.apache.arrow.flatbuf.Type;
 
@@ -94,6 +97,7 @@ final class ArrowVectorWriter {
                 new Form(Type.Date, b -> Date.createDate(b, DateUnit.DAY), Integer.BYTES,
                         ScalarBytes.integer(type, Integer.BYTES));
             case DateTime64Type time -> timestamp(time);
+            case TimeOfDayType time -> timeOfDay(time);
             case DecimalType decimal -> decimal(decimal, writer);
             case UuidType _ -> fixed(width, ScalarBytes.bigEndian(writer, Long.BYTES));
             default -> byShape(writer, width);
@@ -127,6 +131,24 @@ final class ArrowVectorWriter {
         return new Form(Type.Timestamp,
                 b -> Timestamp.createTimestamp(b, unit, b.createString(zone.equals("Z") ? "UTC" : zone)), Long.BYTES,
                 ScalarBytes.ticks(time, 3 * unit - time.precision()));
+    }
+
+    /** Seconds and milliseconds have 32 bits in Arrow. */
+    private Form timeOfDay(TimeOfDayType time) {
+        short unit = (short) Math.ceilDiv(time.scale(), 3);
+        int width = time.scale() <= 3 ? Integer.BYTES : Long.BYTES;
+        int moreDigits = 3 * unit - time.scale();
+        long factor = Integers.powerOfTen(moreDigits);
+        ScalarBytes narrow = (column, row, out) -> {
+            long ticks = Cells.integer(column, row, true);
+            if (ticks > Integer.MAX_VALUE / factor || ticks < Integer.MIN_VALUE / factor) {
+                throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Value " + ticks + " of " + time.text()
+                        + " does not fit in Arrow's time of 32 bits: cast column " + name + " to Time64(6)");
+            }
+            out.putLittleEndian(ticks * factor, Integer.BYTES);
+        };
+        return new Form(Type.Time, b -> Time.createTime(b, unit, 8 * width), width,
+                width == Long.BYTES ? ScalarBytes.ticks(time, moreDigits) : narrow);
     }
 
     private static Form decimal(DecimalType decimal, ValueWriter writer) {

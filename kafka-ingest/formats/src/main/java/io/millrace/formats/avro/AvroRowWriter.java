@@ -11,6 +11,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.Integers;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.ColumnShapes;
@@ -29,6 +30,7 @@ import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
 import java.util.Arrays;
@@ -112,6 +114,11 @@ public final class AvroRowWriter {
             case DateTime64Type time when time.precision() == 3 -> integer(logical("long", "timestamp-millis"), type);
             case DateTime64Type time when time.precision() == 6 -> integer(logical("long", "timestamp-micros"), type);
             case DateTime64Type time -> decimal(type, 18, time.precision());
+            case TimeOfDayType time when time.scale() <= 6 -> {
+                long factor = Integers.powerOfTen(6 - time.scale());
+                yield new Mapping(logical("long", "time-micros"),
+                        (c, row, out) -> putLong(Cells.integer(c, row, true) * factor, out));
+            }
             case DecimalType decimal -> decimal(type, decimal.precision(), decimal.scale());
             default -> byShape(type, name);
         };

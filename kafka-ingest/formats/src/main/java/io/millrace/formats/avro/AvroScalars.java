@@ -17,6 +17,7 @@ import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.time.TimeGuard;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.time.TimeRange;
 import io.millrace.values.type.time.TimeType;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +39,10 @@ final class AvroScalars {
             return in -> to.putDay(in.readInt());
         }
         int precision = precisionOf(from.logicalType);
+        if (type instanceof TimeOfDayType time) {
+            return precision > 0 ? in -> to.putInstant(in.readLong(), precision)
+                    : in -> to.putDecimal(in.readLong(), time.scale());
+        }
         if (type == StringType.STRING && precision > 0 && from.logicalType.contains("timestamp")) {
             return in -> to.putInstant(in.readLong(), precision);
         }

@@ -25,6 +25,7 @@ import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class OrcColumnWriter {
             case BoolType _ -> booleans();
             case StringType _,FixedStringType _ ->
                 strings(settings.isOn(FormatSetting.OUTPUT_FORMAT_ORC_STRING_AS_STRING), writer::text);
-            case UuidType _ -> strings(true, writer::text);
+            case UuidType _,TimeOfDayType _ -> strings(true, writer::text);
             case DateType _ -> integers(OrcProto.Type.Kind.DATE, type.shape().isSigned());
             case DateTimeType _ -> timestamps(0, false);
             case DateTime64Type time -> timestamps(time.precision(), true);

@@ -17,6 +17,7 @@ import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.uuid.UuidType;
 import org.apache.parquet.format.ConvertedType;
 import org.apache.parquet.format.LogicalType;
@@ -25,6 +26,7 @@ import org.apache.parquet.format.MilliSeconds;
 import org.apache.parquet.format.NanoSeconds;
 import org.apache.parquet.format.NullType;
 import org.apache.parquet.format.SchemaElement;
+import org.apache.parquet.format.TimeType;
 import org.apache.parquet.format.TimeUnit;
 import org.apache.parquet.format.TimestampType;
 import org.apache.parquet.format.Type;
@@ -62,6 +64,7 @@ final class ParquetTypes {
             case DateTimeType _ when !settings.isOn(FormatSetting.OUTPUT_FORMAT_PARQUET_DATETIME_AS_UINT32) ->
                 timestamp(0);
             case DateTime64Type time -> timestamp(time.precision());
+            case TimeOfDayType time -> timeOfDay(time.scale());
             case NothingType _ -> {
                 element.setLogicalType(LogicalType.UNKNOWN(new NullType()));
                 yield as(Type.INT32, null, writer::binary);
@@ -108,6 +111,14 @@ final class ParquetTypes {
     private ScalarBytes timestamp(TimeUnit unit, @Nullable ConvertedType converted, int moreDigits) {
         element.setLogicalType(LogicalType.TIMESTAMP(new TimestampType(true, unit)));
         return as(Type.INT64, converted, ScalarBytes.ticks(type, moreDigits));
+    }
+
+    /** Not in milliseconds: Parquet gives those 32 bits, too few for 999 hours. */
+    private ScalarBytes timeOfDay(int scale) {
+        TimeUnit unit = scale <= 6 ? TimeUnit.MICROS(new MicroSeconds()) : TimeUnit.NANOS(new NanoSeconds());
+        element.setLogicalType(LogicalType.TIME(new TimeType(false, unit)));
+        return as(Type.INT64, scale <= 6 ? ConvertedType.TIME_MICROS : null,
+                ScalarBytes.ticks(type, (scale <= 6 ? 6 : 9) - scale));
     }
 
     private ScalarBytes as(Type physical, @Nullable ConvertedType converted, ScalarBytes bytes) {

@@ -23,6 +23,7 @@ import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.uuid.UuidType;
 import java.nio.charset.StandardCharsets;
@@ -108,7 +109,7 @@ final class ScalarInput extends FieldInput {
         return switch (type) {
             case EnumType _ -> kind == ProtoKind.ENUM ? Way.ENUM : Way.CONVERTED;
             case BoolType _ -> kind == ProtoKind.BOOL ? Way.INTEGER : Way.CONVERTED;
-            case DecimalType _,DateTime64Type _ -> Way.CONVERTED;
+            case DecimalType _,DateTime64Type _,TimeOfDayType _ -> Way.CONVERTED;
             case DateType _,DateTimeType _ -> Way.TIME;
             default -> type.shape() instanceof Shape.OfInteger ? Way.INTEGER : Way.CONVERTED;
         };

@@ -20,6 +20,7 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.tuple.TupleType;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +66,7 @@ public final class StoredType {
     public void putInteger(long value, TypedInput to) {
         if (plain instanceof NumberType) {
             to.putLong(value);
-        } else if (plain instanceof DecimalType) {
+        } else if (plain instanceof DecimalType || plain instanceof TimeOfDayType) {
             to.putDecimal(value, plain.scale());
         } else if (plain instanceof DateTime64Type time) {
             to.putInstant(value, time.precision());

@@ -20,6 +20,7 @@ import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.ToTimeCalls;
 import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.ProfileLimits;
 import io.millrace.sql.table.QueryContext;
@@ -119,7 +120,8 @@ public final class StatementRunner implements QueryService {
 
     private QueryResult run(StatementCall call) {
         QueryContext context = call.context();
-        Statement parsed = call.text().parsed().statement();
+        Statement parsed = ToTimeCalls.renamed(call.text().parsed().statement(),
+                context.settings().get(QuerySettings.USE_LEGACY_TO_TIME));
         Statement statement = parsed instanceof DdlStatement ddl ? context.userFunctions().expand(ddl) : parsed;
         RescueRule.check(statement, tables.services().storage().rescue(), context);
         showAnsweredInserts(statement, context);

@@ -45,6 +45,17 @@ final class PreviousReleaseTest {
             CREATE TABLE t (a UInt8) ENGINE = Kafka(c, kafka_sasl_mechanism = AWS_MSK_IAM)   | AWS_MSK_IAM
             ALTER NAMED COLLECTION c SET kafka_sasl_mechanism = 'AWS_MSK_IAM'                | AWS_MSK_IAM
             CREATE VIEW v AS SELECT o.last_restamped != '' AS a FROM system.kafka_outboxes o | last_restamped
+            CREATE TABLE t (a UInt8) ENGINE = SharedMergeTree ORDER BY a                     | SharedMergeTree
+            CREATE TABLE t (a UInt8) ENGINE = CoalescingMergeTree ORDER BY a                 | CoalescingMergeTree
+            CREATE TABLE t (a UInt8) ENGINE = Merge('d', 'r')                                | the engine Merge
+            CREATE DATABASE d ENGINE = Shared                                                | the engine Shared
+            CREATE VIEW v AS SELECT * FROM merge(REGEXP('d'), 'r')                           | REGEXP
+            CREATE VIEW v AS SELECT * FROM merge('r') FINAL                                  | FINAL
+            ALTER TABLE t MODIFY SETTING clean_deleted_rows = 'Always'                       | clean_deleted_rows
+            CREATE TABLE t (d Date) ORDER BY toMonday(d) TTL d GROUP BY toMonday(d) SET d = min(d) | key column d
+            CREATE TABLE t (a Array(TIME)) ENGINE = Null                                     | the type TIME
+            CREATE VIEW v AS SELECT JSONExtract(a, 'at', 'Tuple(a Time, b UInt8)')           | the type Time
+            CREATE VIEW v AS SELECT _toTime(a)                                               | _toTime
             """)
     void newValuesAndColumnsAreLacking(String statement, String feature) {
         assertThat(PreviousRelease.C662C2A9.lacks(Catalogs.parse(statement)).orElseThrow()).contains(feature);
@@ -53,6 +64,8 @@ final class PreviousReleaseTest {
     @ParameterizedTest
     @ValueSource(strings = {"CREATE VIEW v AS WITH (x -> x) AS mine SELECT mine(1), 'AWS_MSK_IAM' AS last_restamped",
         "CREATE VIEW v AS SELECT * FROM db.with_parameters(a = 1), system.kafka_outboxes",
+        "CREATE TABLE t (d Date, n UInt8) ORDER BY d TTL d GROUP BY d SET n = sum(n)",
+        "CREATE VIEW v AS SELECT toTime(time), JSONExtract(a, 'time', 'Tuple(time DateTime)'), a::Tuple(time UInt8)",
         "CREATE TABLE t (a DOUBLE PRECISION CODEC(Gorilla, ZSTD(3)), b JSON(max_dynamic_paths = 1)) ENGINE = Log",
         "CREATE TABLE t (a UInt8) ENGINE = Kafka SETTINGS kafka_sasl_mechanism = 'PLAIN', without_effect = 1"})
     void whatOnlyLooksNewIsNot(String statement) {

@@ -24,6 +24,7 @@ import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.tuple.TupleType;
 import java.time.ZoneOffset;
 import java.util.Arrays;
@@ -51,6 +52,7 @@ record RandomColumns(RandomGenerator random, int maxStringLength, int maxArrayLe
             case DateType _ -> integers(type, count, () -> random.nextInt(1 << Short.SIZE));
             case DateTime64Type time ->
                 integers(type, count, () -> random.nextLong(Math.powExact(10L, time.precision()) << Integer.SIZE));
+            case TimeOfDayType time -> integers(type, count, () -> random.nextLong(time.maxTicks()));
             case DecimalType decimal -> decimals(decimal, count);
             default -> anyBits(type, count);
         };

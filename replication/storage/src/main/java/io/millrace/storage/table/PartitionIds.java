@@ -30,6 +30,7 @@ import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import java.time.LocalDate;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -178,7 +179,7 @@ public final class PartitionIds {
     /** Whether ClickHouse holds the value as a whole number. */
     private static boolean isWhole(DataType type) {
         return TypeTraits.isLongBacked(TypeTraits.withoutLowCardinality(type)) && !(type instanceof DecimalType)
-                && !(type instanceof DateTime64Type);
+                && !(type instanceof DateTime64Type) && !(type instanceof TimeOfDayType time && time.isWide());
     }
 
     private static String wholeText(DataType type, Column column, int row) {

@@ -83,6 +83,14 @@ class StoreFormatIT {
         checkGoldenPart("variant-part-1", schema, List.of("NULL", "7", "x", "[true,NULL,'2020-01-02']"));
     }
 
+    @Test
+    void aPartWithTimesOfDayStaysReadable() throws Exception {
+        Schema schema = new Schema(List.of(new Field("n", NumberType.UINT64),
+                new Field("v", DataTypes.parse("Tuple(Time, Time64(6), Variant(Time, UInt8))"))));
+        checkGoldenPart("time-part-1", schema,
+                List.of("('08:15:00','-999:59:59.999999','23:00:01')", "('-00:00:01','00:00:00.000001',7)"));
+    }
+
     private void checkGoldenPart(String name, Schema schema, List<String> rows) throws Exception {
         ValueText text = new ValueText(schema.field(1).type(), FormatSettings.defaults(ZoneOffset.UTC));
         ColumnBuilder values = text.type().newBuilder(500);

@@ -22,6 +22,7 @@ import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
 import io.millrace.values.type.wide.WideIntegerType;
@@ -41,6 +42,7 @@ public final class DataTypes {
             FixedStringType.families(),
             DateType.families(),
             DateTimeType.families(),
+            TimeOfDayType.families(),
             EnumType.families(),
             UuidType.families(),
             IpType.families(),

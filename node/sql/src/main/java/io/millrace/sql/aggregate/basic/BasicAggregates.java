@@ -19,6 +19,7 @@ import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.state.StateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.List;
@@ -108,7 +109,7 @@ public final class BasicAggregates {
 
     private static AggregateFunction average(AggregateUse use) {
         DataType type = use.onlyType();
-        if (TimeType.isTime(type)) {
+        if (TimeType.isTime(type) || type instanceof TimeOfDayType) {
             return use.function(type, () -> new ExactAverage(type));
         }
         boolean isFloating = NumberRules.isFloating(numeric(use, type));

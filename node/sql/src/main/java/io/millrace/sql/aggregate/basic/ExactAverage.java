@@ -8,6 +8,7 @@ import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.time.TimeType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -59,7 +60,7 @@ final class ExactAverage extends Accumulator {
 
     @Override
     protected Column finish(int groupCount) {
-        if (!TimeType.isTime(type)) {
+        if (!TimeType.isTime(type) && !(type instanceof TimeOfDayType)) {
             double one = Math.pow(10, type.scale());
             double[] out = new double[groupCount];
             Arrays.setAll(out, g -> sums.sum(g).doubleValue() / one / counts.count(g));

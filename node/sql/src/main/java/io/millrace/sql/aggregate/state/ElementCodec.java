@@ -8,6 +8,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 
 /** The elements of a list or set in a state: values of one shape and layout, perhaps each after its size in bytes. Owned by one thread. */
 public final class ElementCodec {
@@ -52,7 +53,8 @@ public final class ElementCodec {
         Shape shape = type.shape();
         return (shape instanceof Shape.OfInteger || shape instanceof Shape.OfFloat
                 || shape instanceof Shape.OfWideInteger)
-                && !(type instanceof DecimalType || type instanceof DateTime64Type);
+                && !(type instanceof DecimalType || type instanceof DateTime64Type
+                        || (type instanceof TimeOfDayType time && time.isWide()));
     }
 
     boolean isBare() {

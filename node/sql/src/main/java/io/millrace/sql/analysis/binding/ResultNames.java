@@ -5,6 +5,7 @@ import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.ToTimeCalls;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class ResultNames {
     private Expression named(Expression e) {
         return switch (e) {
             case Expression.FunctionCall c ->
-                new Expression.FunctionCall(c.name(), c.parameters(),
+                new Expression.FunctionCall(ToTimeCalls.asWritten(c.name()), c.parameters(),
                         each(isExpandable(c.arguments()) ? matchers.arguments(c) : c.arguments()));
             case Expression.Aliased a -> new Expression.Identifier(List.of(a.alias()));
             case Expression.Identifier i -> shortest(i);

@@ -62,6 +62,7 @@ import io.millrace.sql.function.time.JodaFormatFunctions;
 import io.millrace.sql.function.time.MakeTimeFunctions;
 import io.millrace.sql.function.time.ParseTimeFunctions;
 import io.millrace.sql.function.time.TimeFunctions;
+import io.millrace.sql.function.time.TimeOfDayFunctions;
 import io.millrace.sql.function.time.TimeRoundFunctions;
 import io.millrace.sql.function.time.TimeShiftFunctions;
 import io.millrace.sql.function.time.ZonesOfRows;
@@ -134,6 +135,7 @@ public final class BuiltInFunctions {
             new TextEditFunctions(),
             new TextLayoutFunctions(),
             new TimeFunctions(),
+            new TimeOfDayFunctions(),
             new TimeRoundFunctions(),
             new TimeShiftFunctions(),
             new TokenFunctions(),

@@ -33,6 +33,7 @@ import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.tuple.TupleType;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -226,8 +227,9 @@ public final class HashFunctions implements FunctionFamily {
                     for (int i = 0; i < n; i++) {
                         LONGS.set(bits, 0, in.at(i));
                         out[i] = type instanceof DecimalType || type instanceof DateTime64Type
-                                ? algorithm.bytes(bits, 0, width)
-                                : algorithm.integer(in.at(i), width);
+                                || type instanceof TimeOfDayType
+                                        ? algorithm.bytes(bits, 0, width)
+                                        : algorithm.integer(in.at(i), width);
                     }
                 } else {
                     StringInput in = StringInput.of(full);

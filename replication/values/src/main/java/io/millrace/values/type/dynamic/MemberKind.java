@@ -13,6 +13,7 @@ import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.Comparator;
@@ -30,7 +31,7 @@ enum MemberKind {
             case BoolType _ -> BOOL;
             case DecimalType _ -> DECIMAL;
             case DateType _ -> DATE;
-            case TimeType _ -> TIME;
+            case TimeType _,TimeOfDayType _ -> TIME;
             case FixedStringType _ -> FIXED_STRING;
             case StringType _ -> STRING;
             default -> type.isWholeNumber() ? INTEGER : type.shape() instanceof Shape.OfFloat ? FLOAT : IDENTIFIER;

@@ -20,6 +20,7 @@ import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
 import io.millrace.values.type.wide.WideIntegerType;
@@ -54,6 +55,8 @@ final class TypeCodes {
     private static final int DYNAMIC = 0x2B;
     private static final int ALIAS = 0x2C;
     private static final int JSON = 0x30;
+    private static final int TIME_OF_DAY = 0x32;
+    private static final int TIME_OF_DAY64 = 0x34;
     private static final int JSON_VERSION = 0;
     private static final Map<Integer, DataType> PLAIN_TYPES = Map.ofEntries(Map.entry(NOTHING, NothingType.NOTHING),
             Map.entry(0x01, NumberType.UINT8), Map.entry(0x02, NumberType.UINT16), Map.entry(0x03, NumberType.UINT32),
@@ -64,7 +67,7 @@ final class TypeCodes {
             Map.entry(0x0D, NumberType.FLOAT32), Map.entry(0x0E, NumberType.FLOAT64), Map.entry(0x0F, DateType.DATE),
             Map.entry(0x10, DateType.DATE32), Map.entry(0x11, new DateTimeType(null)),
             Map.entry(0x15, StringType.STRING), Map.entry(0x1D, UuidType.UUID), Map.entry(0x28, IpType.IPV4),
-            Map.entry(0x29, IpType.IPV6), Map.entry(0x2D, BoolType.BOOL));
+            Map.entry(0x29, IpType.IPV6), Map.entry(0x2D, BoolType.BOOL), Map.entry(TIME_OF_DAY, TimeOfDayType.TIME));
     private static final Map<DataType, Integer> PLAIN_CODES = PLAIN_TYPES.keySet()
             .stream()
             .collect(Collectors.toMap(PLAIN_TYPES::get, code -> code));
@@ -95,6 +98,10 @@ final class TypeCodes {
                 if (zone != null) {
                     putText(zone.getId(), out);
                 }
+            }
+            case TimeOfDayType time when time.isWide() -> {
+                out.put(TIME_OF_DAY64);
+                out.put(time.scale());
             }
             case FixedStringType fixed -> {
                 out.put(FIXED_STRING);
@@ -209,9 +216,9 @@ final class TypeCodes {
         }
     }
 
-    /** Format level 5 has Dynamic but not these types, and no definition tells which types a Dynamic column will get. */
+    /** Older format levels have Dynamic but not these types, and no definition tells which types a Dynamic column will get. */
     private static boolean isOnlyDeclared(int code) {
-        return code == VARIANT || code == ALIAS;
+        return code == VARIANT || code == ALIAS || code == TIME_OF_DAY || code == TIME_OF_DAY64;
     }
 
     private static DataType read(int code, BinaryCursor in, int depth) {
@@ -219,6 +226,7 @@ final class TypeCodes {
             case ZONED_TIME -> new DateTimeType(ZoneId.of(in.readText()));
             case TIME64 -> new DateTime64Type(in.readByte(), null);
             case ZONED_TIME64 -> new DateTime64Type(in.readByte(), ZoneId.of(in.readText()));
+            case TIME_OF_DAY64 -> TimeOfDayType.time64(in.readByte());
             case FIXED_STRING -> new FixedStringType(in.readVarint());
             case ENUM8, ENUM16 -> {
                 int width = code == ENUM8 ? 1 : 2;
