@@ -1,5 +1,6 @@
 package io.millrace.sql.aggregate;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -15,7 +16,6 @@ import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.tuple.TupleType;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -134,8 +134,7 @@ public record AggregateUse(String name, List<String> parameters, List<DataType> 
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Parameter for aggregate function " + name + " should be a string, not " + text);
         }
-        return new String(ValueText.unescaped(text.substring(1, text.length() - 1).getBytes(StandardCharsets.UTF_8)),
-                StandardCharsets.UTF_8);
+        return ByteText.decode(ValueText.unescaped(ByteText.encode(text.substring(1, text.length() - 1))));
     }
 
     /** Checks that the last argument can be the weight of a row. */

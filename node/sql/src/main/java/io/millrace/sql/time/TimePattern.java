@@ -1,6 +1,7 @@
 package io.millrace.sql.time;
 
 import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
@@ -223,7 +224,7 @@ public final class TimePattern {
     }
 
     private void literal(String text) {
-        byte[] expected = text.getBytes(StandardCharsets.UTF_8);
+        byte[] expected = ByteText.encode(text);
         steps.add(() -> {
             for (byte b : expected) {
                 if (at >= end || bytes[at++] != b) {

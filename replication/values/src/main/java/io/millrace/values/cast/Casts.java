@@ -73,9 +73,9 @@ public final class Casts {
     /** The same to a common type of several values: a FixedString keeps its zero bytes there, which CAST takes off. */
     public static Conversion widening(DataType from, DataType to, ZoneId serverZone) {
         if (TypeTraits.plain(from) instanceof FixedStringType && TypeTraits.plain(to) == StringType.STRING
-                && !(from instanceof LowCardinalityType) && !(to instanceof LowCardinalityType)) {
+                && !(to instanceof LowCardinalityType)) {
             return column -> {
-                Column full = Columns.full(column);
+                Column full = ColumnShapes.flat(Columns.full(column));
                 Column values = TextCasts.withPadding((FixedBytesColumn) ColumnShapes.withoutNulls(full));
                 return to.isNullable() ? ColumnShapes.withMask(values, ColumnShapes.nullMask(full)) : values;
             };

@@ -106,8 +106,10 @@ public final class ConditionalFunctions implements FunctionFamily {
         types.add(a.getLast().type());
         DataType type = branchType(name, a.getFirst(), types.stream().map(TypeTraits::withoutLowCardinality).toList(),
                 context);
+        // In ClickHouse only a choice between two keeps the padding of a FixedString.
         Conversion[] conversions = types.stream()
-                .map(t -> Casts.widening(t, type, context.serverZone()))
+                .map(t -> count == 1 ? Casts.widening(t, type, context.serverZone())
+                        : Casts.of(t, type, context.serverZone()))
                 .toArray(Conversion[]::new);
         return new Resolved(type, (columns, n) -> {
             Column[] values = new Column[count + 1];
@@ -324,7 +326,7 @@ public final class ConditionalFunctions implements FunctionFamily {
         Signatures.count(name, a, 1, Integer.MAX_VALUE);
         DataType type = Supertype.of(a.stream().map(Argument::type).toList());
         Conversion[] conversions = a.stream()
-                .map(k -> Casts.widening(k.type(), type, context.serverZone()))
+                .map(k -> Casts.of(k.type(), type, context.serverZone()))
                 .toArray(Conversion[]::new);
         return new Resolved(type, (columns, n) -> {
             Column best = conversions[0].apply(columns[0]);
