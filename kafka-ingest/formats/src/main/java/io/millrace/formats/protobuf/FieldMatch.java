@@ -12,8 +12,8 @@ sealed interface FieldMatch {
     /** @param enumValues for an enum in an Enum column: the column's value for each of the field's numbers */
     record Scalar(ProtoField field, ColumnSlot slot, Map<Integer, Integer> enumValues) implements FieldMatch {}
 
-    /** One of Google's wrapper messages, as its value. */
-    record Wrapped(ProtoField field, Scalar value) implements FieldMatch {}
+    /** One of Google's wrapper messages, as its value, which may be the only element of a tuple. */
+    record Wrapped(ProtoField field, @Nullable ColumnSlot tuple, Scalar value) implements FieldMatch {}
 
     /** A Timestamp or Duration, as seconds with a fraction. */
     record Seconds(ProtoField field, ColumnSlot slot) implements FieldMatch {}

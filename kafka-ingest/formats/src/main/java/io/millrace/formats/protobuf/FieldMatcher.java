@@ -160,7 +160,7 @@ final class FieldMatcher {
             return value(field, slots.getFirst(), field.isRepeated());
         }
         try {
-            return new FieldMatch.Nested(field, null, members(field.message(), columns));
+            return nested(field, null, columns);
         } catch (UserException e) {
             if (e.code() != ErrorCode.PROTOBUF_FIELD_NOT_REPEATED || !field.isRepeated()
                     || !slots.stream().allMatch(ColumnSlot::isArray)) {
@@ -171,8 +171,21 @@ final class FieldMatcher {
                     .map(column -> new Wanted(column.rest(), column.slot().inner(0)))
                     .toList();
             return new FieldMatch.Repeated(field, slots,
-                    new FieldMatch.Nested(field, null, members(field.message(), elements)));
+                    nested(field, null, elements));
         }
+    }
+
+    /** A wrapper that is there holds a value, also for a column that names the field inside it. */
+    private FieldMatch nested(ProtoField field, @Nullable ColumnSlot tuple, List<Wanted> columns) {
+        FieldMatch.Members members = members(field.message(), columns);
+        return unwraps && isWrapper(field.message()) && columns.size() == 1 && members.fields().size() == 1
+                && members.fields().getFirst() instanceof FieldMatch.Scalar value
+                        ? new FieldMatch.Wrapped(field, tuple, value)
+                        : new FieldMatch.Nested(field, tuple, members);
+    }
+
+    private static boolean isWrapper(ProtoMessage message) {
+        return WRAPPER.matcher(message.fullName()).matches() && message.fields().size() == 1;
     }
 
     private FieldMatch value(ProtoField field, ColumnSlot slot, boolean mayRepeat) {
@@ -203,11 +216,10 @@ final class FieldMatcher {
             long found = names.stream().filter(name -> has(message, name, 0)).count();
             boolean isByName = found >= (isEntry ? 2 : 1);
             if (isByName || message.fields().size() == size) {
-                return new FieldMatch.Nested(field, slot,
-                        members(message, IntStream.range(0, size)
-                                .mapToObj(i -> new Wanted(isByName ? names.get(i) : message.fields().get(i).name(),
-                                        slot.inner(i)))
-                                .toList()));
+                return nested(field, slot, IntStream.range(0, size)
+                        .mapToObj(i -> new Wanted(isByName ? names.get(i) : message.fields().get(i).name(),
+                                slot.inner(i)))
+                        .toList());
             }
         }
         if (!mayRepeat) {
@@ -225,13 +237,13 @@ final class FieldMatcher {
                         && type.shape().widthBytes() == Long.BYTES && type.scale() <= 9) {
             return new FieldMatch.Seconds(field, slot);
         }
-        if (!WRAPPER.matcher(name).matches() || field.message().fields().size() != 1) {
+        if (!isWrapper(field.message())) {
             throw incompatible(slot, field, ". Use a Tuple, or a column for each of its fields");
         }
         if (!unwraps) {
             throw incompatible(slot, field, ". Set " + wrapperSetting().settingName() + " = 1");
         }
-        return new FieldMatch.Wrapped(field, scalar(field.message().fields().getFirst(), slot));
+        return new FieldMatch.Wrapped(field, null, scalar(field.message().fields().getFirst(), slot));
     }
 
     private static FieldMatch.Scalar scalar(ProtoField field, ColumnSlot slot) {

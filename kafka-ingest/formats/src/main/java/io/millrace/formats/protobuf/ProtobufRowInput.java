@@ -68,39 +68,11 @@ public final class ProtobufRowInput {
         return switch (match) {
             case FieldMatch.Scalar scalar -> new ScalarInput(scalar, settings);
             case FieldMatch.Seconds seconds -> new SecondsInput(seconds, settings);
-            case FieldMatch.Wrapped wrapped -> new WrappedInput(wrapped, settings);
+            case FieldMatch.Wrapped wrapped -> new NestedInput(wrapped, new ScalarInput(wrapped.value(), settings));
             case FieldMatch.Repeated repeated -> new RepeatedInput(repeated, settings);
             case FieldMatch.Spread spread -> new SpreadInput(spread, settings);
             case FieldMatch.Nested nested -> new NestedInput(nested, settings);
         };
-    }
-
-    private static final class WrappedInput extends FieldInput {
-        private final ScalarInput value;
-        private final MembersInput members;
-
-        WrappedInput(FieldMatch.Wrapped match, FormatSettings settings) {
-            super(match.field());
-            this.value = new ScalarInput(match.value(), settings);
-            this.members = new MembersInput(new FieldMatch.Members(List.of(match.value()), List.of(), List.of()),
-                    List.of(value));
-        }
-
-        @Override
-        void bind(IntFunction<ColumnBuilder> columns) {
-            value.bind(columns);
-        }
-
-        @Override
-        void read(ProtobufWire wire) {
-            value.markPresent();
-            members.readNested(wire, tag);
-        }
-
-        @Override
-        void finish(ProtobufWire wire) {
-            value.finish(wire);
-        }
     }
 
     private static final class RepeatedInput extends FieldInput {
@@ -183,12 +155,22 @@ public final class ProtobufRowInput {
     private static final class NestedInput extends FieldInput {
         private final @Nullable ColumnSlot slot;
         private final MembersInput members;
+        private final @Nullable ScalarInput wrapped;
         private @Nullable TupleColumnBuilder tuple;
 
         NestedInput(FieldMatch.Nested match, FormatSettings settings) {
             super(match.field());
             this.slot = match.tuple();
             this.members = compile(match.members(), settings);
+            this.wrapped = null;
+        }
+
+        NestedInput(FieldMatch.Wrapped match, ScalarInput value) {
+            super(match.field());
+            this.slot = match.tuple();
+            this.members = new MembersInput(new FieldMatch.Members(List.of(match.value()), List.of(), List.of()),
+                    List.of(value));
+            this.wrapped = value;
         }
 
         @Override
@@ -199,6 +181,9 @@ public final class ProtobufRowInput {
 
         @Override
         void read(ProtobufWire wire) {
+            if (wrapped != null) {
+                wrapped.markPresent();
+            }
             members.readNested(wire, tag);
         }
 
