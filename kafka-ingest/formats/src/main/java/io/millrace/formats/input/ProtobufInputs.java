@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.protobuf.ListEnvelope;
 import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.formats.protobuf.ProtobufRowInput;
 import io.millrace.formats.protobuf.ProtobufWire;
@@ -54,6 +55,7 @@ final class ProtobufInputs {
     private final ProtobufFraming framing;
     private final List<Known> known = new ArrayList<>();
     private @Nullable ProtobufRowInput configured;
+    private @Nullable ListEnvelope envelope;
     private ExternalSchemas.@Nullable Registry registry;
     private long generation = -1;
 
@@ -77,7 +79,9 @@ final class ProtobufInputs {
             if (framing == ProtobufFraming.CONFLUENT && settings.text(FormatSetting.FORMAT_SCHEMA).isEmpty()) {
                 registry = settings.schemas().registry(settings);
             } else {
-                configured = new ProtobufRowInput(schema, RowMessage.of(schema, settings, framing), settings);
+                RowMessage message = RowMessage.of(schema, settings, framing);
+                configured = new ProtobufRowInput(schema, message, settings);
+                envelope = new ListEnvelope(message);
             }
         } catch (UserException e) {
             throw DecoderUnavailableException.misconfigured(e);
@@ -88,6 +92,10 @@ final class ProtobufInputs {
 
     ProtobufRowInput configured() {
         return Objects.requireNonNull(configured);
+    }
+
+    ListEnvelope envelope() {
+        return Objects.requireNonNull(envelope);
     }
 
     /** Moves the cursor past the registry header, and returns the input for the message after it. */

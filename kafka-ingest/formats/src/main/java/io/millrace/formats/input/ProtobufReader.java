@@ -106,23 +106,26 @@ final class ProtobufReader extends BinaryRowReader {
             leftBefore = leftAfter;
         }
         long left = leftBefore;
-        while (left == 0) {
-            if (wire.position() == end) {
-                at = end;
-                return NO_ROW;
+        while (left != 0 || wire.position() < end) {
+            if (left == 0) {
+                left = wire.varint();
+                continue;
             }
-            left = wire.varint();
+            int from = wire.position();
+            boolean isRow = inputs.envelope().enterRow(wire);
+            int next = isRow ? wire.lengthEnd() : wire.position();
+            if (next - from > left) {
+                throw wire.damaged("a field is longer than the rest of its list");
+            }
+            left -= next - from;
+            if (isRow) {
+                leftAfter = left;
+                return next;
+            }
         }
-        int from = wire.position();
-        if (wire.varint() != ProtobufWire.LIST_ROW_TAG) {
-            throw wire.damaged("the rows of a list must be in field 1");
-        }
-        int next = wire.lengthEnd();
-        if (next - from > left) {
-            throw wire.damaged("the row is longer than the rest of its list");
-        }
-        leftAfter = left - (next - from);
-        return next;
+        leftBefore = 0; // a stream goes on from here, with the same row number
+        at = end;
+        return NO_ROW;
     }
 
     @Override

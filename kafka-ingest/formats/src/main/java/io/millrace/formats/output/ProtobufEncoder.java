@@ -1,5 +1,6 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.protobuf.ListEnvelope;
 import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.formats.protobuf.ProtobufRowOutput;
 import io.millrace.formats.protobuf.ProtobufWire;
@@ -25,6 +26,7 @@ final class ProtobufEncoder implements BlockEncoder {
     private byte @Nullable [] registryHeader;
     private long generation;
     private RowMessage message;
+    private ListEnvelope envelope;
     private ProtobufRowOutput rows;
     private boolean hasRow;
 
@@ -38,6 +40,7 @@ final class ProtobufEncoder implements BlockEncoder {
     private void load() {
         long current = settings.schemas().generation();
         message = RowMessage.of(schema, settings, framing);
+        envelope = new ListEnvelope(message);
         rows = new ProtobufRowOutput(schema, message, settings);
         registryHeader = null;
         generation = current;
@@ -59,7 +62,7 @@ final class ProtobufEncoder implements BlockEncoder {
             switch (framing) {
                 case DELIMITED -> writeWithLength(columns, row, out);
                 case LIST -> {
-                    list.put(ProtobufWire.LIST_ROW_TAG);
+                    envelope.putRowTag(list);
                     writeWithLength(columns, row, list);
                     if (list.length() > MAX_LIST_BYTES) {
                         throw new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED,

@@ -6,7 +6,7 @@ public enum ProtobufFraming {
     DELIMITED,
     /** ProtobufSingle: all bytes are one row. */
     SINGLE,
-    /** ProtobufList: a length, then a message that has the rows in its repeated field 1. */
+    /** ProtobufList: a length, then a message that has the rows in a repeated field. */
     LIST,
     /** ProtobufConfluent: a {@link RegistryHeader}, then one row. */
     CONFLUENT

@@ -15,8 +15,6 @@ public final class ProtobufWire {
     static final int GROUP_START = 3;
     static final int GROUP_END = 4;
     static final int FIXED32 = 5;
-    /** Field 1 with a length: a row of ProtobufList. */
-    public static final int LIST_ROW_TAG = 1 << 3 | LENGTH;
     private static final int MAX_GROUP_DEPTH = 100;
 
     byte[] bytes = new byte[0];

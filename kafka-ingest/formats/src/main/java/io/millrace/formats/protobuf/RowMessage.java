@@ -32,7 +32,7 @@ public record RowMessage(ProtoSchema file, ProtoMessage type) {
     }
 
     private static RowMessage named(ProtoSchema file, String name, ProtobufFraming framing) {
-        ProtoMessage inEnvelope = framing == ProtobufFraming.LIST ? file.find("Envelope." + name) : null;
+        ProtoMessage inEnvelope = framing == ProtobufFraming.LIST ? file.find(ListEnvelope.NAME + "." + name) : null;
         return new RowMessage(file,
                 inEnvelope != null ? inEnvelope : name.isEmpty() ? file.at(List.of(0)) : file.require(name));
     }
