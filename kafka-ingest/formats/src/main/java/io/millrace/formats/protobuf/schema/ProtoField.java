@@ -17,6 +17,8 @@ public final class ProtoField {
     boolean isRequired;
     boolean hasPresence;
     boolean isPacked;
+    /** If its type turns out to be a message, it is written as a group. */
+    boolean isDelimited;
     String oneof = "";
     @Nullable
     ProtoToken defaultValue;

@@ -58,7 +58,8 @@ final class ProtoNames {
                     String type = resolve(field);
                     field.message = messages.get(type);
                     field.enumValues = enums.getOrDefault(type, Map.of());
-                    field.kind = field.message == null ? ProtoKind.ENUM : ProtoKind.MESSAGE;
+                    field.kind = field.message == null ? ProtoKind.ENUM
+                            : field.isDelimited ? ProtoKind.GROUP : ProtoKind.MESSAGE;
                 }
                 field.resolveDefault();
             }

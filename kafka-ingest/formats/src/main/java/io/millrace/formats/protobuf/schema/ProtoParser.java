@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /** Parses one file. Services, extensions and options that do not change the bytes are skipped. Owned by one thread. */
 final class ProtoParser {
@@ -16,13 +17,19 @@ final class ProtoParser {
     /** @param messages those at the top level */
     record Parsed(String packageName, List<String> imports, List<ProtoMessage> messages) {}
 
+    private enum Syntax {
+        PROTO2, PROTO3, EDITION_2023, EDITION_2024
+    }
+
     private final ProtoLexer lexer;
     private final ProtoNames names;
+    private final Map<String, ProtoToken> fileOptions;
     private ProtoToken token;
-    private boolean isProto3;
+    private Syntax syntax = Syntax.PROTO2;
     private int depth;
 
-    private ProtoParser(String file, String text, ProtoNames names) {
+    private ProtoParser(String file, String text, ProtoNames names, Map<String, ProtoToken> fileOptions) {
+        this.fileOptions = fileOptions;
         this.lexer = new ProtoLexer(file, text);
         this.names = names;
         this.token = lexer.next();
@@ -30,9 +37,10 @@ final class ProtoParser {
 
     /** Adds the file's types to {@code names}. */
     static Parsed parse(String file, String text, ProtoNames names) {
-        // The package also applies to the types above its line, so a first pass finds it.
-        String scope = new ProtoParser(file, text, new ProtoNames()).file("").packageName();
-        return new ProtoParser(file, text, names).file(scope);
+        // The package and the options also apply to the types above their lines, so a first pass finds them.
+        Map<String, ProtoToken> options = new HashMap<>();
+        String scope = new ProtoParser(file, text, new ProtoNames(), options).file("").packageName();
+        return new ProtoParser(file, text, names, options).file(scope);
     }
 
     private Parsed file(String scope) {
@@ -45,13 +53,20 @@ final class ProtoParser {
                 packageName = dottedName();
                 expect(";");
             } else if (accept("import")) {
-                if (token.is("public") || token.is("weak")) {
+                boolean isForOptions = token.is("option");
+                if (isForOptions || token.is("public") || token.is("weak")) {
                     take();
                 }
                 if (!token.isString()) {
                     throw token.expected("a file name in quotes");
                 }
-                imports.add(take().decoded());
+                String path = take().decoded();
+                if (!isForOptions) {
+                    imports.add(path);
+                }
+                expect(";");
+            } else if (accept("option")) {
+                option(fileOptions);
                 expect(";");
             } else if (accept("service")) {
                 name();
@@ -64,22 +79,43 @@ final class ProtoParser {
     }
 
     private void syntax() {
-        if (token.is("edition")) {
-            throw token.error("Editions are not supported. Use proto2 or proto3");
+        if (accept("edition")) {
+            syntax = version(Map.of("2023", Syntax.EDITION_2023, "2024", Syntax.EDITION_2024),
+                    "the edition 2023 or 2024");
+        } else if (accept("syntax")) {
+            syntax = version(Map.of("proto2", Syntax.PROTO2, "proto3", Syntax.PROTO3), "proto2 or proto3");
         }
-        if (accept("syntax")) {
-            expect("=");
-            isProto3 = token.text().equals("proto3");
-            if (!isProto3 && !token.text().equals("proto2")) {
-                throw token.expected("proto2 or proto3");
-            }
-            take();
-            expect(";");
+    }
+
+    private Syntax version(Map<String, Syntax> known, String expected) {
+        expect("=");
+        Syntax named = known.get(token.text());
+        if (named == null) {
+            throw token.expected(expected);
         }
+        take();
+        expect(";");
+        return named;
+    }
+
+    private boolean isEdition() {
+        return syntax == Syntax.EDITION_2023 || syntax == Syntax.EDITION_2024;
+    }
+
+    private ProtoFeatures features(Map<String, ProtoToken> fieldOptions) {
+        return switch (syntax) {
+            case PROTO2 -> ProtoFeatures.PROTO2;
+            case PROTO3 -> ProtoFeatures.PROTO3;
+            case EDITION_2023, EDITION_2024 -> ProtoFeatures.EDITIONS.with(fileOptions).with(fieldOptions);
+        };
     }
 
     /** Reads what may stand both in a file and in a message; false if something else is next. */
     private boolean declaration(String scope, List<ProtoMessage> messages) {
+        if (syntax == Syntax.EDITION_2024 && (accept("export") || accept("local")) && !token.is("message")
+                && !token.is("enum")) {
+            throw token.expected("message or enum");
+        }
         if (accept("message")) {
             messages.add(body(newMessage(scope, name())));
         } else if (accept("enum")) {
@@ -136,21 +172,27 @@ final class ProtoParser {
         if (number < 1 || number > MAX_FIELD_NUMBER) {
             throw numberToken.expected("a field number from 1 to " + MAX_FIELD_NUMBER);
         }
-        if (!isProto3 && !hasLabel && entry == null && oneof.isEmpty()) {
+        if (syntax == Syntax.PROTO2 && !hasLabel && entry == null && oneof.isEmpty()) {
             throw start.expected("optional, required or repeated (the file does not say syntax = \"proto3\")");
         }
-        boolean isGroup = type.equals("group") && !isProto3;
+        if (isEdition() && hasLabel && !start.is("repeated")) {
+            throw start.error("Editions have no label " + start.text() + ". Use features.field_presence");
+        }
+        boolean isGroup = type.equals("group") && syntax == Syntax.PROTO2;
         ProtoField field = new ProtoField(owner, start, type, isGroup ? name.toLowerCase(Locale.ROOT) : name, number);
+        Map<String, ProtoToken> options = options();
+        ProtoFeatures features = features(options);
         field.isRepeated = start.is("repeated") || entry != null;
-        field.isRequired = start.is("required");
-        field.hasPresence = hasLabel || !oneof.isEmpty();
+        field.isRequired = start.is("required")
+                || features.presence() == ProtoFeatures.Presence.LEGACY_REQUIRED && !field.isRepeated;
+        field.hasPresence = hasLabel || !oneof.isEmpty() || features.presence() != ProtoFeatures.Presence.IMPLICIT;
+        field.isDelimited = features.isDelimited();
         field.oneof = oneof;
         field.message = entry;
-        Map<String, ProtoToken> options = options();
         ProtoToken packed = options.get("packed");
-        field.isPacked = packed == null ? isProto3 : packed.is("true");
+        field.isPacked = packed == null ? features.isPacked() : packed.is("true");
         field.defaultValue = options.get("default");
-        if (isProto3 && field.defaultValue != null) {
+        if (syntax == Syntax.PROTO3 && field.defaultValue != null) {
             throw start.error("A field of proto3 cannot have a default");
         }
         owner.fields.add(field);
@@ -220,7 +262,11 @@ final class ProtoParser {
         if (!accept("option")) {
             return accept(";");
         }
-        option(new HashMap<>());
+        Map<String, ProtoToken> options = new HashMap<>();
+        option(options);
+        if (isEdition()) {
+            ProtoFeatures.requireNone(options);
+        }
         expect(";");
         return true;
     }
@@ -236,22 +282,41 @@ final class ProtoParser {
         return options;
     }
 
-    /** Keeps the value under the first token of the name, so custom options cannot be taken for built-in ones. */
+    /** The name of a custom option keeps its parentheses, so that it cannot be taken for a built-in one. */
     private void option(Map<String, ProtoToken> options) {
-        String first = token.text();
+        StringJoiner name = new StringJoiner(".");
         do {
             if (accept("(")) {
-                dottedName();
+                name.add("(" + dottedName() + ")");
                 expect(")");
             } else {
-                name();
+                name.add(name());
             }
         } while (accept("."));
         expect("=");
-        if (token.is("{")) {
-            skipBlock();
+        if (!token.is("{")) {
+            options.put(name.toString(), signed());
+        } else if (isEdition() && name.toString().equals("features")) {
+            featureBlock(options);
         } else {
-            options.put(first, signed());
+            skipBlock();
+        }
+    }
+
+    /** {@code { field_presence: IMPLICIT, [pb.java] { … } }} */
+    private void featureBlock(Map<String, ProtoToken> options) {
+        expect("{");
+        while (!accept("}")) {
+            if (accept("[")) {
+                dottedName();
+                expect("]");
+                accept(":");
+                skipBlock();
+            } else if (!accept(",") && !accept(";")) {
+                String feature = name();
+                expect(":");
+                options.put("features." + feature, take());
+            }
         }
     }
 

@@ -58,6 +58,10 @@ final class WellKnownFiles {
             case "google/protobuf/type.proto" -> TYPE;
             case "google/protobuf/api.proto" -> API;
             case "google/protobuf/descriptor.proto" -> descriptor();
+            // They hold only features that steer code generators.
+            case "google/protobuf/cpp_features.proto", "google/protobuf/go_features.proto",
+                    "google/protobuf/java_features.proto" ->
+                "";
             default -> null;
         };
         return types != null ? file("google.protobuf", types) : ofRegistry(path);

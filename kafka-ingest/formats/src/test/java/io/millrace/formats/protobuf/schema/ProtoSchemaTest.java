@@ -77,7 +77,10 @@ final class ProtoSchemaTest {
                 "The type X is not defined",
                 "message M { optional int32 a = 0; }", "a field number", "message M {} enum M { A = 0; }",
                 "M is already defined",
-                "edition = '2023';", "Editions are not supported", "m\0e\0", "UTF-8", "message M {".repeat(10_000),
+                "edition = '2099';", "the edition 2023 or 2024",
+                "edition = '2023'; message M { optional int32 a = 1; }", "Use features.field_presence",
+                "edition = '2023'; message M { option features.field_presence = IMPLICIT; }", "a file or a field",
+                "m\0e\0", "UTF-8", "message M {".repeat(10_000),
                 "100 deep")
                 .forEach((text, why) -> assertThatThrownBy(() -> parse(text)).isInstanceOf(UserException.class)
                         .hasMessageContaining(why));
