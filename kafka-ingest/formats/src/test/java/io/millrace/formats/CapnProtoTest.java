@@ -7,10 +7,12 @@ import static io.millrace.formats.BinaryFormatsTest.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.formats.capnproto.schema.ShownCapn;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,17 @@ final class CapnProtoTest {
                 .isEqualTo(row);
         assertThat(read("a Array(Int16)", older, encode(FORMAT, rows(Golden.schema(columns), row), newer)))
                 .isEqualTo("[1,2]\n");
+    }
+
+    @Test
+    void theShownSchemaIsTheOneThatIsUsed() {
+        Schema columns = Golden
+                .schema("Id Int16, user_name Nullable(String), user_age UInt8, data Map(String, Array(Bool)),"
+                        + " e Nullable(Enum8('p' = 0, 'q' = 1)), t Array(Tuple(UInt8, String))");
+        Block all = rows(columns, "-3\t\\N\t7\t{'k':[true]}\tq\t[(1,'s')]");
+        FormatSettings shown = Golden.DEFAULTS.with("format_schema_source", "string")
+                .with("format_schema", ShownCapn.of(columns, "M"));
+        assertThat(encode(FORMAT, all, shown)).isEqualTo(encode(FORMAT, all, Golden.DEFAULTS));
     }
 
     @Test

@@ -3,15 +3,19 @@ package io.millrace.formats;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.input.RowDecoder;
+import io.millrace.formats.input.StreamDecoder;
+import io.millrace.formats.protobuf.ShownProto;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.RegisteredSchema;
 import io.millrace.values.text.SchemaId;
+import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -174,6 +178,68 @@ final class ProtobufSchemasTest {
                                                 inline("message M {" + fields + "}"), HexFormat.of().parseHex(hex)))
                                         .strip()))
                 .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            n_value Nullable(Int64) | 0a00 | 0
+            n_value Nullable(Int64) | 1800 | \\N
+            n.value LowCardinality(Nullable(String)) | 0a00 | 0
+            n Tuple(value Nullable(Int64)) | 0a00 | (0)
+            n Tuple(value Nullable(Int64)) | 1800 | (NULL)
+            all_value Array(Nullable(Int64)) | 120012020807 | [0,7]
+            """)
+    void aWrapperThatIsThereHoldsAValue(String column, String hex, String expected) {
+        FormatSettings own = inline("import 'google/protobuf/wrappers.proto';"
+                + "message M { google.protobuf.Int64Value n = 1; repeated google.protobuf.Int64Value all = 2; }")
+                .with("input_format_protobuf_flatten_google_wrappers", "1")
+                .with("output_format_protobuf_nullables_with_google_wrappers", "1");
+        Schema schema = Golden.schema(column);
+        Block rows = BinaryFormatsTest.decode("ProtobufSingle", schema, own, HexFormat.of().parseHex(hex));
+        assertThat(Golden.tsv(rows)).isEqualTo(expected + "\n");
+        assertThat(Golden.tsv(
+                BinaryFormatsTest.decode("Protobuf", schema, own, BinaryFormatsTest.encode("Protobuf", rows, own))))
+                .isEqualTo(expected + "\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            '' | 091a020804a201020805 | 040a020804
+            message Envelope { repeated R r = 20; } | 0b0a020804a2010208051805 | 040a020804
+            message Envelope { string from = 1; repeated R r = 2; } | 120a02080912020804220208091202080518010412020805 | 0412020804
+            """)
+    void theEnvelopeTellsWhichFieldsOfAListHoldRows(String envelope, String read, String written) {
+        FormatSettings own = inline("message R { uint32 id = 1; }" + envelope);
+        assertThat(read(InputFormats.decoder("ProtobufList", COLUMNS, own), read)).matches("4\t\n(5\t\n)+");
+        assertThat(HexFormat.of()
+                .formatHex(BinaryFormatsTest.encode("ProtobufList", BinaryFormatsTest.rows(COLUMNS, "4\t"), own)))
+                .isEqualTo(written);
+    }
+
+    @Test
+    void aStreamOfListsMayEndAfterAFieldThatHoldsNoRow() {
+        FormatSettings own = inline(
+                "message R { uint32 id = 1; } message Envelope { repeated R r = 2; int32 count = 3; }");
+        byte[] list = HexFormat.of().parseHex("06" + "12020804" + "1801");
+        StreamDecoder decoder = new StreamDecoder("ProtobufList", COLUMNS, own, StreamDecoder.Limits.DEFAULT,
+                () -> new BlockBuilder(COLUMNS, 16), null);
+        for (int i = 0; i < 10_000; i++) {
+            decoder.feed(list, 0, list.length);
+            assertThat(decoder.next()).isNull();
+        }
+        decoder.finish();
+        assertThat(Golden.tsv(decoder.next().build())).isEqualTo("4\t\n".repeat(10_000));
+    }
+
+    @Test
+    void theShownSchemaIsTheOneThatIsUsed() {
+        Schema columns = Golden.schema("a.x UInt8, b.x UInt8, c.y.z String, Id Int64, e Enum8('p' = 1, 'q' = 5),"
+                + " m Map(String, Array(UInt8)), f Map(Float64, UInt8), t Array(Tuple(UInt8, Array(Array(String))))");
+        Block rows = BinaryFormatsTest.rows(columns, "1\t2\tz\t-3\tq\t{'k':[4]}\t{0.5:6}\t[(7,[['s']])]");
+        FormatSettings shown = settings.with("format_schema_source", "string")
+                .with("format_schema", ShownProto.of(columns, "M"));
+        assertThat(BinaryFormatsTest.encode("Protobuf", rows, shown))
+                .isEqualTo(BinaryFormatsTest.encode("Protobuf", rows, settings));
     }
 
     @Test

@@ -17,16 +17,19 @@ import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SequencedMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Makes a .proto file for columns, with the field numbers and types that ClickHouse chooses. */
 final class GeneratedProto {
     private static final Pattern NAME = Pattern.compile("[A-Za-z_]\\w*");
     /** Bounds the depth of messages made for dotted names. */
     private static final int MAX_GROUPED_CHARS = 400;
+
+    /** A field of a message: a column, or the columns whose names begin with its name and a dot. */
+    record Member(String name, @Nullable DataType type, List<Field> group) {}
 
     private final StringBuilder body = new StringBuilder();
     private int typeCount;
@@ -39,29 +42,44 @@ final class GeneratedProto {
 
     private static String message(String name, List<Field> columns) {
         GeneratedProto message = new GeneratedProto();
-        SequencedMap<String, List<Field>> groups = new LinkedHashMap<>();
         int number = 0;
+        for (Member member : members(columns)) {
+            DataType type = member.type();
+            message.field(type == null ? message.nested(member.group()) : message.labelledType(type), member.name(),
+                    ++number);
+        }
+        return "message " + name + " {\n" + message.body.toString().indent(2) + "}\n";
+    }
+
+    /** In the order of their numbers. */
+    static List<Member> members(List<Field> columns) {
+        List<Member> members = new ArrayList<>();
+        SequencedMap<String, List<Field>> groups = new LinkedHashMap<>();
         for (Field column : columns) {
             int dot = column.name().indexOf('.');
             if (dot <= 0 || column.name().endsWith(".") || column.name().length() > MAX_GROUPED_CHARS) {
-                message.field(message.labelledType(column.type()), column.name(), ++number);
+                members.add(new Member(column.name(), column.type(), List.of()));
             } else {
                 groups.computeIfAbsent(column.name().substring(0, dot), _ -> new ArrayList<>())
                         .add(new Field(column.name().substring(dot + 1), column.type()));
             }
         }
         // ClickHouse may order three or more groups differently. Following it would swap columns in messages that are already written.
-        for (Map.Entry<String, List<Field>> group : groups.reversed().entrySet()) {
-            message.field(message.nested(group.getValue()), group.getKey(), ++number);
-        }
-        return "message " + name + " {\n" + message.body.toString().indent(2) + "}\n";
+        groups.reversed().forEach((name, group) -> members.add(new Member(name, null, group)));
+        return members;
+    }
+
+    static List<Field> elements(TupleType tuple) {
+        return IntStream.range(0, tuple.elements().size())
+                .mapToObj(i -> new Field((tuple.hasNames() ? "" : "e") + tuple.nameAt(i), tuple.elements().get(i)))
+                .toList();
     }
 
     private void field(String type, String name, int number) {
         body.append(type + " " + checked(name) + " = " + number + ";\n");
     }
 
-    private static String checked(String name) {
+    static String checked(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new UserException(ErrorCode.CANNOT_PARSE_PROTOBUF_SCHEMA, "Cannot generate a Protobuf schema: '"
                     + name + "' is not a valid name there. Rename it, or set format_schema");
@@ -71,9 +89,8 @@ final class GeneratedProto {
 
     private String labelledType(DataType type) {
         if (type instanceof MapType map) {
-            String key = singleType(map.key());
-            return key.matches("u?int\\d+|bool|bytes")
-                    ? "map<" + key.replace("bytes", "string") + ", " + singleType(map.value()) + ">"
+            String key = mapKey(singleType(map.key()));
+            return key != null ? "map<" + key + ", " + singleType(map.value()) + ">"
                     : "repeated " + nested(List.of(new Field("key", map.key()), new Field("value", map.value())));
         }
         return type instanceof ArrayType array ? "repeated " + singleType(array.element()) : singleType(type);
@@ -83,10 +100,19 @@ final class GeneratedProto {
         DataType type = TypeTraits.plain(declared);
         return switch (type) {
             case ArrayType _,MapType _ -> nested(List.of(new Field("values", type)));
-            case TupleType tuple -> nested(IntStream.range(0, tuple.elements().size())
-                    .mapToObj(i -> new Field((tuple.hasNames() ? "" : "e") + tuple.nameAt(i), tuple.elements().get(i)))
-                    .toList());
+            case TupleType tuple -> nested(elements(tuple));
             case EnumType values -> enumeration(values);
+            default -> scalar(type);
+        };
+    }
+
+    /** As the key of a map; null if a map cannot have such keys. */
+    static @Nullable String mapKey(String type) {
+        return type.matches("u?int\\d+|bool|bytes") ? type.replace("bytes", "string") : null;
+    }
+
+    static String scalar(DataType type) {
+        return switch (type) {
             case BoolType _ -> "bool";
             case DecimalType _ -> "bytes";
             case DateTime64Type _ -> "uint64";
