@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Input formats by name. */
@@ -102,6 +103,11 @@ public final class InputFormats {
 
     public static boolean isKnown(String name) {
         return BY_NAME.containsKey(name);
+    }
+
+    /** Whether the format puts the whole of a row into one column. */
+    public static boolean hasOneColumn(String name) {
+        return Stream.of("RawBLOB", "LineAsString", "JSONAsString", "JSONAsObject").anyMatch(name::equalsIgnoreCase);
     }
 
     /**

@@ -6,9 +6,9 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.formats.input.InputFormats;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.OneColumnDecoder;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaClientConfig;
@@ -155,7 +155,9 @@ public final class KafkaTableConsumer implements AutoCloseable {
                 : schema.fields().stream().map(field -> Columns.defaults(field.type(), 1).single()).toList();
         return () -> {
             ChangedTimes changed = new ChangedTimes();
-            return new RecordDecoder(InputFormats.decoder(settings.format(), schema, format.counting(changed)),
+            return new RecordDecoder(
+                    OneColumnDecoder.ifNeeded(settings.format(), schema, settings.output().mapsVirtualColumns(),
+                            format.counting(changed)),
                     settings.skipBytes(), tombstoneRow, changed);
         };
     }

@@ -1,5 +1,6 @@
 package io.millrace.ingest.produce;
 
+import io.millrace.ingest.block.MappedColumns;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
@@ -8,24 +9,17 @@ import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
-import io.millrace.values.type.array.ArrayType;
-import io.millrace.values.type.string.StringType;
-import io.millrace.values.type.time.DateTimeType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /** Which columns of a table give the key, timestamp, headers and value of a message. Immutable. */
 final class MessageColumns {
-    private static final int NONE = -1;
+    private static final int NONE = MappedColumns.NONE;
 
     private final int key;
     private final int timestamp;
@@ -37,27 +31,18 @@ final class MessageColumns {
 
     /** @param isMapped {@code kafka_map_virtual_columns_on_write} */
     MessageColumns(Schema schema, boolean isMapped) {
-        key = find(schema, "_key", StringType.STRING::equals);
-        timestamp = find(schema, "_timestamp", DateTimeType.class::isInstance);
-        Predicate<DataType> isStrings = new ArrayType(StringType.STRING)::equals;
-        int names = find(schema, "_headers.name", isStrings);
-        int values = find(schema, "_headers.value", isStrings);
-        boolean hasHeaders = isMapped && names != NONE && values != NONE;
-        headerNames = hasHeaders ? names : NONE;
-        headerValues = hasHeaders ? values : NONE;
-        tombstone = isMapped ? find(schema, "_tombstone", type -> Set.of("UInt8", "Bool").contains(type.text())) : NONE;
-        List<Integer> mapped = isMapped ? List.of(key, timestamp, headerNames, headerValues, tombstone) : List.of();
-        payload = IntStream.range(0, schema.fields().size()).boxed().filter(i -> !mapped.contains(i)).toList();
+        MappedColumns mapped = MappedColumns.of(schema, isMapped);
+        key = mapped.key();
+        timestamp = mapped.timestamp();
+        headerNames = mapped.headerNames();
+        headerValues = mapped.headerValues();
+        tombstone = mapped.tombstone();
+        payload = mapped.payload();
         if (payload.isEmpty()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "With kafka_map_virtual_columns_on_write = 1, the table has no column left for the message value");
         }
         payloadSchema = new Schema(payload.stream().map(i -> schema.fields().get(i)).toList());
-    }
-
-    private static int find(Schema schema, String name, Predicate<DataType> fits) {
-        int position = schema.indexOf(name);
-        return position >= 0 && fits.test(schema.field(position).type()) ? position : NONE;
     }
 
     Schema payloadSchema() {

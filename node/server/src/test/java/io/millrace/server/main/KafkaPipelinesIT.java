@@ -133,6 +133,19 @@ final class KafkaPipelinesIT {
     }
 
     @ParameterizedTest
+    @CsvSource({"RawBLOB", "LineAsString"})
+    void aFormatOfOneColumnIsSentWithAKey(String format) throws Exception {
+        broker.createTopic(format, 1);
+        String engine = " ENGINE = Kafka('" + broker.bootstrap() + "', '" + format + "', 'keyed', '" + format + "')";
+        run("CREATE TABLE q (_key String, s String, _timestamp DateTime)" + engine
+                + " SETTINGS kafka_map_virtual_columns_on_write = 1", "INSERT INTO q VALUES ('k', 'text', 0)",
+                "CREATE TABLE back (s String)" + engine);
+        await("SELECT _key, s FROM back" + DIRECT, "k\ttext");
+        await("SELECT s FROM q" + DIRECT, "text");
+        assertThat(answer("CREATE TABLE two (_key String, s String)" + engine)).contains("single column");
+    }
+
+    @ParameterizedTest
     @CsvSource({"exactly_once", "at_least_once"})
     void aTimestampThatTheTopicRefusesHoldsNothingUp(String delivery) throws Exception {
         String topic = "stamps-" + delivery;
