@@ -88,6 +88,55 @@ public final class QuerySettings {
             "throw", List.of("throw", "break"),
             "When exceeding max_execution_time: fail, or return a partial result.");
 
+    // Guards, which hold only for what clients send: read them from QueryContext.guards
+
+    public static final SettingKey<Boolean> FORCE_INDEX_BY_DATE = bool("force_index_by_date", false,
+            "A query fails unless it restricts the partition key of each partitioned table.");
+    public static final SettingKey<Boolean> FORCE_PRIMARY_KEY = bool("force_primary_key", false,
+            "A query fails unless it restricts the primary key of each MergeTree table.");
+    public static final SettingKey<Long> MAX_ANALYZE_DEPTH = unsigned("max_analyze_depth", 0,
+            "Levels of an expression with its aliases and subqueries written out; 0 is no limit.");
+    public static final SettingKey<Long> MAX_AST_DEPTH = unsigned("max_ast_depth", 0,
+            "Levels of a statement's syntax tree; 0 is as many as the parser takes.");
+    public static final SettingKey<Long> MAX_AST_ELEMENTS = unsigned("max_ast_elements", 0,
+            "Nodes of a statement's syntax tree; 0 is no limit.");
+    public static final SettingKey<Long> MAX_BYTES_TO_READ_LEAF = unsigned("max_bytes_to_read_leaf", 0,
+            "As max_bytes_to_read, because one node runs all of a query.");
+    public static final SettingKey<Long> MAX_COLUMNS_TO_READ = unsigned("max_columns_to_read", 0,
+            "Columns a query may read from one table; 0 is no limit.");
+    public static final SettingKey<Long> MAX_CONCURRENT_QUERIES_FOR_ALL_USERS = unsigned(
+            "max_concurrent_queries_for_all_users", 0,
+            "A statement other than KILL fails if the node runs this many already; 0 is no limit.");
+    public static final SettingKey<Duration> MAX_ESTIMATED_EXECUTION_TIME = seconds("max_estimated_execution_time", 0,
+            "Seconds that a query may need for its scans, judged by its speed so far; 0 is no limit.");
+    public static final SettingKey<Duration> MAX_EXECUTION_TIME_LEAF = seconds("max_execution_time_leaf", 0,
+            "Seconds after which a query may read no more; 0 is no limit.");
+    public static final SettingKey<Long> MAX_EXPANDED_AST_ELEMENTS = unsigned("max_expanded_ast_elements", 0,
+            "Parts of a query's expressions with aliases and views written out; 0 is no limit.");
+    public static final SettingKey<Long> MAX_PARSER_DEPTH = unsigned("max_parser_depth", 0,
+            "As max_ast_depth, with another error code.");
+    public static final SettingKey<Long> MAX_PARTITIONS_TO_READ = signed("max_partitions_to_read", -1,
+            "Table partitions a query may read from one table; 0 or less is no limit.");
+    public static final SettingKey<Long> MAX_ROWS_TO_READ_LEAF = unsigned("max_rows_to_read_leaf", 0,
+            "As max_rows_to_read, because one node runs all of a query.");
+    public static final SettingKey<Long> MAX_SUBQUERY_DEPTH = unsigned("max_subquery_depth", 100,
+            "Levels of subqueries and views. More than 100 are never possible.");
+    public static final SettingKey<Long> MAX_TEMPORARY_COLUMNS = unsigned("max_temporary_columns", 0,
+            "Columns, constants and intermediate results in one step of a query; 0 is no limit.");
+    public static final SettingKey<Long> MAX_TEMPORARY_NON_CONST_COLUMNS = unsigned("max_temporary_non_const_columns",
+            0, "As max_temporary_columns, without the constants.");
+    public static final SettingKey<Long> MIN_EXECUTION_SPEED = unsigned("min_execution_speed", 0,
+            "A query fails if it reads fewer rows per second.");
+    public static final SettingKey<Long> MIN_EXECUTION_SPEED_BYTES = unsigned("min_execution_speed_bytes", 0,
+            "A query fails if it reads fewer bytes per second.");
+    public static final SettingKey<String> READ_OVERFLOW_MODE_LEAF = throwOrBreak("read_overflow_mode_leaf",
+            "With break, exceeding max_rows_to_read_leaf or max_bytes_to_read_leaf returns a partial result.");
+    public static final SettingKey<Duration> TIMEOUT_BEFORE_CHECKING_EXECUTION_SPEED = seconds(
+            "timeout_before_checking_execution_speed", 10,
+            "Seconds after which min_execution_speed, its twin for bytes and max_estimated_execution_time apply.");
+    public static final SettingKey<String> TIMEOUT_OVERFLOW_MODE_LEAF = throwOrBreak("timeout_overflow_mode_leaf",
+            "With break, exceeding max_execution_time_leaf returns a partial result.");
+
     // SELECT, DESCRIBE and CHECK
 
     public static final SettingKey<String> ADDITIONAL_TABLE_FILTERS = word("additional_table_filters", "{}", "Map",
@@ -431,6 +480,12 @@ public final class QuerySettings {
     /** Any text is taken; {@code typeName} is only what ClickHouse calls the type. */
     private static SettingKey<String> word(String name, String usual, String typeName, String description) {
         return declare(name, new SettingType.Text(typeName), usual, description, Function.identity());
+    }
+
+    /** Any other word means throw: profiles and stored queries may have one from when it was not read. */
+    private static SettingKey<String> throwOrBreak(String name, String description) {
+        return declare(name, new SettingType.Text("OverflowMode"), "throw", description,
+                text -> text.equalsIgnoreCase("break") ? "break" : "throw");
     }
 
     private static SettingKey<String> oneOf(String name, String usual, List<String> words, String description) {
