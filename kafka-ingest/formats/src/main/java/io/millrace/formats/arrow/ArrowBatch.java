@@ -63,7 +63,7 @@ final class ArrowBatch {
             case BITS, FIXED, LIST -> 2;
             case OFFSETS -> 3;
             case VIEWS -> 2 + header.variadicBufferCounts(nextView++);
-            case SKIPPED -> field.width();
+            case UNION, SKIPPED -> field.width();
         };
     }
 

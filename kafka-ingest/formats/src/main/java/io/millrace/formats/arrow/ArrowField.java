@@ -6,6 +6,7 @@ import io.millrace.formats.columnar.ColumnarKind;
 import io.millrace.formats.columnar.UnpackBudget;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -28,18 +29,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * A field of the schema, and how its values are stored.
  *
- * @param width      bytes of a value or an offset; elements of a fixed list; buffers of a skipped type
+ * @param width      bytes of a value or an offset; elements of a fixed list; buffers of a union or a skipped type
  * @param zone       of a timestamp; empty if it names none
  * @param dictionary set if batches hold indexes instead of the values
+ * @param description for what is seldom asked
  */
 record ArrowField(String name, ColumnarKind kind, int scale, Storage storage, int width, List<ArrowField> children,
-        String zone, @Nullable Indexes dictionary) {
+        String zone, @Nullable Indexes dictionary, Field description) {
     static final String EXTENSION_KEY = "ARROW:extension:name";
     static final String UUID_EXTENSION = "arrow.uuid";
+    static final String JSON_EXTENSION = "arrow.json";
     private static final int HELD_BYTES = 512;
 
     enum Storage {
-        BITS, FIXED, OFFSETS, VIEWS, LIST, FIXED_LIST, STRUCT, SKIPPED
+        BITS, FIXED, OFFSETS, VIEWS, LIST, FIXED_LIST, STRUCT, UNION, SKIPPED
     }
 
     record Indexes(long id, int widthBytes) {}
@@ -59,7 +62,7 @@ record ArrowField(String name, ColumnarKind kind, int scale, Storage storage, in
                 .require(
                         form.kind() == ColumnarKind.LIST ? children.size() == 1
                                 : children.isEmpty() || form.kind() == ColumnarKind.RECORD
-                                        || form.kind() == ColumnarKind.UNSUPPORTED,
+                                        || form.kind() == ColumnarKind.UNION || form.kind() == ColumnarKind.UNSUPPORTED,
                         "a field has the wrong number of children");
         var encoding = field.dictionary();
         Indexes indexes = encoding == null ? null
@@ -68,12 +71,33 @@ record ArrowField(String name, ColumnarKind kind, int scale, Storage storage, in
         String zone = field.typeType() != Type.Timestamp ? ""
                 : Objects.requireNonNullElse(details(field, new Timestamp()).timezone(), "");
         budget.reserve(2L * zone.length());
-        return new ArrowField(name, form.kind(), form.scale(), form.storage(), form.width(), children, zone, indexes);
+        return new ArrowField(name, form.kind(), form.scale(), form.storage(), form.width(), children, zone, indexes,
+                field);
     }
 
     /** The field as a dictionary batch has it. */
     ArrowField withoutDictionary() {
-        return new ArrowField(name, kind, scale, storage, width, children, zone, null);
+        return new ArrowField(name, kind, scale, storage, width, children, zone, null, description);
+    }
+
+    int size() {
+        return kind == ColumnarKind.BIG_ENDIAN_DECIMAL ? details(description, new Decimal()).precision() : width;
+    }
+
+    boolean isMap() {
+        return description.typeType() == Type.Map;
+    }
+
+    /** For each number that a union can store, the index of its child or -1. */
+    int[] branches() {
+        Union union = details(description, new Union());
+        int[] branches = new int[1 << Byte.SIZE];
+        Arrays.fill(branches, -1);
+        for (int i = 0; i < children.size(); i++) {
+            int id = i < union.typeIdsLength() ? union.typeIds(i) : i;
+            branches[ColumnarBytes.upTo(Byte.MAX_VALUE, id, "the number of a union's type")] = i;
+        }
+        return branches;
     }
 
     private static Form form(Field field, UnpackBudget budget) {
@@ -115,7 +139,8 @@ record ArrowField(String name, ColumnarKind kind, int scale, Storage storage, in
                 new Form(ColumnarKind.LIST, 0, Storage.FIXED_LIST, details(field, new FixedSizeList()).listSize());
             case Type.Struct_ -> new Form(ColumnarKind.RECORD, 0, Storage.STRUCT, 0);
             case Type.RunEndEncoded -> skipped(0);
-            case Type.Union -> skipped(details(field, new Union()).mode() == UnionMode.Dense ? 2 : 1);
+            case Type.Union -> new Form(ColumnarKind.UNION, 0, Storage.UNION,
+                    details(field, new Union()).mode() == UnionMode.Dense ? 2 : 1);
             case Type.Interval -> skipped(2);
             case Type.ListView, Type.LargeListView -> skipped(3);
             default -> throw ColumnarBytes.unsupported("Type number " + field.typeType() + " of field " + field.name());

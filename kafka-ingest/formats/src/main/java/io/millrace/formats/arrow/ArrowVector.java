@@ -23,6 +23,7 @@ final class ArrowVector extends FieldCursor implements ColumnarField {
     private final byte[] decimal = new byte[32];
     /** The bitmap of present values; values, offsets or indexes; bytes of strings. */
     private List<ByteBuffer> buffers = List.of();
+    private int[] branches = {};
     private int start;
     private int size;
 
@@ -30,7 +31,7 @@ final class ArrowVector extends FieldCursor implements ColumnarField {
             @Nullable ArrowDictionary dictionary) {
         this.field = field;
         this.count = ColumnarBytes.upTo(Integer.MAX_VALUE, node.length(), "the number of values");
-        this.hasNulls = node.nullCount() != 0;
+        this.hasNulls = node.nullCount() != 0 && field.storage() != ArrowField.Storage.UNION; // it has no bitmap
         this.unpack = unpack;
         this.children = children;
         this.dictionary = dictionary;
@@ -61,6 +62,16 @@ final class ArrowVector extends FieldCursor implements ColumnarField {
     }
 
     @Override
+    public int size() {
+        return field.size();
+    }
+
+    @Override
+    public Marking marking() {
+        return field.isMap() ? Marking.MAP : Marking.NONE;
+    }
+
+    @Override
     public List<ArrowVector> children() {
         return children;
     }
@@ -69,6 +80,7 @@ final class ArrowVector extends FieldCursor implements ColumnarField {
     public FieldCursor open(List<FieldCursor> inner) {
         if (buffers.isEmpty()) {
             buffers = unpack.get();
+            branches = field.storage() == ArrowField.Storage.UNION ? field.branches() : branches;
         }
         return this;
     }
@@ -93,6 +105,12 @@ final class ArrowVector extends FieldCursor implements ColumnarField {
             case OFFSETS -> {
                 select(unsigned(position, width), unsigned(position + 1, width));
                 take(buffers.get(2).position(start), size);
+            }
+            case UNION -> {
+                // A sparse union has no offsets: each child has a value for each position.
+                long at = buffers.size() == 1 ? position : unsigned(position, Integer.BYTES);
+                select(at, at + 1);
+                bits = branches[buffers.getFirst().get(position) & 0xFF];
             }
             case STRUCT, SKIPPED -> {}
         }

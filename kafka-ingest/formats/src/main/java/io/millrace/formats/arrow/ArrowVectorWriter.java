@@ -18,6 +18,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.BoolType;
@@ -89,6 +90,7 @@ final class ArrowVectorWriter {
             case BoolType _ -> new Form(Type.Bool,
                     (column, row, out) -> ScalarBytes.putBit(Cells.integer(column, row, false) != 0, count, out));
             case StringType _ -> string(writer);
+            case JsonType _ -> new Form(Type.Utf8, writer::json);
             case FixedStringType _ when !settings
                     .isOn(FormatSetting.OUTPUT_FORMAT_ARROW_FIXED_STRING_AS_FIXED_BYTE_ARRAY) ->
                 string(writer);
@@ -185,10 +187,20 @@ final class ArrowVectorWriter {
 
     int describe(FlatBufferBuilder b) {
         int inner = b.createVectorOfTables(children.stream().mapToInt(child -> child.describe(b)).toArray());
-        int metadata = type instanceof UuidType ? b.createVectorOfTables(new int[] {KeyValue.createKeyValue(b,
-                b.createString(ArrowField.EXTENSION_KEY), b.createString(ArrowField.UUID_EXTENSION))}) : 0;
+        int metadata = switch (type) {
+            case UuidType _ ->
+                b.createVectorOfTables(new int[] {entry(b, ArrowField.EXTENSION_KEY, ArrowField.UUID_EXTENSION)});
+            case JsonType _ ->
+                b.createVectorOfTables(new int[] {entry(b, ArrowField.EXTENSION_KEY, ArrowField.JSON_EXTENSION),
+                    entry(b, "ARROW:extension:metadata", "")});
+            default -> 0;
+        };
         return Field.createField(b, b.createString(name), isNullable, form.type(), form.details().applyAsInt(b), 0,
                 inner, metadata);
+    }
+
+    private static int entry(FlatBufferBuilder b, String key, String value) {
+        return KeyValue.createKeyValue(b, b.createString(key), b.createString(value));
     }
 
     void put(Column column, int row) {

@@ -5,6 +5,11 @@ import java.util.List;
 
 /** A field of the current batch. */
 public interface ColumnarField {
+    /** What the schema says about a list or a record. */
+    enum Marking {
+        NONE, MAP, VARIANT
+    }
+
     String name();
 
     ColumnarKind kind();
@@ -17,7 +22,12 @@ public interface ColumnarField {
         return "";
     }
 
-    /** The element of a list, or the fields of a record. */
+    /** Digits of a decimal. Bytes of an integer or of fixed bytes; 0 if the schema does not tell them. */
+    int size();
+
+    Marking marking();
+
+    /** The element of a list, the fields of a record, or the branches of a union. */
     List<? extends ColumnarField> children();
 
     /** This field as a column of a plain type reads it, for a format that stores several types in the same way. */

@@ -4,7 +4,12 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.input.FieldOrder;
 import io.millrace.values.input.TypedInput;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
@@ -18,12 +23,25 @@ final class ColumnarMatcher {
     private record Step(FieldCursor cursor, IntConsumer copy) {}
 
     private final ColumnarRows.Matching rules;
+    private final FormatSettings settings;
     private final IntConsumer countValue;
+    private final List<SchemalessValue> unfinished = new ArrayList<>();
 
     /** @param countValue is told the length of each value */
-    ColumnarMatcher(ColumnarRows.Matching rules, IntConsumer countValue) {
+    ColumnarMatcher(ColumnarRows.Matching rules, FormatSettings settings, IntConsumer countValue) {
+        this.settings = settings;
         this.rules = rules;
         this.countValue = countValue;
+    }
+
+    /** Call when the steps so far are no longer used. */
+    void forget() {
+        unfinished.clear();
+    }
+
+    /** Of values that are being read and have not reached their columns yet. */
+    long unfinishedBytes() {
+        return unfinished.stream().mapToLong(SchemalessValue::sizeBytes).sum();
     }
 
     /** Null if the column is missing, and may be. */
@@ -90,6 +108,12 @@ final class ColumnarMatcher {
     }
 
     private Step presentValue(ColumnarField field, List<? extends ColumnarField> rest, TypedInput to, Runnable onNull) {
+        if (rest.isEmpty() && field.kind() == ColumnarKind.UNION) {
+            return union(field, to, onNull);
+        }
+        if (rest.isEmpty() && isSchemaless(field, to)) {
+            return schemaless(field, false, to);
+        }
         if (field.kind() == ColumnarKind.LIST) {
             return list(field, rest.isEmpty() ? field.children() : rest, to);
         }
@@ -97,7 +121,7 @@ final class ColumnarMatcher {
             ColumnarField scalar = field.readAs(TypeTraits.plain(to.type()));
             FieldCursor cursor = scalar.open(List.of());
             Runnable put = ColumnarScalars.of(scalar, cursor, to);
-            return new Step(cursor, _ -> put.run());
+            return new Step(cursor, refusingShapes(scalar, cursor, to, put));
         }
         if (rest.isEmpty()) {
             to.beginRecord();
@@ -105,6 +129,58 @@ final class ColumnarMatcher {
         }
         Step member = step(rest, to, onNull);
         return new Step(field.open(List.of(member.cursor())), member.copy());
+    }
+
+    /** GeoParquet begins a shape with its byte order, 0 or 1, and no text of an array or a tuple begins so. */
+    private static IntConsumer refusingShapes(ColumnarField field, FieldCursor in, TypedInput to, Runnable put) {
+        DataType type = TypeTraits.plain(to.type());
+        if (field.kind() != ColumnarKind.BYTES
+                || !(type instanceof ArrayType || type instanceof TupleType || type.equals(VariantType.GEOMETRY))) {
+            return _ -> put.run();
+        }
+        return _ -> {
+            if (in.length > 0 && (in.bytes[in.from] & ~1) == 0) {
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Field " + field.name()
+                        + " holds shapes in well-known"
+                        + " binary (WKB), which is not supported. Write them as tuples and lists or as WKT; ClickHouse does"
+                        + " the former with output_format_parquet_geometadata = 0");
+            }
+            put.run();
+        };
+    }
+
+    private static boolean isSchemaless(ColumnarField field, TypedInput to) {
+        return TypeTraits.plain(to.type()) instanceof SchemalessType && field.kind() != ColumnarKind.NULL
+                && field.kind() != ColumnarKind.UNION;
+    }
+
+    private Step schemaless(ColumnarField field, boolean isBranch, TypedInput to) {
+        DataType type = SchemalessValue.typeFor(field, isBranch, (SchemalessType) TypeTraits.plain(to.type()));
+        if (type == null) {
+            FieldCursor text = field.open(List.of());
+            return new Step(text,
+                    refusingShapes(field, text, to, () -> to.putValidText(text.bytes, text.from, text.length)));
+        }
+        SchemalessValue value = new SchemalessValue(field.name(), type, to, settings);
+        unfinished.add(value);
+        Step read = presentValue(field, List.of(), value.input(), value.input()::putNull);
+        return new Step(read.cursor(), position -> {
+            read.copy().accept(position);
+            value.end();
+        });
+    }
+
+    private Step union(ColumnarField field, TypedInput to, Runnable onNull) {
+        List<Step> branches = field.children()
+                .stream()
+                .map(branch -> isSchemaless(branch, to) ? orNull(schemaless(branch, true, to), onNull)
+                        : step(List.of(branch), to, onNull))
+                .toList();
+        FieldCursor cursor = field.open(branches.stream().map(Step::cursor).toList());
+        return new Step(cursor,
+                _ -> branches.get(ColumnarBytes.upTo(branches.size() - 1, cursor.bits, "the branch of a union"))
+                        .copy()
+                        .accept(cursor.element(0)));
     }
 
     private Step list(ColumnarField field, List<? extends ColumnarField> rest, TypedInput to) {

@@ -46,7 +46,7 @@ public final class ColumnarRows {
         this.isNullDefault = settings.isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT);
         this.inputs = new TypedInput[schema.size()];
         this.builders = new ColumnBuilder[schema.size()];
-        this.matcher = new ColumnarMatcher(matching, this::countValue);
+        this.matcher = new ColumnarMatcher(matching, settings, this::countValue);
         for (int i = 0; i < inputs.length; i++) {
             Field field = schema.field(i);
             builders[i] = field.type().newBuilder(0);
@@ -71,6 +71,7 @@ public final class ColumnarRows {
     /** Forgets the current file. Call before each one. */
     public void reset() {
         copies.clear();
+        matcher.forget();
         row = 0;
         rowCount = 0;
         uncheckedBytes = 0;
@@ -99,6 +100,7 @@ public final class ColumnarRows {
         while (row == rowCount) {
             Allowance.checkCurrent();
             copies.clear();
+            matcher.forget();
             column = -1;
             row = 0;
             rowCount = file.nextBatch();
@@ -149,7 +151,7 @@ public final class ColumnarRows {
     }
 
     private long sizeBytes() {
-        long total = 0;
+        long total = matcher.unfinishedBytes();
         for (ColumnBuilder builder : builders) {
             total += builder.sizeBytes();
         }

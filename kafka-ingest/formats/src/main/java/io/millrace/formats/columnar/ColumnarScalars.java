@@ -45,7 +45,8 @@ final class ColumnarScalars {
             case FIXED_BYTES -> fixed;
             case UUID_BYTES -> isString ? () -> putUuidText(in, to) : fixed;
             case NULL -> to::putNull;
-            case LIST, RECORD, UNSUPPORTED -> throw ColumnarBytes.unsupported("The type of field " + field.name());
+            case LIST, RECORD, UNION, UNSUPPORTED ->
+                throw ColumnarBytes.unsupported("The type of field " + field.name());
         };
     }
 

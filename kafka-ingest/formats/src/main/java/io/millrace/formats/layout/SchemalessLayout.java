@@ -7,11 +7,15 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.string.StringType;
 import java.time.ZoneOffset;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -48,10 +52,10 @@ public final class SchemalessLayout {
 
     private SchemalessLayout() {}
 
-    private static boolean lacksLayout(DataType column, boolean readsAvro) {
-        return TypeTraits.contains(column, type -> readsAvro && type instanceof VariantType variant
-                ? variant.members().stream().anyMatch(member -> lacksLayout(member, true))
-                : type instanceof SchemalessType);
+    private static boolean lacksLayout(DataType column, Predicate<DataType> isTaken) {
+        return TypeTraits.contains(column, type -> type instanceof SchemalessType && (!isTaken.test(type)
+                || type instanceof VariantType variant
+                        && variant.members().stream().anyMatch(member -> lacksLayout(member, isTaken))));
     }
 
     /** Of the number that names the type of a row in the flattened version. */
@@ -61,12 +65,18 @@ public final class SchemalessLayout {
 
     /** @throws UserException ILLEGAL_COLUMN (44) if the format has no layout for the type of a column */
     public static void checkFormat(String format, Schema schema, boolean isInput) {
-        if (!WITH_FIXED_TYPES.matcher(format).matches()) {
+        Matcher family = WITH_FIXED_TYPES.matcher(format);
+        if (!family.matches()) {
             return;
         }
-        boolean readsAvro = isInput && format.regionMatches(true, 0, "Avro", 0, "Avro".length());
+        Predicate<DataType> isTaken = switch (family.group(1).toLowerCase(Locale.ROOT)) {
+            case "parquet", "arrow" -> type -> isInput || type instanceof JsonType;
+            case "orc" -> _ -> isInput;
+            case "avro" -> type -> isInput && type instanceof VariantType;
+            default -> _ -> false;
+        };
         for (Field field : schema.fields()) {
-            if (lacksLayout(field.type(), readsAvro)) {
+            if (lacksLayout(field.type(), isTaken)) {
                 throw new UserException(ErrorCode.ILLEGAL_COLUMN, "The format " + format + " does not support the type "
                         + field.type().text() + " of column " + field.name() + ". Use a String and cast it");
             }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the values of one column of one stripe, in order. */
 final class OrcCursor extends FieldCursor {
-    private static final int MAX_DECIMAL_DIGITS = 38;
+    static final int MAX_DECIMAL_DIGITS = 38;
 
     private final OrcField field;
     private final OrcStream data;
@@ -35,6 +35,7 @@ final class OrcCursor extends FieldCursor {
             case TIMESTAMP -> timestamps(field.file().localTimestamps());
             case TIMESTAMP_INSTANT -> timestamps(new OrcTimestamps("UTC", ZoneOffset.UTC.getRules()));
             case LIST, MAP -> lists();
+            case UNION -> branches();
             case STRUCT -> () -> {};
             default -> throw ColumnarBytes.unsupported("The type " + field.stored() + " of field " + field.name());
         };
@@ -96,6 +97,12 @@ final class OrcCursor extends FieldCursor {
     private Runnable lists() {
         OrcRuns lengths = runs(stream(OrcProto.Stream.Kind.LENGTH), false);
         return () -> elementCount = ColumnarBytes.upTo(Integer.MAX_VALUE, lengths.next(), "the length of a list");
+    }
+
+    private Runnable branches() {
+        OrcRuns tags = new OrcRuns(data, OrcRuns.Encoding.BYTES, false);
+        elementCount = 1;
+        return () -> bits = tags.next() & 0xFF;
     }
 
     private Runnable strings() {

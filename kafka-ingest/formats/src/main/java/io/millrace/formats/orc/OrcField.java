@@ -14,6 +14,7 @@ record OrcField(OrcFile file, int column, String name, OrcProto.Type.Kind stored
         List<OrcField> children) implements ColumnarField {
     static final int DECIMAL256_BYTES = 32;
     private static final int NO_COLUMN = -1;
+    private static final int UNSTATED_SCALE = 18;
 
     /** The record of a key and a value. It has no streams of its own. */
     static OrcField mapEntry(OrcFile file, List<OrcField> keyAndValue) {
@@ -34,8 +35,32 @@ record OrcField(OrcFile file, int column, String name, OrcProto.Type.Kind stored
             case DECIMAL -> ColumnarKind.BIG_ENDIAN_DECIMAL;
             case LIST, MAP -> ColumnarKind.LIST;
             case STRUCT -> ColumnarKind.RECORD;
+            case UNION -> ColumnarKind.UNION;
             default -> ColumnarKind.UNSUPPORTED;
         };
+    }
+
+    /** Each value has a scale of its own; this is the one that all fit. Hive 0.11 states none for decimals. */
+    static int scaleOf(OrcProto.Type type) {
+        return switch (type.getKind()) {
+            case TIMESTAMP, TIMESTAMP_INSTANT -> 9;
+            case DECIMAL -> type.getPrecision() == 0 ? UNSTATED_SCALE : type.getScale();
+            default -> 0;
+        };
+    }
+
+    @Override
+    public int size() {
+        if (stored != OrcProto.Type.Kind.DECIMAL) {
+            return kind == ColumnarKind.SIGNED ? integerBytes() : 0;
+        }
+        int precision = file.type(column).getPrecision();
+        return precision == 0 ? OrcCursor.MAX_DECIMAL_DIGITS : precision;
+    }
+
+    @Override
+    public Marking marking() {
+        return stored == OrcProto.Type.Kind.MAP ? Marking.MAP : Marking.NONE;
     }
 
     /** ORC has no unsigned integers and no Decimal256. ClickHouse stores their bits in signed integers and in binary strings. */

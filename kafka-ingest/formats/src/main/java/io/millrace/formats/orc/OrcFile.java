@@ -169,8 +169,12 @@ public final class OrcFile implements ColumnarFile {
         for (int i = 0; i < childCount; i++) {
             children.add(field(i < names.size() ? names.get(i) : name, type.getSubtypes(i), depth + 1));
         }
-        return new OrcField(this, column, name, type.getKind(), OrcField.kindOf(type), 0,
+        return new OrcField(this, column, name, type.getKind(), OrcField.kindOf(type), OrcField.scaleOf(type),
                 isMap ? List.of(OrcField.mapEntry(this, children)) : children);
+    }
+
+    OrcProto.Type type(int column) {
+        return footer.getTypes(column);
     }
 
     OrcCursor openCursor(OrcField field) {

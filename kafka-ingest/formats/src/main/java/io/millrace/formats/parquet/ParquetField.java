@@ -6,7 +6,8 @@ import io.millrace.formats.columnar.FieldCursor;
 import java.util.List;
 import java.util.function.Function;
 
-record ParquetField(String name, ColumnarKind kind, int scale, List<ParquetField> children,
+record ParquetField(String name, ColumnarKind kind, int scale, int size, Marking marking,
+        List<ParquetField> children,
         Function<List<FieldCursor>, FieldCursor> opener) implements ColumnarField {
     @Override
     public FieldCursor open(List<FieldCursor> inner) {

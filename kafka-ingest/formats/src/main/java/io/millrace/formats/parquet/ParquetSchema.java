@@ -1,6 +1,7 @@
 package io.millrace.formats.parquet;
 
 import io.millrace.formats.columnar.ColumnarBytes;
+import io.millrace.formats.columnar.ColumnarField.Marking;
 import io.millrace.formats.columnar.ColumnarKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,7 @@ import org.apache.parquet.format.FieldRepetitionType;
 import org.apache.parquet.format.LogicalType;
 import org.apache.parquet.format.SchemaElement;
 import org.apache.parquet.format.TimeUnit;
+import org.apache.parquet.format.Type;
 
 /** Turns the flat schema of a footer into a tree of fields. Used once. */
 final class ParquetSchema {
@@ -41,7 +43,8 @@ final class ParquetSchema {
         for (int i = 0; i < parent.num_children; i++) {
             SchemaElement child = elements.get(next++);
             fields.add(child.repetition_type == FieldRepetitionType.REPEATED
-                    ? list(child.name, field(child, definition + 1, repetition + 1), definition, repetition)
+                    ? list(child.name, Marking.NONE, field(child, definition + 1, repetition + 1), definition,
+                            repetition)
                     : field(child, definition + (child.repetition_type == FieldRepetitionType.OPTIONAL ? 1 : 0),
                             repetition));
         }
@@ -53,30 +56,60 @@ final class ParquetSchema {
         if (element.num_children == 0 && element.isSetType()) {
             int leaf = leafCount++;
             Meaning meaning = meaning(element);
-            return new ParquetField(element.name, meaning.kind(), meaning.scale(), List.of(), _ -> file.openChunk(leaf,
-                    new ParquetValues(element, meaning.kind(), file.budget), definition, repetition));
+            return new ParquetField(element.name, meaning.kind(), meaning.scale(), size(element, meaning.kind()),
+                    Marking.NONE, List.of(), _ -> file.openChunk(leaf,
+                            new ParquetValues(element, meaning.kind(), file.budget), definition, repetition));
         }
         boolean wrapsRepeated = element.num_children == 1
                 && elements.get(next).repetition_type == FieldRepetitionType.REPEATED;
         List<ParquetField> children = children(element, definition, repetition);
         if (!wrapsRepeated || !element.isSetConverted_type() && !element.isSetLogicalType()) {
-            return new ParquetField(element.name, ColumnarKind.RECORD, 0, children,
+            return new ParquetField(element.name, ColumnarKind.RECORD, 0, 0, marking(element), children,
                     inner -> new ParquetGroup(inner, definition, repetition));
         }
         // A list or a map. Old writers repeat the element itself; new ones repeat a group around it.
         ParquetField repeated = children.getFirst().children().getFirst();
         boolean isWrapper = repeated.kind() == ColumnarKind.RECORD && repeated.children().size() == 1
                 && !repeated.name().equals("array") && !repeated.name().equals(element.name + "_tuple");
-        return list(element.name, isWrapper ? repeated.children().getFirst() : repeated, definition, repetition);
+        return list(element.name, marking(element), isWrapper ? repeated.children().getFirst() : repeated, definition,
+                repetition);
     }
 
-    private static ParquetField list(String name, ParquetField element, int definition, int repetition) {
-        return new ParquetField(name, ColumnarKind.LIST, 0, List.of(element),
+    private static ParquetField list(String name, Marking marking, ParquetField element, int definition,
+            int repetition) {
+        return new ParquetField(name, ColumnarKind.LIST, 0, 0, marking, List.of(element),
                 inner -> new ParquetGroup(inner, definition, repetition));
     }
 
+    private static LogicalType logical(SchemaElement element) {
+        return element.isSetLogicalType() ? element.logicalType : new LogicalType();
+    }
+
+    private static Marking marking(SchemaElement group) {
+        boolean isMap = logical(group).isSetMAP() || group.converted_type == ConvertedType.MAP
+                || group.converted_type == ConvertedType.MAP_KEY_VALUE;
+        return isMap ? Marking.MAP : logical(group).isSetVARIANT() ? Marking.VARIANT : Marking.NONE;
+    }
+
+    private static int size(SchemaElement element, ColumnarKind kind) {
+        LogicalType logical = logical(element);
+        if (kind == ColumnarKind.DECIMAL || kind == ColumnarKind.BIG_ENDIAN_DECIMAL) {
+            return logical.isSetDECIMAL() ? logical.getDECIMAL().precision : element.precision;
+        }
+        if (logical.isSetINTEGER()) {
+            return logical.getINTEGER().bitWidth / Byte.SIZE;
+        }
+        return switch (element.converted_type) {
+            case INT_8, UINT_8 -> Byte.BYTES;
+            case INT_16, UINT_16 -> Short.BYTES;
+            case null, default ->
+                element.type == Type.INT32 ? Integer.BYTES
+                        : element.type == Type.INT64 ? Long.BYTES : element.type_length;
+        };
+    }
+
     private static Meaning meaning(SchemaElement element) {
-        LogicalType logical = element.isSetLogicalType() ? element.logicalType : new LogicalType();
+        LogicalType logical = logical(element);
         boolean isDecimal = logical.isSetDECIMAL() || element.converted_type == ConvertedType.DECIMAL;
         int scale = logical.isSetDECIMAL() ? logical.getDECIMAL().scale : element.scale;
         if (logical.isSetUNKNOWN()) {

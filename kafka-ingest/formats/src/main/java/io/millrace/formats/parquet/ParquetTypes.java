@@ -9,6 +9,7 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.BoolType;
@@ -53,6 +54,10 @@ final class ParquetTypes {
         return switch (type) {
             case BoolType _ -> as(Type.BOOLEAN, null, writer::binary);
             case StringType _ -> string();
+            case JsonType _ -> {
+                element.setLogicalType(LogicalType.JSON(new org.apache.parquet.format.JsonType()));
+                yield as(Type.BYTE_ARRAY, ConvertedType.JSON, writer::json);
+            }
             case FixedStringType _ when !settings
                     .isOn(FormatSetting.OUTPUT_FORMAT_PARQUET_FIXED_STRING_AS_FIXED_BYTE_ARRAY) ->
                 string();

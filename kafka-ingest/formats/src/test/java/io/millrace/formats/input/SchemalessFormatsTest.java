@@ -159,7 +159,7 @@ final class SchemalessFormatsTest {
 
     @Test
     void formatsWithFixedTypesNameTheColumn() {
-        for (String format : List.of("Avro", "Protobuf", "MsgPack", "BSONEachRow", "Parquet", "ArrowStream")) {
+        for (String format : List.of("Avro", "Protobuf", "MsgPack", "BSONEachRow")) {
             assertThatThrownBy(() -> write(objects("{}"), format)).hasMessageContainingAll(format, "column x");
             assertThatThrownBy(() -> read("Array(Dynamic)", format, new byte[0])).hasMessageContainingAll(format,
                     "column x");
