@@ -204,6 +204,10 @@ public final class QuerySettings {
     public static final SettingKey<Long> EXTRACT_KEY_VALUE_PAIRS_MAX_PAIRS_PER_ROW = unsigned(
             "extract_key_value_pairs_max_pairs_per_row", 1000,
             "The most pairs that extractKeyValuePairs may find in a row; 0 is no limit.");
+    public static final SettingKey<Boolean> FUNCTION_JSON_VALUE_RETURN_TYPE_ALLOW_NULLABLE = bool(
+            "function_json_value_return_type_allow_nullable", false, "JSON_VALUE gives NULL if it finds no value.");
+    public static final SettingKey<Boolean> FUNCTION_JSON_VALUE_RETURN_TYPE_ALLOW_COMPLEX = bool(
+            "function_json_value_return_type_allow_complex", false, "JSON_VALUE also gives objects and arrays.");
     public static final SettingKey<Boolean> PRINT_PRETTY_TYPE_NAMES = bool("print_pretty_type_names", true,
             "Show each element of a named tuple type on its own line.");
     public static final SettingKey<Boolean> USE_LEGACY_TO_TIME = bool("use_legacy_to_time", false,

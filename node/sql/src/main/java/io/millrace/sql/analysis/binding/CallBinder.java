@@ -16,6 +16,7 @@ import io.millrace.sql.function.tuple.Subcolumn;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.window.WindowFunctions;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -186,6 +187,12 @@ public final class CallBinder {
                         .line() + NearestNames.hint(name, names));
     }
 
+    /** Other functions see only the statement's settings: stored views that set more must go on making the same rows. */
+    private QueryContext contextOf(FunctionDefinition definition) {
+        QueryContext context = analyzer.context();
+        return definition.name().equals("JSON_VALUE") ? context.withSettings(analyzer.clauseSettings()) : context;
+    }
+
     public Bound call(String name, List<Bound> arguments) {
         return call(analyzer.function(name), arguments);
     }
@@ -204,7 +211,7 @@ public final class CallBinder {
                 .toList();
         Resolved resolved;
         try {
-            resolved = FunctionBinder.bind(definition, described, analyzer.context());
+            resolved = FunctionBinder.bind(definition, described, contextOf(definition));
         } catch (UserException e) {
             throw inScope(e);
         }

@@ -1,14 +1,19 @@
 package io.millrace.sql.function.json;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.json.JsonCursor;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.NullableType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.util.List;
@@ -19,7 +24,7 @@ public final class JsonPathFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration registration) {
         JsonFunctions.Plain r = new JsonFunctions.Plain(registration);
-        r.add("JSON_VALUE", (a, c) -> texts("JSON_VALUE", a, JsonPathFunctions::putScalar));
+        r.add("JSON_VALUE", JsonPathFunctions::value);
         r.add("JSON_QUERY", (a, c) -> texts("JSON_QUERY", a, JsonPathFunctions::addToArray));
         r.add("JSON_EXISTS", (a, c) -> {
             Resolved found = texts("JSON_EXISTS", a, (cursor, out) -> { out.put('1'); return true; });
@@ -28,8 +33,26 @@ public final class JsonPathFunctions implements FunctionFamily {
         });
     }
 
-    private static boolean putScalar(JsonCursor cursor, ByteSink out) {
-        if (cursor.kind() == '{' || cursor.kind() == '[') {
+    private static Resolved value(List<Argument> a, FunctionContext c) {
+        boolean takesAll = c.settings().get(QuerySettings.FUNCTION_JSON_VALUE_RETURN_TYPE_ALLOW_COMPLEX);
+        BiPredicate<JsonCursor, ByteSink> put = (cursor, out) -> putValue(cursor, takesAll, out);
+        if (!c.settings().get(QuerySettings.FUNCTION_JSON_VALUE_RETURN_TYPE_ALLOW_NULLABLE)) {
+            return texts("JSON_VALUE", a, put);
+        }
+        JsonPath path = path("JSON_VALUE", a);
+        return new Resolved(new NullableType(StringType.STRING), (columns, n) -> {
+            StringInput json = StringInput.of(columns[0]);
+            JsonCursor cursor = new JsonCursor();
+            byte[] nulls = new byte[n];
+            Column values = Kernels.strings(n,
+                    (row, out) -> nulls[row] = (byte) (cursor.open(json.bytes(), json.start(row), json.end(row))
+                            && path.visit(cursor, put, out) ? 0 : 1));
+            return ColumnShapes.withMask(values, nulls);
+        });
+    }
+
+    private static boolean putValue(JsonCursor cursor, boolean takesAll, ByteSink out) {
+        if (!takesAll && (cursor.kind() == '{' || cursor.kind() == '[')) {
             return false;
         }
         if (cursor.kind() == '"') {
@@ -52,10 +75,14 @@ public final class JsonPathFunctions implements FunctionFamily {
         return false;
     }
 
-    private static Resolved texts(String name, List<Argument> a, BiPredicate<JsonCursor, ByteSink> isEnough) {
+    private static JsonPath path(String name, List<Argument> a) {
         Signatures.count(name, a, 2);
         Signatures.string(name, a, 0);
-        JsonPath path = new JsonPath(name, Signatures.constantString(name, a, 1));
+        return new JsonPath(name, Signatures.constantString(name, a, 1));
+    }
+
+    private static Resolved texts(String name, List<Argument> a, BiPredicate<JsonCursor, ByteSink> isEnough) {
+        JsonPath path = path(name, a);
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput json = StringInput.of(columns[0]);
             JsonCursor cursor = new JsonCursor();
