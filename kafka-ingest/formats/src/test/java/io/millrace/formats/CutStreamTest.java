@@ -1,6 +1,7 @@
 package io.millrace.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.InputFormats;
@@ -22,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -137,6 +139,25 @@ final class CutStreamTest {
         check(format, Golden.DEFAULTS.with("output_format_csv_crlf_end_of_line", "1")
                 .with("output_format_tsv_crlf_end_of_line", "1")
                 .with("input_format_tsv_crlf_end_of_line", "1"));
+    }
+
+    @Test
+    void aQuoteThatIsNeverClosedCostsOnlyItsLine() {
+        Random random = new Random(6);
+        String good = "1,a,[],1,z,1,::,1\n";
+        byte[] body = (good + "2,\"open\n" + good.repeat(5000)).getBytes(StandardCharsets.UTF_8);
+        assertThatThrownBy(() -> stream("CSV", Golden.DEFAULTS, body, random, 900)).hasMessageContaining("never closed")
+                .hasMessageContaining("at row 2");
+        assertThat(stream("CSV", Golden.DEFAULTS.with("input_format_allow_errors_num", "1"), body, random, 900))
+                .hasLineCount(5001);
+    }
+
+    @Test
+    void blankLinesAreTrailingOnlyAtTheEndOfTheWholeBody() {
+        FormatSettings settings = Golden.DEFAULTS.with("input_format_csv_skip_trailing_empty_lines", "1")
+                .with("input_format_csv_allow_variable_number_of_columns", "1");
+        byte[] body = ("1" + "\n".repeat(70_000) + "2\n\n\n").getBytes(StandardCharsets.UTF_8);
+        assertThat(stream("CSV", settings, body, new Random(7), 900)).hasLineCount(70_001);
     }
 
     @ParameterizedTest

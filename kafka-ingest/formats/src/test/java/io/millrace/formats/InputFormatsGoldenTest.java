@@ -20,7 +20,7 @@ final class InputFormatsGoldenTest {
     }
 
     static List<Golden> inputRules() {
-        return Stream.of("input-rules.txt", "wide-and-ip-rules.txt", "differences.txt")
+        return Stream.of("input-rules.txt", "csv-rules.txt", "wide-and-ip-rules.txt", "differences.txt")
                 .flatMap(file -> Golden.load(file).stream())
                 .toList();
     }

@@ -1,6 +1,5 @@
 package io.millrace.formats.input;
 
-import io.millrace.formats.layout.Lines;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
@@ -23,6 +22,10 @@ final class CsvReader extends HeaderedReader {
     private final boolean trim;
     private final boolean detect;
     private final boolean variable;
+    private final boolean hasHeader;
+    private final boolean endsAtCr;
+    private final boolean keepsLeadingBlanks;
+    private final boolean skipsLastLines;
     private final int skipLines;
     private final CsvTuples tuples;
 
@@ -36,6 +39,10 @@ final class CsvReader extends HeaderedReader {
         this.detect = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_DETECT_HEADER);
         this.variable = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_ALLOW_VARIABLE_NUMBER_OF_COLUMNS);
         this.tuples = new CsvTuples(schema, settings);
+        this.hasHeader = names;
+        this.endsAtCr = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_ALLOW_CR_END_OF_LINE);
+        this.keepsLeadingBlanks = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_ALLOW_WHITESPACE_OR_TAB_AS_DELIMITER);
+        this.skipsLastLines = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_SKIP_TRAILING_EMPTY_LINES);
         this.skipLines = settings.count(FormatSetting.INPUT_FORMAT_CSV_SKIP_FIRST_LINES);
     }
 
@@ -45,8 +52,54 @@ final class CsvReader extends HeaderedReader {
     }
 
     @Override
+    boolean isSkippedAtEnd(byte c) {
+        return skipsLastLines && (c == '\n' || c == '\r');
+    }
+
+    @Override
     int start(byte[] b, int p, int end) {
-        return Lines.skip(b, super.start(b, p, end), end, skipLines);
+        int q = super.start(b, p, end);
+        for (int i = 0; i < skipLines && q < end; i++) {
+            q = nextLine(b, q, end);
+        }
+        return q;
+    }
+
+    private int nextLine(byte[] b, int p, int end) {
+        int q = p;
+        while (q < end && b[q] != '\n' && !(b[q] == '\r' && isLineEnd(b, q, end))) {
+            q++;
+        }
+        return lineEnd(b, q, end);
+    }
+
+    @Override
+    int prefix(byte[] b, int p, int end) {
+        try {
+            return super.prefix(b, p, end);
+        } catch (ParseFailure e) {
+            throw withCause(e, b, p, end);
+        }
+    }
+
+    @Override
+    int row(byte[] b, int p, int end, long rowNumber) {
+        try {
+            return super.row(b, p, end, rowNumber);
+        } catch (ParseFailure e) {
+            throw withCause(e, b, p, end);
+        }
+    }
+
+    /** Lines that end with CR look like one line, which may fail in any way. */
+    private ParseFailure withCause(ParseFailure e, byte[] b, int p, int end) {
+        for (int q = p; !endsAtCr && q < end && b[q] != '\n'; q++) {
+            if (b[q] == '\r' && !isLineEnd(b, q, end)) {
+                return e.with(
+                        "If the lines end with a carriage return alone, set input_format_csv_allow_cr_end_of_line = 1");
+            }
+        }
+        return e;
     }
 
     @Override
@@ -56,8 +109,13 @@ final class CsvReader extends HeaderedReader {
         while (true) {
             q = blanks(b, q, end);
             if (q < end) {
+                boolean isBare = !text.isCsvQuote(b[q]);
                 q = blanks(b, text.csv(b, q, end), end);
                 into.add(new String(text.source, text.from, text.length, StandardCharsets.UTF_8));
+                if (hasHeader && isBare && into.getLast().strip().indexOf('\r') >= 0) {
+                    // All rows would be taken for names of unknown columns.
+                    throw new ParseFailure(ErrorCode.INCORRECT_DATA, "A name has a carriage return", q).inHeader();
+                }
             }
             if (q >= end || b[q] != delimiter) {
                 return lineEnd(b, q, end);
@@ -103,21 +161,29 @@ final class CsvReader extends HeaderedReader {
 
     private int blanks(byte[] b, int p, int end) {
         int q = p;
-        while (trim && q < end && (b[q] == ' ' || b[q] == '\t') && b[q] != delimiter) {
+        while (q < end && isBlank(b[q])) {
             q++;
         }
         return q;
     }
 
-    private static int lineEnd(byte[] b, int p, int end) {
+    private boolean isBlank(byte c) {
+        return trim && (c == ' ' || c == '\t') && c != delimiter;
+    }
+
+    private boolean isLineEnd(byte[] b, int p, int end) {
+        return b[p] == '\n' || b[p] == '\r' && (endsAtCr || p + 1 < end && b[p + 1] == '\n');
+    }
+
+    private int lineEnd(byte[] b, int p, int end) {
         if (p >= end) {
             return p;
         }
         if (b[p] == '\n') {
             return p + 1 < end && b[p + 1] == '\r' ? p + 2 : p + 1;
         }
-        if (b[p] == '\r' && p + 1 < end && b[p + 1] == '\n') {
-            return p + 2;
+        if (isLineEnd(b, p, end)) {
+            return p + 1 < end && b[p + 1] == '\n' ? p + 2 : p + 1;
         }
         throw new ParseFailure(ErrorCode.INCORRECT_DATA, "Expected end of line", p);
     }
@@ -127,7 +193,7 @@ final class CsvReader extends HeaderedReader {
         at = p;
         while (!variable && fieldCount() > 1 && at < end) {
             int q = blanks(b, at, end);
-            if (q < end && b[q] != '\n' && !(b[q] == '\r' && q + 1 < end && b[q + 1] == '\n')) {
+            if (q < end && !isLineEnd(b, q, end)) {
                 break;
             }
             at = lineEnd(b, q, end);
@@ -147,12 +213,12 @@ final class CsvReader extends HeaderedReader {
 
     @Override
     int field(int column, boolean last, byte[] b, int p, int end) {
-        int q = blanks(b, p, end);
+        int q = keepsLeadingBlanks && holdsText(column) ? p : blanks(b, p, end);
         if (tuples.width(column) > 1 && isMissing(b, q, end) && hasAllFields(b, end)) {
             return value(column, b, q, end);
         }
         boolean empty = last ? q >= end || b[q] == '\n' || b[q] == '\r' : q < end && b[q] == delimiter;
-        if (empty && emptyAsDefault) {
+        if (empty && emptyAsDefault && !NullableReader.readsEmptyCsv(fields.get(column))) {
             fields.appendOmitted(column);
             return q;
         }
@@ -221,6 +287,6 @@ final class CsvReader extends HeaderedReader {
     /** Quoted fields may hold line feeds, but after an error nobody knows which quotes are which: the next line it is. */
     @Override
     int resync(byte[] b, int rowStart, int p, int end) {
-        return Math.min(end, Lines.indexOfEnd(b, Math.min(p, end), end) + 1);
+        return nextLine(b, Math.min(p, end), end);
     }
 }

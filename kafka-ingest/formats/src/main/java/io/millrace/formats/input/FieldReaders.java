@@ -29,6 +29,7 @@ final class FieldReaders {
     private final ValueReader[] readers;
     private final boolean[] nullAsDefault;
     private final boolean reportOmitted;
+    private final boolean needsNullIfAbsent;
     private BlockBuilder target;
     private @Nullable OmittedMask omitted;
 
@@ -40,6 +41,7 @@ final class FieldReaders {
         this.readers = new ValueReader[schema.size()];
         this.nullAsDefault = new boolean[schema.size()];
         this.reportOmitted = settings.isOn(FormatSetting.INPUT_FORMAT_DEFAULTS_FOR_OMITTED_FIELDS);
+        this.needsNullIfAbsent = settings.isOn(FormatSetting.INPUT_FORMAT_FORCE_NULL_FOR_OMITTED_FIELDS);
         this.target = new BlockBuilder(schema, 0);
         for (int i = 0; i < readers.length; i++) {
             readers[i] = schema.field(i).type().newReader(context, target.column(i));
@@ -79,6 +81,18 @@ final class FieldReaders {
             mask.mark(column, target.column(column).rowCount());
         }
         readers[column].appendDefault();
+    }
+
+    /** For a column that the row before {@code p} has no field for, not even an empty one. */
+    void appendAbsent(int column, int p) {
+        if (needsNullIfAbsent && !schema.field(column).type().isNullable()) {
+            throw new ParseFailure(ErrorCode.TYPE_MISMATCH,
+                    "There is no value for the column " + schema.field(column).name() + ", and its type "
+                            + schema.field(column).type().text()
+                            + " cannot hold NULL, as input_format_force_null_for_omitted_fields = 1 requires",
+                    p);
+        }
+        appendOmitted(column);
     }
 
     /** Takes back the value that the column was given in this row. */

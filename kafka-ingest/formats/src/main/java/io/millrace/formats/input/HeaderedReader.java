@@ -29,6 +29,8 @@ abstract class HeaderedReader extends RowReader {
     private boolean allPresent;
     /** The column whose value was read last, which an error is about; -1 when it is about none. */
     private int reading;
+    /** Text is known to follow the blank lines before this row, so a long run of them is looked at only once. */
+    private long rowAfterBlanks;
 
     HeaderedReader(Schema schema, FormatSettings settings, boolean names, boolean types) {
         super(new FieldReaders(schema, settings));
@@ -77,6 +79,11 @@ abstract class HeaderedReader extends RowReader {
         return false;
     }
 
+    /** Whether the byte is left out if only its like follow it, up to the end of the input. */
+    boolean isSkippedAtEnd(byte c) {
+        return false;
+    }
+
     /** Skips what may stand before a header: a byte order mark, lines to be left out. */
     int start(byte[] b, int p, int end) {
         return ByteOrderMark.skip(b, p, end);
@@ -91,6 +98,7 @@ abstract class HeaderedReader extends RowReader {
     int prefix(byte[] b, int p, int end) {
         int q = start(b, p, end);
         inSchemaOrder();
+        rowAfterBlanks = 0;
         if (names && q < end) {
             List<String> found = new ArrayList<>();
             q = headerLine(b, q, end, found);
@@ -202,6 +210,9 @@ abstract class HeaderedReader extends RowReader {
         try {
             q = headerLine(b, p, end, found);
         } catch (ParseFailure e) {
+            if (e.isCutOff()) {
+                return p;
+            }
             throw e.inHeader();
         }
         joinNames(found, false, q);
@@ -210,7 +221,12 @@ abstract class HeaderedReader extends RowReader {
         }
         inOrderOf(found, q);
         List<String> second = new ArrayList<>();
-        int r = q < end ? headerLine(b, q, end, second) : q;
+        int r;
+        try {
+            r = q < end ? headerLine(b, q, end, second) : q;
+        } catch (ParseFailure e) {
+            return q; // no line of types: it is read as a row, which tells what is wrong with it
+        }
         joinTypes(second);
         boolean isTypes = second.size() == found.size();
         for (int i = 0; isTypes && i < second.size(); i++) {
@@ -256,6 +272,10 @@ abstract class HeaderedReader extends RowReader {
 
     @Override
     int row(byte[] b, int p, int end, long rowNumber) {
+        if (p < end && isSkippedAtEnd(b[p]) && rowNumber >= rowAfterBlanks && isBlankToEnd(b, p, end, rowNumber)) {
+            at = end;
+            return mayContinue ? end : NO_ROW;
+        }
         int from = rowStart(b, p, end, rowNumber);
         if (from == NO_ROW) {
             return NO_ROW;
@@ -270,20 +290,35 @@ abstract class HeaderedReader extends RowReader {
         if (!allPresent) {
             for (int i = 0; i < present.length; i++) {
                 if (!present[i]) {
-                    fields.appendOmitted(i);
+                    fields.appendAbsent(i, from);
                 }
             }
         }
         return q;
     }
 
+    private boolean isBlankToEnd(byte[] b, int p, int end, long rowNumber) {
+        int lineFeeds = 0;
+        int returns = 0;
+        for (int q = p; q < end; q++) {
+            if (!isSkippedAtEnd(b[q])) {
+                rowAfterBlanks = rowNumber + Math.max(lineFeeds, returns);
+                return false;
+            }
+            lineFeeds += b[q] == '\n' ? 1 : 0;
+            returns += b[q] == '\r' ? 1 : 0;
+        }
+        return true;
+    }
+
     private int fields(byte[] b, int p, int end, long rowNumber) {
         int q = p;
         for (int i = 0; i < order.length; i++) {
             if (endsEarly(b, q, end)) {
+                reading = ColumnNames.UNKNOWN;
                 for (int rest = i; rest < order.length; rest++) {
                     if (order[rest] >= 0) {
-                        fields.appendOmitted(order[rest]);
+                        fields.appendAbsent(order[rest], q);
                     }
                 }
                 break;

@@ -78,7 +78,7 @@ final class JsonColumnsReader extends RowReader {
         q = JsonEnvelope.token(closing, b, q, end);
         for (int column = 0; column < present.length; column++) {
             for (int row = 0; !present[column] && row < rowCount; row++) {
-                fields.appendOmitted(column);
+                fields.appendAbsent(column, q);
             }
         }
         return q;

@@ -94,7 +94,7 @@ final class JsonEachRowReader extends RowReader {
         seenCount = 0;
         q = members(b, q, end);
         if (seenCount < readers.length) {
-            fillOmitted();
+            fillOmitted(q);
         }
         return q;
     }
@@ -239,10 +239,10 @@ final class JsonEachRowReader extends RowReader {
         }
     }
 
-    private void fillOmitted() {
+    private void fillOmitted(int p) {
         for (int i = 0; i < readers.length; i++) {
             if (seenInRow[i] != rowSerial) {
-                fields.appendOmitted(i);
+                fields.appendAbsent(i, p);
             }
         }
     }

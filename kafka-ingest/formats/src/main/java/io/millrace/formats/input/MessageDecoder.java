@@ -47,7 +47,7 @@ final class MessageDecoder implements RowDecoder {
                 budget.seen();
                 budget.spend(reader, e, rowNumber);
                 target.truncate(before);
-                p = reader.resync(source, p, e.position(), end);
+                p = reader.resync(source, p, Math.max(p, e.position()), end);
                 continue;
             }
             if (next == RowReader.NO_ROW) {

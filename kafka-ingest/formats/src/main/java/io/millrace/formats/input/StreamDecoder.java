@@ -284,7 +284,7 @@ public final class StreamDecoder {
     /** Waits for twice the bytes; false when that was done before and the failure is still the same. */
     private boolean more(@Nullable ParseFailure e) {
         ParseFailure last = lastFailure;
-        if (e != null && last != null && last.code() == e.code()
+        if (e != null && !e.isCutOff() && last != null && last.code() == e.code()
                 && last.position() - lastStart == e.position() - start) {
             return false;
         }

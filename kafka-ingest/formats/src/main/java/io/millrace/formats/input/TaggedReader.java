@@ -47,7 +47,7 @@ final class TaggedReader extends BinaryRowReader {
         int next = rows.read();
         for (int i = 0; i < fields.size(); i++) {
             if (!rows.isGiven(i)) {
-                fields.appendOmitted(i);
+                fields.appendAbsent(i, p);
             }
         }
         return next;

@@ -46,7 +46,7 @@ final class TskvReader extends RowReader {
         }
         for (int i = 0; i < seenInRow.length; i++) {
             if (Math.abs(seenInRow[i]) != serial) {
-                fields.appendOmitted(i);
+                fields.appendAbsent(i, q - 1);
             }
         }
         return q;

@@ -24,6 +24,7 @@ final class TsvReader extends HeaderedReader {
     private final boolean crlf;
     private final boolean detect;
     private final boolean variable;
+    private final boolean skipsLastLines;
     private final int skipLines;
 
     TsvReader(Schema schema, FormatSettings settings, boolean raw, boolean names, boolean types) {
@@ -35,12 +36,18 @@ final class TsvReader extends HeaderedReader {
         this.crlf = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_CRLF_END_OF_LINE);
         this.detect = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_DETECT_HEADER);
         this.variable = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_ALLOW_VARIABLE_NUMBER_OF_COLUMNS);
+        this.skipsLastLines = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_SKIP_TRAILING_EMPTY_LINES);
         this.skipLines = settings.count(FormatSetting.INPUT_FORMAT_TSV_SKIP_FIRST_LINES);
     }
 
     @Override
     boolean detectsHeader() {
         return detect;
+    }
+
+    @Override
+    boolean isSkippedAtEnd(byte c) {
+        return skipsLastLines && (c == '\n' || crlf && c == '\r');
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.TextEscapes;
 import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.NullableReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -67,7 +68,7 @@ public final class RuleScanner {
         while (last > p && (b[last - 1] == ' ' || b[last - 1] == '\t')) {
             last--;
         }
-        if (last == p) {
+        if (last == p && !NullableReader.readsEmptyCsv(reader)) {
             reader.appendDefault();
             return q;
         }

@@ -11,6 +11,7 @@ public final class FieldText {
     private final boolean singleQuotes;
     private final boolean doubleQuotes;
     private final boolean trim;
+    private final boolean endsAtCr;
     private final ByteSink scratch = new ByteSink(256);
     public byte[] source = scratch.array();
     public int from;
@@ -22,6 +23,7 @@ public final class FieldText {
         this.singleQuotes = settings.isOn(FormatSetting.FORMAT_CSV_ALLOW_SINGLE_QUOTES);
         this.doubleQuotes = settings.isOn(FormatSetting.FORMAT_CSV_ALLOW_DOUBLE_QUOTES);
         this.trim = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_TRIM_WHITESPACES);
+        this.endsAtCr = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_ALLOW_CR_END_OF_LINE);
     }
 
     public byte delimiter() {
@@ -131,16 +133,13 @@ public final class FieldText {
             fromScratch();
             return q + 1;
         }
-        // As in ClickHouse a quote that is never closed ends with the input.
-        scratch.put(b, copied, q - copied);
-        fromScratch();
-        return q;
+        throw ParseFailure.openQuote(b, p, end);
     }
 
     private int csvBare(byte[] b, int p, int end) {
         int q = p;
         while (q < end && b[q] != delimiter && b[q] != '\n'
-                && !(b[q] == '\r' && (q + 1 >= end || b[q + 1] == '\n'))) {
+                && !(b[q] == '\r' && (endsAtCr || q + 1 >= end || b[q + 1] == '\n'))) {
             q++;
         }
         int last = q;

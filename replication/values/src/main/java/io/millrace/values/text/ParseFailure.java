@@ -16,19 +16,22 @@ public final class ParseFailure extends RuntimeException {
     /** Where in the buffer reading stopped. */
     private final int position;
     private final boolean ofRow;
+    private final boolean isCutOff;
 
     public ParseFailure(ErrorCode code, String message, int position) {
         // Running out of bytes inside a number is no parse error to ClickHouse.
         this(code, message, position,
                 code != ErrorCode.ATTEMPT_TO_READ_AFTER_EOF && code != ErrorCode.TOO_DEEP_RECURSION
-                        && code != ErrorCode.DECIMAL_OVERFLOW);
+                        && code != ErrorCode.DECIMAL_OVERFLOW,
+                false);
     }
 
-    private ParseFailure(ErrorCode code, String message, int position, boolean ofRow) {
+    private ParseFailure(ErrorCode code, String message, int position, boolean ofRow, boolean isCutOff) {
         super(message, null, false, false);
         this.code = code;
         this.position = position;
         this.ofRow = ofRow;
+        this.isCutOff = isCutOff;
     }
 
     public ErrorCode code() {
@@ -44,13 +47,18 @@ public final class ParseFailure extends RuntimeException {
         return ofRow;
     }
 
+    /** Whether the bytes ended too early, although the position is not their end. */
+    public boolean isCutOff() {
+        return isCutOff;
+    }
+
     public ParseFailure with(String more) {
-        return new ParseFailure(code, getMessage() + ": " + more, position, ofRow);
+        return new ParseFailure(code, getMessage() + ": " + more, position, ofRow, isCutOff);
     }
 
     /** The same, as an error of what stands before the rows. */
     public ParseFailure inHeader() {
-        return new ParseFailure(code, getMessage() + ": (while reading header)", position, false);
+        return new ParseFailure(code, getMessage() + ": (while reading header)", position, false, isCutOff);
     }
 
     public UserException toUser() {
@@ -64,6 +72,13 @@ public final class ParseFailure extends RuntimeException {
         }
         return new ParseFailure(ErrorCode.CANNOT_PARSE_INPUT_ASSERTION_FAILED,
                 message + " before: '" + escaped(shown(b, p, end, SHOWN_BYTES)) + "'", p);
+    }
+
+    /** Its position is that of the quote, so that the lines after it are still read if the row is forgiven. */
+    static ParseFailure openQuote(byte[] b, int p, int end) {
+        return new ParseFailure(ErrorCode.CANNOT_PARSE_QUOTED_STRING,
+                "The quote of a CSV field is never closed: '" + escaped(shown(b, p, end, SHOWN_BYTES)) + "'", p, true,
+                true);
     }
 
     /** Where {@link ReadContext#tellsWhy} is off. */

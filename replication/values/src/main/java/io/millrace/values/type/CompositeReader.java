@@ -45,8 +45,17 @@ public abstract class CompositeReader extends ValueReader {
         // The field may lie in the scratch space that the quoted strings inside it overwrite.
         fieldCopy.clear();
         fieldCopy.put(field.source, field.from, field.length);
-        whole(fieldCopy.array(), 0, fieldCopy.length());
+        try {
+            csvContent(fieldCopy.array(), fieldCopy.length());
+        } catch (ParseFailure e) {
+            throw new ParseFailure(e.code(), String.valueOf(e.getMessage()), q); // its position is in the copy
+        }
         return q;
+    }
+
+    /** Reads all that stands between the quotes of a CSV field. */
+    protected void csvContent(byte[] b, int end) {
+        whole(b, 0, end);
     }
 
     @Override

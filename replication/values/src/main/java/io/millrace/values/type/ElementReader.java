@@ -27,7 +27,8 @@ public final class ElementReader {
         // The first field of a tuple is for its first element to judge.
         boolean isOneField = !(type.shape() instanceof Shape.OfTuple);
         this.nullCsvAsDefault = isOneField && nullAsDefault;
-        this.emptyCsvAsDefault = isOneField && settings.isOn(FormatSetting.INPUT_FORMAT_CSV_EMPTY_AS_DEFAULT);
+        this.emptyCsvAsDefault = isOneField && settings.isOn(FormatSetting.INPUT_FORMAT_CSV_EMPTY_AS_DEFAULT)
+                && !NullableReader.readsEmptyCsv(reader);
         this.csvNull = ByteText.encode(settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION));
     }
 

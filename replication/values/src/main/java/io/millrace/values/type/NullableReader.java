@@ -20,6 +20,7 @@ public final class NullableReader extends ValueReader {
     private final byte[] tsvNull;
     private final byte[] csvNull;
     private final boolean emptyCsvIsNull;
+    private final boolean emptyCsvIsText;
     private final boolean emptyTsvIsNull;
 
     NullableReader(ReadContext context, ColumnBuilder to, ValueReader inner) {
@@ -29,6 +30,8 @@ public final class NullableReader extends ValueReader {
         this.tsvNull = ByteText.encode(s.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION));
         this.csvNull = ByteText.encode(s.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION));
         this.emptyCsvIsNull = s.isOn(FormatSetting.INPUT_FORMAT_CSV_EMPTY_AS_DEFAULT);
+        this.emptyCsvIsText = s.isOn(FormatSetting.INPUT_FORMAT_CSV_MISSING_NULLABLE_AS_EMPTY_STRING)
+                && csvNull.length > 0 && inner.typeName().equals("String");
         this.emptyTsvIsNull = s.isOn(FormatSetting.INPUT_FORMAT_TSV_EMPTY_AS_DEFAULT);
     }
 
@@ -116,8 +119,12 @@ public final class NullableReader extends ValueReader {
 
     @Override
     public int csv(byte[] b, int p, int end) {
-        int q = FieldText.after(csvNull, b, p, end);
         byte delimiter = context.field.delimiter();
+        if (emptyCsvIsText && endsCsv(b, p, end, delimiter)) {
+            inner.whole(b, p, p);
+            return value(p);
+        }
+        int q = FieldText.after(csvNull, b, p, end);
         boolean found = q >= 0 && endsCsv(b, q, end, delimiter);
         if (!found && emptyCsvIsNull && endsCsv(b, p, end, delimiter)) {
             q = p;
@@ -128,6 +135,11 @@ public final class NullableReader extends ValueReader {
             return q;
         }
         return value(inner.csv(b, p, end));
+    }
+
+    /** Whether an empty CSV field is a value for the reader, an empty string, where others take it for a missing one. */
+    public static boolean readsEmptyCsv(ValueReader reader) {
+        return reader instanceof NullableReader nullable && nullable.emptyCsvIsText;
     }
 
     public static boolean endsCsv(byte[] b, int p, int end, byte delimiter) {

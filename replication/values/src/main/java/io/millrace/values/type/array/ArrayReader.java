@@ -14,12 +14,14 @@ import io.millrace.values.type.ElementReader;
 /** Arrays in brackets, elements as JSON or as SQL literals. */
 final class ArrayReader extends CompositeReader {
     private final ElementReader element;
+    private final boolean nestsCsv;
     private ArrayColumnBuilder rows;
 
     ArrayReader(ReadContext context, ArrayColumnBuilder to, ArrayType type) {
         super(context, to, type);
         this.rows = to;
         this.element = new ElementReader(type.element(), context, to.elements());
+        this.nestsCsv = context.settings.isOn(FormatSetting.INPUT_FORMAT_CSV_ARRAYS_AS_NESTED_CSV);
     }
 
     @Override
@@ -52,9 +54,7 @@ final class ArrayReader extends CompositeReader {
         while (q < end && b[q] != ']') {
             if (!first) {
                 if (b[q] != ',') {
-                    throw cannot("Cannot read array from text, expected comma or end of array, found '"
-                            + (char) (b[q] & 0xFF)
-                            + "'", q);
+                    throw noComma(b, q);
                 }
                 q = JsonScan.skipSpace(b, q + 1, end);
                 // A comma may stand before the closing bracket.
@@ -70,6 +70,29 @@ final class ArrayReader extends CompositeReader {
         return q;
     }
 
+    /** The field's quotes may stand in place of the brackets. */
+    @Override
+    protected void csvContent(byte[] b, int end) {
+        boolean hasBrackets = end > 0 && b[0] == '[';
+        if (end == 0 || hasBrackets && !nestsCsv) {
+            whole(b, 0, end);
+            return;
+        }
+        if (hasBrackets && b[end - 1] != ']') {
+            throw ParseFailure.expected("]", b, end, end);
+        }
+        int last = hasBrackets ? end - 1 : end;
+        int q = JsonScan.skipSpace(b, hasBrackets ? 1 : 0, last);
+        while (q < last) {
+            q = JsonScan.skipSpace(b, nestsCsv ? element.csv(b, q, last) : element.quoted(b, q, last), last);
+            if (q < last && b[q] != ',') {
+                throw noComma(b, q);
+            }
+            q = JsonScan.skipSpace(b, Math.min(last, q + 1), last);
+        }
+        rows.endRow();
+    }
+
     @Override
     public int binary(byte[] b, int p, int end) {
         long at = BinaryScan.varint(b, p, end);
@@ -83,6 +106,11 @@ final class ArrayReader extends CompositeReader {
         }
         rows.endRow();
         return q;
+    }
+
+    private static ParseFailure noComma(byte[] b, int p) {
+        return cannot(
+                "Cannot read array from text, expected comma or end of array, found '" + (char) (b[p] & 0xFF) + "'", p);
     }
 
     private static ParseFailure cannot(String message, int p) {
