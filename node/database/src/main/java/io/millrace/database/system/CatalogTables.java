@@ -150,8 +150,13 @@ final class CatalogTables {
         sink.row(t.database(), t.name().name(), t.uuid(), t.engineName(), 0, RowSink.lazy(() -> shown.line(t)),
                 RowSink.lazy(() -> shown.engineFull(t)),
                 RowSink.lazy(() -> t.query().map(ShownStatements::line).orElse("")),
-                key(node, t, d -> text(d.partitionKey())), key(node, t, d -> list(d.sortingKey())),
-                key(node, t, d -> list(d.primaryKey())), text(t.storage().sampleBy()),
+                key(node, t, d -> partitionKey(t.storage().partitionBy(), d)),
+                key(node, t, d -> orderKey(t.storage().orderBy(), d.sortingKey())),
+                key(node, t,
+                        d -> orderKey(
+                                t.storage().primaryKey() != null ? t.storage().primaryKey() : t.storage().orderBy(),
+                                d.primaryKey())),
+                text(t.storage().sampleBy()),
                 RowSink.lazy(() -> node.size(t).map(NodeFacts.RowsAndBytes::rows)),
                 RowSink.lazy(() -> node.size(t).map(NodeFacts.RowsAndBytes::bytes)), t.comment(), t.schemaVersion(),
                 RowSink.lazy(() -> node.reasonNotUsable(t).orElse("")),
@@ -166,6 +171,21 @@ final class CatalogTables {
 
     private static Object key(NodeFacts node, TableEntry t, Function<TableDefinition, String> text) {
         return t.kind().isView() ? "" : RowSink.lazy(() -> node.definition(t).map(text).orElse(""));
+    }
+
+    private static String partitionKey(DdlStatement.@Nullable Key written, TableDefinition table) {
+        return written == null ? text(table.partitionKey()) : switch (written.form()) {
+            case BARE -> list(written.expressions());
+            case PARENTHESES -> "(" + list(written.expressions()) + ")";
+            case TUPLE -> "tuple(" + list(written.expressions()) + ")";
+        };
+    }
+
+    /** As in ClickHouse, parentheses stay only around a single expression. */
+    private static String orderKey(DdlStatement.@Nullable Key written, List<Expression> key) {
+        boolean isEnclosed = written != null && written.form() == DdlStatement.KeyForm.PARENTHESES && key.size() == 1
+                && !written.elements().stream().allMatch(DdlStatement.KeyElement::descending);
+        return isEnclosed ? "(" + list(key) + ")" : list(key);
     }
 
     private static Object sumOfParts(NodeFacts node, TableEntry t, ToLongFunction<VisiblePart> of) {

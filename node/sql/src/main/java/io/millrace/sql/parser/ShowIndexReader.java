@@ -30,7 +30,8 @@ final class ShowIndexReader {
                     SELECT 'PRIMARY' AS key_name, toUInt64(n) AS seq_in_index, pk_col, toNullable('A') AS collation,
                         'PRIMARY' AS index_type, '' AS expression
                     FROM (
-                        SELECT splitByString(', ', primary_key) AS elements FROM system.tables
+                        SELECT splitByString(', ', replaceRegexpOne(primary_key, '^[(]([^()]*)[)]$', '\\\\1')) AS elements
+                        FROM system.tables
                         WHERE database = %1$s AND name = %2$s AND primary_key != '')
                     ARRAY JOIN elements AS pk_col, arrayEnumerate(elements) AS n
                     UNION ALL
