@@ -52,6 +52,9 @@ final class PreviousRelease {
     private static final Pattern BETWEEN_WORDS = Pattern.compile("\\W+");
     /** Time is also a usual name of a column or an element. A type is the last word before a comma, a bracket or the end. */
     private static final Pattern TIME_AS_NAME = Pattern.compile("(?i)\\btime\\b(?!\\s*([,()]|$))");
+    /** New spellings of old types, which the list of names in lower case cannot tell. */
+    private static final Pattern NEW_SPELLING = Pattern
+            .compile("(?i)\\b(NATIONAL +CHAR\\w*|LARGE +OBJECT|BINARY +VARYING|(?!(?-i:Enum))enum(?= *\\())");
     private static final Set<String> NEW_OUTBOX_COLUMNS = Set.of("restamped_messages", "last_restamped");
     private static final int FORMAT_ARGUMENT = 3;
 
@@ -94,7 +97,7 @@ final class PreviousRelease {
                     .map(assignment -> "SET of key column " + assignment.column() + " in a TTL");
             case Setting setting -> setting(setting.name(), setting.value());
             case DictionaryClauses dictionary -> dictionary(dictionary);
-            case TypeName type -> words(type.name());
+            case TypeName type -> Stream.concat(words(type.name()), spellings(type.toString()));
             case Expression.FunctionCall call -> Stream.concat(call(call), timeArguments(call));
             // The expressions of a table are stored with the brackets.
             case Expression.Identifier name when BareCalls.callOf(name).isPresent()
@@ -173,7 +176,8 @@ final class PreviousRelease {
                         .stream()
                         .skip(name.startsWith("JSONExtract") ? Math.max(0, call.arguments().size() - 1) : 0) // the path
                         .flatMap(argument -> argument.withoutAlias() instanceof Literal.StringLiteral text
-                                ? Stream.concat(words(text.value()), format(text.value()))
+                                ? Stream.of(words(text.value()), spellings(text.value()), format(text.value()))
+                                        .flatMap(found -> found)
                                 : Stream.empty());
     }
 
@@ -214,6 +218,10 @@ final class PreviousRelease {
                             ? Stream.of("the function " + word)
                             : Stream.empty();
                 });
+    }
+
+    private static Stream<String> spellings(String type) {
+        return NEW_SPELLING.matcher(type).results().map(found -> "the type " + found.group());
     }
 
     private Stream<String> format(String name) {

@@ -43,6 +43,9 @@ final class PreviousReleaseTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             ALTER TABLE t MODIFY SETTING kafka_sasl_mechanism = 'aws_msk_iam'                | aws_msk_iam
             CREATE TABLE t (a UInt8) ENGINE = Kafka(c, kafka_sasl_mechanism = AWS_MSK_IAM)   | AWS_MSK_IAM
+            ALTER TABLE t MODIFY COLUMN a ENUM('x')                                          | the type ENUM
+            CREATE VIEW v AS SELECT 'a'::Nullable(NATIONAL CHAR)                             | NATIONAL CHAR
+            CREATE VIEW v AS SELECT CAST('a', 'CHAR LARGE OBJECT')                           | LARGE OBJECT
             ALTER NAMED COLLECTION c SET kafka_sasl_mechanism = 'AWS_MSK_IAM'                | AWS_MSK_IAM
             CREATE VIEW v AS SELECT o.last_restamped != '' AS a FROM system.kafka_outboxes o | last_restamped
             CREATE TABLE t (a UInt8) ENGINE = SharedMergeTree ORDER BY a                     | SharedMergeTree
@@ -66,7 +69,7 @@ final class PreviousReleaseTest {
         "CREATE VIEW v AS SELECT * FROM db.with_parameters(a = 1), system.kafka_outboxes",
         "CREATE TABLE t (d Date, n UInt8) ORDER BY d TTL d GROUP BY d SET n = sum(n)",
         "CREATE VIEW v AS SELECT toTime(time), JSONExtract(a, 'time', 'Tuple(time DateTime)'), a::Tuple(time UInt8)",
-        "CREATE TABLE t (a DOUBLE PRECISION CODEC(Gorilla, ZSTD(3)), b JSON(max_dynamic_paths = 1)) ENGINE = Log",
+        "CREATE TABLE t (a DOUBLE PRECISION CODEC(Gorilla, ZSTD(3)), e Enum('x'), b JSON(max_dynamic_paths = 1)) ENGINE = Log",
         "CREATE TABLE t (a UInt8) ENGINE = Kafka SETTINGS kafka_sasl_mechanism = 'PLAIN', without_effect = 1"})
     void whatOnlyLooksNewIsNot(String statement) {
         assertThat(PreviousRelease.C662C2A9.lacks(Catalogs.parse(statement))).isEmpty();

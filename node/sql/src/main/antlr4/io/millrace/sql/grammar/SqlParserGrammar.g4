@@ -480,7 +480,10 @@ plainLiteral
 
 // ------------------------------------------------------------------------------------------------------------- types
 
-typeName: typeWord (PRECISION | VARYING | UNSIGNED | SIGNED)? (LPAREN (typeArgument (COMMA typeArgument)* COMMA?)? RPAREN)? (UNSIGNED | SIGNED)?;
+typeName
+    : NATIONAL? typeWord (PRECISION | VARYING | LARGE OBJECT | UNSIGNED | SIGNED)?
+        (LPAREN (typeArgument (COMMA typeArgument)* COMMA?)? RPAREN)? (UNSIGNED | SIGNED)?
+    ;
 
 typeArgument
     : STRING (EQUALS MINUS? NUMBER)? # enumArgument
@@ -511,6 +514,7 @@ typeWord
     | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
     | NATURAL | PASTE | RECURSIVE | STRICT | AT | ESCAPE | SOME | TOP | ZONE | APPEND | DEPENDS | RANDOMIZE
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
+    | LARGE | OBJECT
     ;
 
 // -------------------------------------------------------------------------------------------------------- identifiers
@@ -535,6 +539,7 @@ freeWord
     | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
     | NATURAL | PASTE | RECURSIVE | STRICT | AT | ESCAPE | SOME | TOP | ZONE | APPEND | DEPENDS | RANDOMIZE
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
+    | LARGE | NATIONAL | OBJECT
     ;
 
 clauseWord

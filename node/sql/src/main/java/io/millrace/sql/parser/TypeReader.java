@@ -13,6 +13,8 @@ import io.millrace.sql.syntax.Literal.IntegerLiteral;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import org.antlr.v4.runtime.tree.ParseTree;
 import org.antlr.v4.runtime.tree.TerminalNode;
@@ -24,13 +26,15 @@ final class TypeReader {
 
     static TypeName read(TypeNameContext context) {
         String name = LiteralReader.identifier(context.typeWord().getText());
-        StringBuilder words = new StringBuilder(name);
+        List<String> words = new ArrayList<>();
         for (ParseTree child : context.children) {
-            if (child instanceof TerminalNode word && Character.isLetter(word.getText().charAt(0))) {
-                words.append(' ').append(word.getText());
+            if (child.equals(context.typeWord())) {
+                words.add(name);
+            } else if (child instanceof TerminalNode word && Character.isLetter(word.getText().charAt(0))) {
+                words.add(word.getText());
             }
         }
-        return new TypeName(words.length() == name.length() ? name : words.toString().toUpperCase(Locale.ROOT),
+        return new TypeName(words.size() == 1 ? name : String.join(" ", words).toUpperCase(Locale.ROOT),
                 context.typeArgument().stream().map(argument -> argument(argument, name)).toList());
     }
 

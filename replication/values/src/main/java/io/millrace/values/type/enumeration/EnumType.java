@@ -180,7 +180,7 @@ public final class EnumType implements DataType {
 
     public static List<TypeFamily> families() {
         return Stream.of("Enum8", "Enum16", "Enum")
-                .map(name -> TypeFamily.named(name, parser -> enumeration(parser, name)))
+                .map(name -> new TypeFamily(List.of(name), name.equals("Enum"), parser -> enumeration(parser, name)))
                 .toList();
     }
 

@@ -105,7 +105,7 @@ public enum NumberType implements DataType {
 
     public static List<TypeFamily> families() {
         return Stream.concat(Stream.of(values()).map(TypeFamily::of), Stream.of(
-                TypeFamily.anyCase(parser -> integer(parser, INT8, UINT8), "TINYINT", "INT1"),
+                TypeFamily.anyCase(parser -> integer(parser, INT8, UINT8), "TINYINT", "INT1", "BYTE"),
                 TypeFamily.anyCase(parser -> integer(parser, INT16, UINT16), "SMALLINT", "INT2"),
                 TypeFamily.anyCase(parser -> integer(parser, INT32, UINT32), "INT", "INTEGER", "MEDIUMINT", "INT4"),
                 TypeFamily.anyCase(parser -> integer(parser, INT64, UINT64), "BIGINT"),

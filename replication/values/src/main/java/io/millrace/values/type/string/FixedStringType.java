@@ -53,7 +53,8 @@ public record FixedStringType(int lengthBytes) implements DataType {
 
     public static List<TypeFamily> families() {
         return List.of(TypeFamily.named("FixedString", FixedStringType::read),
-                TypeFamily.anyCase(parser -> parser.peek('(') ? read(parser) : StringType.STRING, "BINARY"));
+                TypeFamily.anyCase(parser -> !StringType.hasNoFixedLength(parser) && parser.peek('(') ? read(parser)
+                        : parser.withIgnoredLength(StringType.STRING), "BINARY"));
     }
 
     private static DataType read(DataTypeParser parser) {
