@@ -191,7 +191,8 @@ final class TimeOverflowTest {
     @Test
     void typedPathsAreCheckedAndAVariantTakesAMemberThatFits() {
         assertThatThrownBy(() -> read("JSONEachRow", "JSON(d Date)", utf8("{\"x\":{\"d\":\"1931-07-02\"}}"), STRICT))
-                .hasMessageContaining("1931-07-02");
+                .hasMessageContaining("1931-07-02")
+                .hasMessageContaining(SETTING);
         assertThat(read("CSV", "Variant(Date, Date32)", utf8("1931-07-02"), STRICT)).isEqualTo("1931-07-02");
     }
 
@@ -210,6 +211,12 @@ final class TimeOverflowTest {
     void anArrowTimestampHasItsDayInItsOwnZone(String zone, String type, String expected) {
         byte[] data = written("ArrowStream", "DateTime64(3, '" + zone + "')", "2031-03-09T16:15:00Z");
         assertThat(read("ArrowStream", type, data, STRICT)).isEqualTo(expected);
+    }
+
+    @Test
+    void theTimeZeroIsADateInEveryZone() {
+        byte[] zero = written("ArrowStream", "DateTime64(3, 'America/Lima')", "1970-01-01T00:00:00Z");
+        assertThat(read("ArrowStream", "Date", zero, STRICT)).isEqualTo("1970-01-01");
     }
 
     @Test

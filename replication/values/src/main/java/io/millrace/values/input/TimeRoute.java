@@ -42,9 +42,10 @@ final class TimeRoute {
                 || to == DateType.DATE32 && from instanceof TimeType;
     }
 
+    /** Zero stands for "no time". It always fits, although west of Greenwich its day is the one before 1970. */
     boolean fits(long bits) {
         return isFloat ? fits(Double.longBitsToDouble(bits))
-                : fitting.holds(unit == 1 ? bits : bits / unit) && (isSigned || bits >= 0);
+                : fitting.holds(unit == 1 ? bits : bits / unit) && (isSigned || bits >= 0) || bits == 0;
     }
 
     private boolean fits(double value) {

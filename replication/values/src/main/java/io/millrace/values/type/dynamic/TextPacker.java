@@ -6,6 +6,11 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ReadContext;
+import io.millrace.values.text.TimeOverflow;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.time.TimeGuard;
+import io.millrace.values.type.time.TimeType;
 
 /** Packs text: flattens objects to paths, and infers the types of dynamic values. Owned by one thread. */
 final class TextPacker {
@@ -18,6 +23,7 @@ final class TextPacker {
     private final TypeGuess guesses;
     private final DeclaredPacker declared;
     private final EntrySorter sorter;
+    private final FormatSettings settings;
     private final boolean skipsInvalid;
     /** The current path, behind those of the objects whose arrays hold the current object. */
     private final ByteSink path = new ByteSink(64);
@@ -27,11 +33,18 @@ final class TextPacker {
         // Not the decoder's context: the text itself may lie in its scratch space.
         ReadContext context = new ReadContext(settings);
         this.out = out;
+        this.settings = settings;
         this.tape = new JsonTape(context);
         this.guesses = new TypeGuess(tape, context);
         this.sorter = new EntrySorter(settings);
         this.skipsInvalid = settings.isOn(FormatSetting.TYPE_JSON_SKIP_INVALID_TYPED_PATHS);
         this.declared = new DeclaredPacker(tape, settings, out, this::schemaless);
+    }
+
+    private String advice(DataType type) {
+        return TypeTraits.plain(type) instanceof TimeType time && settings.timeOverflow() == TimeOverflow.THROW
+                ? new TimeGuard(time, settings).advice()
+                : "";
     }
 
     /** Returns the position after the object. */
@@ -126,7 +139,8 @@ final class TextPacker {
         } else if (!declared.tryPack(typed.type(), node)) {
             if (!skipsInvalid) {
                 throw tape.refuse(node,
-                        "does not fit the type " + typed.type().text() + " of the path " + typed.name());
+                        "does not fit the type " + typed.type().text() + " of the path " + typed.name()
+                                + advice(typed.type()));
             }
             out.truncate(start);
         }
