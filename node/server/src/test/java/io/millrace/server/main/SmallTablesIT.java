@@ -39,6 +39,8 @@ final class SmallTablesIT {
                 first.run("ALTER TABLE j DELETE WHERE v = 1 SETTINGS mutations_sync = 2");
                 assertThat(second.ask("SELECT joinGet(j, 'v', 1)")).isEqualTo("0");
                 readsOnlyAllowedUrls(first);
+                second.run(
+                        "CREATE TABLE b ENGINE = AggregatingMergeTree ORDER BY k AS SELECT 1 AS k, groupBitmapState(number) AS ids FROM numbers(50)");
             }
             first.run("DROP TABLE m SYNC", "CREATE TABLE m" + MAP, "INSERT INTO m VALUES (3, 3)",
                     "CREATE TABLE twin" + MAP, "CREATE FUNCTION later AS x -> earlier(x) * 2");
@@ -47,6 +49,9 @@ final class SmallTablesIT {
                 assertThat(late.ask("SELECT later(2)")).as("one function was stored, one is from the log")
                         .isEqualTo("6");
                 assertThat(late.ask("SELECT * FROM twin")).as("the late DROP leaves newer rows").isEqualTo("3\t3");
+                late.run("INSERT INTO b SELECT 1, groupBitmapState(number + 40) FROM numbers(20)",
+                        "OPTIMIZE TABLE b FINAL");
+                assertThat(late.ask("SELECT bitmapCardinality(ids) FROM b")).isEqualTo("60");
                 assertThat(late.ask("SELECT v FROM j ORDER BY k")).isEqualTo("2\n3");
             }
             try (TestNode otherShard = start("n3", "b", zooKeeper)) {

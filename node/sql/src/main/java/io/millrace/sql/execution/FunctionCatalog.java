@@ -19,6 +19,7 @@ public final class FunctionCatalog {
     private static final String AGGREGATES = "Aggregate Functions";
     /** By the last part of the name of a family's package. */
     private static final Map<String, String> CATEGORIES = Map.ofEntries(Map.entry("array", "Arrays"),
+            Map.entry("bitmap", "Bitmap"),
             Map.entry("conversion", "Type Conversion"), Map.entry("geo", "Geo"), Map.entry("hash", "Hash"),
             Map.entry("id", "UUID"), Map.entry("ip", "IP Address"), Map.entry("json", "JSON"),
             Map.entry("logic", "Logical"), Map.entry("map", "Map"), Map.entry("number", "Mathematical"),

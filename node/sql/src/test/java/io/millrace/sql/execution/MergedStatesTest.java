@@ -80,8 +80,9 @@ class MergedStatesTest {
 
     }
 
+    /** groupBitmapOr and its like have no states of their own. */
     static List<String> names() {
-        return AggregateRegistry.builtIn().names();
+        return AggregateRegistry.builtIn().names().stream().filter(name -> !name.matches("groupBitmap.+")).toList();
     }
 
     @ParameterizedTest

@@ -22,6 +22,7 @@ import io.millrace.values.type.state.StateFunctions;
 import io.millrace.values.type.state.StateType;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A suffix that makes one aggregate function of another. */
@@ -159,11 +160,20 @@ public enum Combinator {
         if (inner.types().contains(NothingType.NULL)) {
             return nested; // as in ClickHouse, a function of NULL has no state
         }
+        // groupBitmapOr and its like make a state of the function whose states they take.
+        if (ending(inner.name()) == null && inner.types().size() == 1 && inner.onlyType() instanceof StateType taken
+                && taken.format().layout().equals(nested.layout())) {
+            return new AggregateFunction(taken, nested.layout(), states(nested));
+        }
         // The states of fMerge are those of f.
         AggregateUse owner = ending(inner.name()) == MERGE ? new AggregateUse(MERGE.innerName(inner.name()),
                 inner.parameters(), ((StateType) inner.onlyType()).arguments()) : inner;
         return new AggregateFunction(
                 states.stateType(new AggregateName(owner.name(), owner.parameters()), owner.types()), nested.layout(),
-                () -> new SameStates(nested.newAccumulator(), Accumulator::add, Accumulator::states));
+                states(nested));
+    }
+
+    private static Supplier<Accumulator> states(AggregateFunction nested) {
+        return () -> new SameStates(nested.newAccumulator(), Accumulator::add, Accumulator::states);
     }
 }

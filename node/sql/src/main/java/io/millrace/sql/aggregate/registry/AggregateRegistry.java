@@ -6,6 +6,7 @@ import io.millrace.sql.aggregate.AggregateUse;
 import io.millrace.sql.aggregate.basic.BasicAggregates;
 import io.millrace.sql.aggregate.basic.StatisticAggregates;
 import io.millrace.sql.aggregate.collecting.CollectingAggregates;
+import io.millrace.sql.aggregate.collecting.GroupBitmaps;
 import io.millrace.sql.aggregate.collecting.MappedArrayAggregates;
 import io.millrace.sql.aggregate.collecting.SummaryAggregates;
 import io.millrace.sql.aggregate.combinator.Combinator;
@@ -57,7 +58,8 @@ public final class AggregateRegistry {
         this.isPlain = isPlain;
         Stream.of(BasicAggregates.definitions(), StatisticAggregates.definitions(), CollectingAggregates.definitions(),
                 MappedArrayAggregates.definitions(this::bindUse), QuantileAggregates.definitions(),
-                SequenceAggregates.definitions(), DistributionAggregates.definitions(), SummaryAggregates.definitions())
+                SequenceAggregates.definitions(), DistributionAggregates.definitions(), SummaryAggregates.definitions(),
+                GroupBitmaps.definitions())
                 .flatMap(List::stream)
                 .forEach(this::add);
     }

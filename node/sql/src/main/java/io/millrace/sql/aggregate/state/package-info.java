@@ -49,6 +49,7 @@
  * sequenceMatch, …Count  flag (ignored), u64 count, (T time, u64 conditions)
  * retention              u32 conditions
  * deltaSum               T sum, T first, T last, flag; deltaSumTimestamp has a time after first and after last
+ * groupBitmap            see sql.function.bitmap                                 00 02 01 02
  * groupArrayMoving…      n, running totals of 8 bytes
  *
  * uniqCombined, uniqCombined64, uniqHLL12, uniqTheta    own mark, then as uniq

@@ -9,6 +9,7 @@ import io.millrace.sql.function.array.ArraySplitFunctions;
 import io.millrace.sql.function.array.ArraySumFunctions;
 import io.millrace.sql.function.array.LambdaFunctions;
 import io.millrace.sql.function.array.VectorFunctions;
+import io.millrace.sql.function.bitmap.BitmapFunctions;
 import io.millrace.sql.function.conversion.AccurateCastFunctions;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.function.conversion.ReinterpretFunctions;
@@ -84,6 +85,7 @@ public final class BuiltInFunctions {
             new ArraySplitFunctions(),
             new ArraySumFunctions(),
             new BitFunctions(),
+            new BitmapFunctions(),
             new BucketFunctions(),
             new CalendarFunctions(),
             new ChecksumFunctions(),
