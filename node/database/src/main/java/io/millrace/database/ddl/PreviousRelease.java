@@ -14,7 +14,6 @@ import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
-import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SyntaxTrees;
@@ -55,7 +54,10 @@ final class PreviousRelease {
     /** New spellings of old types, which the list of names in lower case cannot tell. */
     private static final Pattern NEW_SPELLING = Pattern
             .compile("(?i)\\b(NATIONAL +CHAR\\w*|LARGE +OBJECT|BINARY +VARYING|(?!(?-i:Enum))enum(?= *\\())");
-    private static final Set<String> NEW_OUTBOX_COLUMNS = Set.of("restamped_messages", "last_restamped");
+    /** By the name of their system table. */
+    private static final Map<String, Set<String>> NEW_COLUMNS = Map.of(
+            "kafka_outboxes", Set.of("restamped_messages", "last_restamped"),
+            "kafka_consumers", Set.of("num_dates_changed"));
     private static final int FORMAT_ARGUMENT = 3;
 
     /** In lower case, by the heading that they stand under. */
@@ -105,15 +107,19 @@ final class PreviousRelease {
                 Stream.of(name.joined() + " without brackets");
             case FromItem.Function from when from.database() == null ->
                 Stream.concat(unlisted("table function", from.call().name()), merge(from));
-            case FromItem.Table from when from.name().equals(new QualifiedName("system", "kafka_outboxes")) ->
-                SyntaxTrees.nodes(tree)
-                        .flatMap(PreviousRelease::columnName)
-                        .filter(NEW_OUTBOX_COLUMNS::contains)
-                        .map(column -> "the column " + column + " of system.kafka_outboxes");
             case FromItem.Table from when "system".equals(from.name().database()) ->
-                unlisted("system table", from.name().name());
+                systemTable(from.name().name(), tree);
             default -> Stream.empty();
         };
+    }
+
+    private Stream<String> systemTable(String name, Object tree) {
+        Set<String> added = NEW_COLUMNS.get(name);
+        return added == null ? unlisted("system table", name)
+                : SyntaxTrees.nodes(tree)
+                        .flatMap(PreviousRelease::columnName)
+                        .filter(added::contains)
+                        .map(column -> "the column " + column + " of system." + name);
     }
 
     private Stream<String> setting(String name, @Nullable Expression value) {

@@ -48,6 +48,7 @@ final class PreviousReleaseTest {
             CREATE VIEW v AS SELECT CAST('a', 'CHAR LARGE OBJECT')                           | LARGE OBJECT
             ALTER NAMED COLLECTION c SET kafka_sasl_mechanism = 'AWS_MSK_IAM'                | AWS_MSK_IAM
             CREATE VIEW v AS SELECT o.last_restamped != '' AS a FROM system.kafka_outboxes o | last_restamped
+            CREATE VIEW v AS SELECT num_dates_changed FROM system.kafka_consumers            | num_dates_changed
             CREATE TABLE t (a UInt8) ENGINE = SharedMergeTree ORDER BY a                     | SharedMergeTree
             CREATE TABLE t (a UInt8) ENGINE = CoalescingMergeTree ORDER BY a                 | CoalescingMergeTree
             CREATE TABLE t (a UInt8) ENGINE = Merge('d', 'r')                                | the engine Merge
