@@ -3,6 +3,7 @@ package io.millrace.sql.analysis.from;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.function.Structure;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.table.BlockStream;
@@ -15,7 +16,6 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
@@ -24,13 +24,9 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The table function {@code values(['a UInt8, b String',] (1, 'x'), (2, 'y'))}: constants as a table. */
 final class InlineValues {
-    private static final Pattern COLUMN = Pattern.compile("(`[^`]+`|\\S+)\\s+(.+)", Pattern.DOTALL);
-
     private final Analyzer analyzer;
     private final ExpressionBinder binder;
 
@@ -54,7 +50,7 @@ final class InlineValues {
                     "Table function 'values' requires 1 or more arguments");
         }
         List<Field> fields = structured
-                ? structure(((Literal.StringLiteral) arguments.getFirst()).value(), "values",
+                ? Structure.parse(((Literal.StringLiteral) arguments.getFirst()).value(), "values",
                         ErrorCode.CANNOT_EXTRACT_TABLE_STRUCTURE)
                 : inferred(rows);
         if (fields.size() == 1 && TypeTraits.plain(fields.getFirst().type()) instanceof TupleType) {
@@ -62,36 +58,6 @@ final class InlineValues {
             rows.replaceAll(row -> row.size() == 1 ? row : List.of(binder.calls().call("tuple", row)));
         }
         return new Constants("values", new Block(new Schema(fields), columns(fields, rows), rows.size()));
-    }
-
-    /** {@code name type, name type}. */
-    static List<Field> structure(String text, String function, ErrorCode ifMalformed) {
-        List<Field> fields = new ArrayList<>();
-        int depth = 0;
-        boolean quoted = false;
-        int start = 0;
-        for (int i = 0; i <= text.length(); i++) {
-            char ch = i == text.length() ? ',' : text.charAt(i);
-            quoted ^= ch == '\'';
-            depth += quoted ? 0 : ch == '(' ? 1 : ch == ')' ? -1 : 0;
-            if (ch == ',' && depth == 0 && !quoted) {
-                String part = text.substring(start, i).trim();
-                Matcher column = COLUMN.matcher(part);
-                if (!column.matches()) {
-                    throw new UserException(ifMalformed,
-                            "Cannot parse the structure '" + text
-                                    + "' of table function " + function + ": a column needs a name and a type");
-                }
-                String name = column.group(1).replace("`", "");
-                if (name.isEmpty() || fields.stream().anyMatch(field -> field.name().equals(name))) {
-                    throw new UserException(ErrorCode.ILLEGAL_COLUMN,
-                            "Column name '" + name + "' is empty or repeated in table function " + function);
-                }
-                fields.add(new Field(name, DataTypes.parse(column.group(2))));
-                start = i + 1;
-            }
-        }
-        return fields;
     }
 
     private static List<Field> inferred(List<List<Bound>> rows) {

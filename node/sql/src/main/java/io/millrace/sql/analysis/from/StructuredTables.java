@@ -8,6 +8,7 @@ import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Structure;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.table.RandomTable;
@@ -108,7 +109,7 @@ record StructuredTables(ExpressionBinder binder, Expression.FunctionCall call) {
     }
 
     private Schema schema(int position) {
-        return new Schema(InlineValues.structure(text(position), call.name(), ErrorCode.SYNTAX_ERROR));
+        return new Schema(Structure.parse(text(position), call.name(), ErrorCode.SYNTAX_ERROR));
     }
 
     private String text(int position) {

@@ -126,6 +126,7 @@ public final class BuiltInFunctions {
             new RegexpGroupFunctions(),
             new ReinterpretFunctions(),
             new ReplaceFunctions(),
+            new SchemaFunctions(),
             new SearchFunctions(),
             new ServerFunctions(),
             new SimilarityFunctions(),
