@@ -241,8 +241,8 @@ final class DateTimeText {
             if (digits > MAX_UNIX_DIGITS || digits == MAX_UNIX_DIGITS && unix < 0 != isNegative) {
                 throw new ParseFailure(ErrorCode.CANNOT_PARSE_NUMBER, "Overflow while parsing a number", p);
             }
-            // Long whole numbers are finer ticks, as nobody means the year 50000.
-            int extra = withFraction && digits > 10 ? digits - 10 : 0;
+            // As seconds these would be beyond the years 0 to 9999, so they are finer ticks.
+            int extra = withFraction && (unix < ZoneClock.FIRST_SECOND || unix > ZoneClock.LAST_SECOND) ? digits - 10 : 0;
             if (extra > 0) {
                 long unit = Integers.powerOfTen(extra);
                 seconds = Math.floorDiv(unix, unit);
