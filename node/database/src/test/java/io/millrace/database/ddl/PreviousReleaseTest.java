@@ -48,6 +48,13 @@ final class PreviousReleaseTest {
             CREATE VIEW v AS SELECT CAST('a', 'CHAR LARGE OBJECT')                           | LARGE OBJECT
             ALTER NAMED COLLECTION c SET kafka_sasl_mechanism = 'AWS_MSK_IAM'                | AWS_MSK_IAM
             CREATE VIEW v AS SELECT o.last_restamped != '' AS a FROM system.kafka_outboxes o | last_restamped
+            CREATE VIEW v AS SELECT sumArgMax(a, b) FROM t                                   | sumArgMax
+            CREATE TABLE t (a AggregateFunction(sumArgMin, UInt8, UInt8)) ENGINE = Log       | sumArgMin
+            CREATE VIEW v AS SELECT a FROM t WHERE a < CURRENT_DATE                          | CURRENT_DATE without
+            CREATE VIEW v AS SELECT toString(a, zone) FROM t                                 | arguments of toString
+            CREATE VIEW v AS SELECT parseDateTimeInJodaSyntax(a, 'yyyy Z') FROM t            | arguments of parse
+            CREATE VIEW v AS SELECT parseDateTimeBestEffort(a, 3) FROM t                     | arguments of parse
+            CREATE VIEW v AS SELECT dateName('hour', a) FROM t                               | arguments of dateName
             CREATE VIEW v AS SELECT num_dates_changed FROM system.kafka_consumers            | num_dates_changed
             CREATE TABLE t (a UInt8) ENGINE = SharedMergeTree ORDER BY a                     | SharedMergeTree
             CREATE TABLE t (a UInt8) ENGINE = CoalescingMergeTree ORDER BY a                 | CoalescingMergeTree
@@ -67,6 +74,7 @@ final class PreviousReleaseTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"CREATE VIEW v AS WITH (x -> x) AS mine SELECT mine(1), 'AWS_MSK_IAM' AS last_restamped",
+        "CREATE VIEW v AS SELECT toString(a, 'UTC'), parseDateTimeInJodaSyntax(b, 'yyyy''Z'' H'), argMax(a, b) FROM t",
         "CREATE VIEW v AS SELECT * FROM db.with_parameters(a = 1), system.kafka_outboxes",
         "CREATE TABLE t (d Date, n UInt8) ORDER BY d TTL d GROUP BY d SET n = sum(n)",
         "CREATE VIEW v AS SELECT toTime(time), JSONExtract(a, 'time', 'Tuple(time DateTime)'), a::Tuple(time UInt8)",

@@ -242,7 +242,8 @@ final class DateTimeText {
                 throw new ParseFailure(ErrorCode.CANNOT_PARSE_NUMBER, "Overflow while parsing a number", p);
             }
             // As seconds these would be beyond the years 0 to 9999, so they are finer ticks.
-            int extra = withFraction && (unix < ZoneClock.FIRST_SECOND || unix > ZoneClock.LAST_SECOND) ? digits - 10 : 0;
+            int extra = withFraction && (unix < ZoneClock.FIRST_SECOND || unix > ZoneClock.LAST_SECOND) ? digits - 10
+                    : 0;
             if (extra > 0) {
                 long unit = Integers.powerOfTen(extra);
                 seconds = Math.floorDiv(unix, unit);
