@@ -36,6 +36,8 @@ final class ConnectAvroTest {
             int  | io.debezium.time.Time                   | 3601500             | DateTime                | 1970-01-01 01:00:01
             int  | org.apache.kafka.connect.data.Time      | 3601500             | DateTime64(6)           | 1970-01-01 01:00:01.500000
             long | io.debezium.time.MicroTime              | 3601500000          | DateTime64(3)           | 1970-01-01 01:00:01.500
+            long | io.debezium.time.MicroTime              | 3601500000          | Time64(3)               | 01:00:01.500
+            int  | io.debezium.time.Time                   | 3601500             | Nullable(Time)          | 01:00:01
             long | io.debezium.time.NanoTime               | 3601500000000       | DateTime64(3)           | 1970-01-01 01:00:01.500
             long | io.debezium.time.MicroTimestamp         | 1728000001234567    | Int64                   | 1728000001234567
             long | io.debezium.time.MicroTimestamp         | 1728000001234567    | String                  | 1728000001234567""")
@@ -49,6 +51,8 @@ final class ConnectAvroTest {
     @CsvSource(delimiter = '|', textBlock = """
             IsoDate        | 2024-10-04Z                      | Date          | 2024-10-04
             IsoDate        | 2024-10-04Z                      | DateTime      | 2024-10-04 00:00:00
+            IsoTime        | 10:15:30.25Z                     | Time64(3)     | 10:15:30.250
+            ZonedTime      | 10:15:30Z                        | Time          | 10:15:30
             IsoTimestamp   | 2024-10-04T00:00:01.234567Z      | DateTime64(3) | 2024-10-04 00:00:01.234
             ZonedTimestamp | 2024-10-04T02:00:01.234567+02:00 | DateTime64(6) | 2024-10-04 00:00:01.234567""")
     void aTextIsParsed(String name, String text, String column, String expected) {

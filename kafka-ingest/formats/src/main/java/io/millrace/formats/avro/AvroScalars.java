@@ -38,7 +38,7 @@ final class AvroScalars {
         if (type == StringType.STRING && from.logicalType.equals("date")) {
             return in -> to.putDay(in.readInt());
         }
-        int precision = precisionOf(from.logicalType);
+        int precision = precisionOf(from.meaning());
         if (type instanceof TimeOfDayType time) {
             return precision > 0 ? in -> to.putInstant(in.readLong(), precision)
                     : in -> to.putDecimal(in.readLong(), time.scale());
@@ -120,7 +120,8 @@ final class AvroScalars {
                 to.putStored(in.bytes, in.take(length), length);
             };
         }
-        if (from.kind == Kind.STRING && from.connectName.equals(ConnectNames.ISO_DATE) && type instanceof DateType) {
+        if (from.kind == Kind.STRING && ConnectNames.endsWithZ(from.connectName)
+                && (type instanceof DateType || type instanceof TimeOfDayType)) {
             return in -> {
                 int length = in.readLength();
                 int start = in.take(length);

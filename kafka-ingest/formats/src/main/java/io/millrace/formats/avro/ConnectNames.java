@@ -2,10 +2,13 @@ package io.millrace.formats.avro;
 
 /** The names that Kafka Connect and Debezium give their types, in the property {@code connect.name} of a schema. */
 final class ConnectNames {
-    /** A string such as {@code 2024-04-05Z}. */
-    static final String ISO_DATE = "io.debezium.time.IsoDate";
-
     private ConnectNames() {}
+
+    /** Whether it is a date or a time of day as text with the mark of UTC, such as {@code 2024-04-05Z}. */
+    static boolean endsWithZ(String name) {
+        return name.equals("io.debezium.time.IsoDate") || name.equals("io.debezium.time.IsoTime")
+                || name.equals("io.debezium.time.ZonedTime");
+    }
 
     /** The logical type that has the same unit; empty if there is none. Avro itself has no {@code time-nanos}. */
     static String logicalTypeOf(String name) {
