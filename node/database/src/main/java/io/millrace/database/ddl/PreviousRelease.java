@@ -58,6 +58,8 @@ final class PreviousRelease {
     private static final Map<String, Set<String>> NEW_COLUMNS = Map.of(
             "kafka_outboxes", Set.of("restamped_messages", "last_restamped"),
             "kafka_consumers", Set.of("num_dates_changed"));
+    private static final Pattern EDITION = Pattern.compile("(?m)^\\s*edition\\s*=\\s*[\"']");
+    private static final Pattern MAPPED = Pattern.compile("_(key|timestamp|tombstone|headers.*)");
     private static final int FORMAT_ARGUMENT = 3;
 
     /** In lower case, by the heading that they stand under. */
@@ -97,6 +99,8 @@ final class PreviousRelease {
                     .stream()
                     .filter(assignment -> isInKey(assignment.column(), tree))
                     .map(assignment -> "SET of key column " + assignment.column() + " in a TTL");
+            case Setting setting when setting.name().equals("kafka_map_virtual_columns_on_write") ->
+                mappedColumns(tree);
             case Setting setting -> setting(setting.name(), setting.value());
             case DictionaryClauses dictionary -> dictionary(dictionary);
             case TypeName type -> Stream.concat(words(type.name()), spellings(type.toString()));
@@ -133,6 +137,9 @@ final class PreviousRelease {
             case "kafka_format" -> format(text);
             case "kafka_sasl_mechanism" ->
                 text.equalsIgnoreCase("AWS_MSK_IAM") ? Stream.of(name + " = '" + text + "'") : Stream.empty();
+            case "format_schema" -> EDITION.matcher(text).find() ? Stream.of("a Protobuf edition") : Stream.empty();
+            case "function_json_value_return_type_allow_nullable", "function_json_value_return_type_allow_complex" ->
+                Stream.of("the setting " + name);
             default -> unlisted("setting", name)
                     .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));
         };
@@ -159,6 +166,18 @@ final class PreviousRelease {
         boolean hasRegexp = from.call().name().equals("merge")
                 && from.call().arguments().stream().anyMatch(each -> TablePattern.regexpOf(each).isPresent());
         return from.isFinal() || hasRegexp ? Stream.of("merge with REGEXP or FINAL") : Stream.empty();
+    }
+
+    /** The previous release cannot read such a table. */
+    private static Stream<String> mappedColumns(Object tree) {
+        boolean hasMapped = SyntaxTrees.nodes(tree)
+                .anyMatch(node -> node instanceof DdlStatement.ColumnDefinition column
+                        && MAPPED.matcher(column.name()).matches());
+        return SyntaxTrees.nodes(tree)
+                .flatMap(
+                        node -> node instanceof Literal.StringLiteral text ? Stream.of(text.value()) : columnName(node))
+                .filter(format -> hasMapped && InputFormats.hasOneColumn(format))
+                .map(format -> "kafka_map_virtual_columns_on_write with the format " + format);
     }
 
     private Stream<String> arguments(DdlStatement.Engine engine) {

@@ -48,6 +48,9 @@ final class PreviousReleaseTest {
             CREATE VIEW v AS SELECT CAST('a', 'CHAR LARGE OBJECT')                           | LARGE OBJECT
             ALTER NAMED COLLECTION c SET kafka_sasl_mechanism = 'AWS_MSK_IAM'                | AWS_MSK_IAM
             CREATE VIEW v AS SELECT o.last_restamped != '' AS a FROM system.kafka_outboxes o | last_restamped
+            ALTER TABLE t MODIFY SETTING format_schema = 'edition = ''2023''; message M {}'  | edition
+            CREATE VIEW v AS SELECT 1 SETTINGS function_json_value_return_type_allow_complex = 1 | allow_complex
+            CREATE TABLE t (_key String, s String) ENGINE = Kafka(c, kafka_format = RawBLOB) SETTINGS kafka_map_virtual_columns_on_write = 1 | RawBLOB
             CREATE VIEW v AS SELECT sumArgMax(a, b) FROM t                                   | sumArgMax
             CREATE TABLE t (a AggregateFunction(sumArgMin, UInt8, UInt8)) ENGINE = Log       | sumArgMin
             CREATE VIEW v AS SELECT a FROM t WHERE a < CURRENT_DATE                          | CURRENT_DATE without
