@@ -61,6 +61,18 @@ final class StructFieldsTest {
     }
 
     @Test
+    void protobufFollowsNamesThatAreAlike() {
+        FormatSettings range = schema("message M { message R { optional int32 min_x = 1; optional int32 max_x = 2; }"
+                + " optional R t = 1; }");
+        assertThat(reread("Protobuf", range, "Tuple(Int32, Int32)", "(1,2)", "Tuple(maxX Int32, minX Int32)"))
+                .isEqualTo("(2,1)");
+        FormatSettings pairs = schema("message M { message P { optional int32 value = 1; optional int32 name = 2; }"
+                + " repeated P t = 1; }");
+        assertThat(reread("Protobuf", pairs, "Array(Tuple(Int32, Int32))", "[(1,2)]", "Map(Int32, Int32)"))
+                .isEqualTo("{2:1}");
+    }
+
+    @Test
     void capnProtoTakesNoPositionAgainstAName() {
         FormatSettings range = schema("struct M { t @0 :R; struct R { low @0 :Int8; high @1 :Int8; } }");
         assertThat(reread("CapnProto", range, "Tuple(Int8, Int8)", "(1,2)", "Tuple(low Int8, top Int8)"))

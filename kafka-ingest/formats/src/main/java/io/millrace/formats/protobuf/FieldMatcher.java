@@ -6,6 +6,7 @@ import io.millrace.formats.protobuf.schema.ProtoMessage;
 import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.input.FieldOrder;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.DataType;
@@ -216,10 +217,9 @@ final class FieldMatcher {
             long found = names.stream().filter(name -> has(message, name, 0)).count();
             boolean isByName = found >= (isEntry ? 2 : 1);
             if (isByName || message.fields().size() == size) {
-                return nested(field, slot, IntStream.range(0, size)
-                        .mapToObj(i -> new Wanted(isByName ? names.get(i) : message.fields().get(i).name(),
-                                slot.inner(i)))
-                        .toList());
+                List<String> wanted = isByName ? names : fieldsFor(names, isEntry, message);
+                return nested(field, slot,
+                        IntStream.range(0, size).mapToObj(i -> new Wanted(wanted.get(i), slot.inner(i))).toList());
             }
         }
         if (!mayRepeat) {
@@ -227,6 +227,19 @@ final class FieldMatcher {
         }
         return new FieldMatch.Spread(field, slot,
                 IntStream.range(0, size).mapToObj(i -> value(field, slot.inner(i), false)).toList());
+    }
+
+    /** For as many elements as the message has fields: those in their order, unless the names tell another. */
+    private static List<String> fieldsFor(List<String> elements, boolean isEntry, ProtoMessage message) {
+        List<String> fields = message.fields().stream().map(ProtoField::name).toList();
+        if (elements.isEmpty() || FieldOrder.isByPosition(elements, fields)) {
+            return fields;
+        }
+        int[] alike = FieldOrder.byName(elements, fields);
+        return isEntry ? fields.reversed()
+                : IntStream.range(0, alike.length)
+                        .mapToObj(i -> alike[i] < 0 ? elements.get(i) : fields.get(alike[i]))
+                        .toList();
     }
 
     private FieldMatch wellKnown(ProtoField field, ColumnSlot slot) {
