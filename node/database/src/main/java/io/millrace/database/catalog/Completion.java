@@ -67,7 +67,8 @@ public final class Completion {
             case DdlStatement.Undrop s -> new DdlStatement.Undrop(full(s.name()), s.uuid(), null);
             case DdlStatement.Exchange s -> new DdlStatement.Exchange(full(s.left()), full(s.right()), null);
             case DdlStatement.Optimize s ->
-                new DdlStatement.Optimize(full(s.name()), null, s.partition(), s.isFinal(), s.deduplicateBy());
+                new DdlStatement.Optimize(full(s.name()), null, s.partition(), s.isFinal(), s.isCleanup(),
+                        s.deduplicateBy());
             case DdlStatement.AlterTable s -> alter(s);
             case DdlStatement.DeleteFrom s ->
                 new DdlStatement.DeleteFrom(full(s.name()), null, s.partition(), s.where());

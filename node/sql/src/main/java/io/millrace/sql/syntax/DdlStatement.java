@@ -131,12 +131,6 @@ public sealed interface DdlStatement extends Statement {
         public Optimize {
             deduplicateBy = deduplicateBy == null ? null : List.copyOf(deduplicateBy);
         }
-
-        /** Without CLEANUP. */
-        public Optimize(QualifiedName name, @Nullable String cluster, @Nullable PartitionChoice partition,
-                boolean isFinal, @Nullable List<Expression> deduplicateBy) {
-            this(name, cluster, partition, isFinal, false, deduplicateBy);
-        }
     }
 
     record AlterTable(QualifiedName name, @Nullable String cluster, List<AlterAction> actions) implements DdlStatement {

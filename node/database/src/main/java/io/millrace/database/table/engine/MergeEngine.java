@@ -88,6 +88,6 @@ record MergeEngine(TableEntry entry, ServerDefaults server) implements TableEngi
 
     private UserException notWritable() {
         return new UserException(ErrorCode.NOT_IMPLEMENTED, "Method write is not supported by storage Merge: "
-                + entry.name() + ". Insert into one of the tables that it reads");
+                + entry.name() + ". Let inserts and materialized views use one of the tables that it reads");
     }
 }
