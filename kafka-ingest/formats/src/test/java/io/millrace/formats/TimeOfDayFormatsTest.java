@@ -32,7 +32,7 @@ final class TimeOfDayFormatsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"CSV", "TSKV", "Values", "JSONEachRow", "JSONCompactStringsEachRow", "RowBinary", "Native",
-        "Avro", "CapnProto", "MsgPack", "BSONEachRow", "Parquet", "Arrow", "ORC"})
+        "Avro", "Protobuf", "CapnProto", "MsgPack", "BSONEachRow", "Parquet", "Arrow", "ORC"})
     void valuesComeBackAsTheyWere(String format) {
         assertThat(through(format, rows(SCHEMA, ROWS), SCHEMA)).isEqualTo(ROWS);
     }
@@ -45,7 +45,7 @@ final class TimeOfDayFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"JSONEachRow", "Avro", "Protobuf", "MsgPack", "Parquet", "ORC"})
+    @ValueSource(strings = {"JSONEachRow", "Avro", "MsgPack", "Parquet", "ORC"})
     void millisecondsAreNotTakenForSeconds(String format) {
         Block millis = rows(Golden.schema("a Int32"), "45296000\n");
         assertThatThrownBy(() -> through(format, millis, Golden.schema("a Time"))).isInstanceOf(UserException.class)

@@ -13,6 +13,7 @@ import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -115,6 +116,7 @@ final class GeneratedProto {
         return switch (type) {
             case BoolType _ -> "bool";
             case DecimalType _ -> "bytes";
+            case TimeOfDayType _ -> "string";
             case DateTime64Type _ -> "uint64";
             default -> ofShape(type.shape());
         };

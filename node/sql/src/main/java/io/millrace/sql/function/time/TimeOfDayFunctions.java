@@ -7,7 +7,6 @@ import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
-import io.millrace.sql.function.ScalarFunction;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
@@ -38,6 +37,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.LongBinaryOperator;
+import java.util.function.UnaryOperator;
 
 /** Time and Time64: conversions to them, and what comparisons, arithmetic and toHour mean for them. */
 public final class TimeOfDayFunctions implements FunctionFamily {
@@ -62,6 +62,9 @@ public final class TimeOfDayFunctions implements FunctionFamily {
         }
         r.overload("plus", TimeOfDayFunctions::hasTime, (a, c) -> sum("plus", a, 1, c));
         r.overload("minus", TimeOfDayFunctions::hasTime, (a, c) -> sum("minus", a, -1, c));
+        r.overload("modulo", a -> a.size() == 2 && plain(a, 0).equals(TimeOfDayType.TIME),
+                (a, c) -> inSeconds("modulo", a, c));
+        r.overload("toUnixTimestamp", a -> a.size() == 1 && isTime(a, 0), (a, c) -> cast(a, NumberType.UINT32, c));
         for (TimeUnit unit : TimeUnit.values()) {
             shift(r, "add" + unit.title() + "s", unit, 1);
             shift(r, "subtract" + unit.title() + "s", unit, -1);
@@ -137,14 +140,20 @@ public final class TimeOfDayFunctions implements FunctionFamily {
     }
 
     private static Resolved compare(String name, List<Argument> a, FunctionContext c) {
-        ScalarFunction comparison = Objects.requireNonNull(c.functions().find(name)).function();
         if (a.stream().anyMatch(each -> isNumber(each.type()))) {
-            return ArgumentCasts
-                    .casting(type -> type instanceof TimeOfDayType time ? time.asSeconds() : type, comparison)
-                    .resolve(a, c);
+            return inSeconds(name, a, c);
         }
         DataType common = Supertype.of(plain(a, 0), plain(a, 1));
-        return ArgumentCasts.casting(_ -> common, comparison).resolve(a, c);
+        return casting(_ -> common, name, a, c);
+    }
+
+    private static Resolved inSeconds(String name, List<Argument> a, FunctionContext c) {
+        return casting(type -> type instanceof TimeOfDayType time ? time.asSeconds() : type, name, a, c);
+    }
+
+    /** The function of that name, without overloads, on arguments of other types. */
+    private static Resolved casting(UnaryOperator<DataType> target, String name, List<Argument> a, FunctionContext c) {
+        return ArgumentCasts.casting(target, Objects.requireNonNull(c.functions().find(name)).function()).resolve(a, c);
     }
 
     private static Resolved sum(String name, List<Argument> a, int sign, FunctionContext c) {

@@ -3,6 +3,7 @@ package io.millrace.values.type.time;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.Shape;
 import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -18,7 +19,6 @@ import io.millrace.values.type.ValueCast;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
-import io.millrace.values.type.wide.WideIntegerType;
 import java.math.BigDecimal;
 import java.time.ZoneId;
 import java.util.Arrays;
@@ -42,7 +42,7 @@ final class TimeOfDayCasts {
                 return each(column, to, row -> ticksOf(seconds.at(row), to));
             };
         }
-        if (from instanceof DecimalType || from instanceof WideIntegerType) {
+        if (from instanceof DecimalType || from.shape() instanceof Shape.OfWideInteger) {
             return column -> each(column, to, row -> ticksOf(
                     new BigDecimal(WideIntegers.at(column, row, TypeTraits.isSigned(from)), from.scale()), to));
         }

@@ -17,6 +17,7 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.time.TimeType;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -180,7 +181,7 @@ public final class VariantDefinition {
         return column(position, "version", "an integer, a float, a date or a time", type -> {
             DataType plain = TypeTraits.withoutLowCardinality(type);
             return plain.isWholeNumber() || plain instanceof NumberType || plain instanceof BoolType
-                    || TimeType.isTime(plain);
+                    || TimeType.isTime(plain) || plain instanceof TimeOfDayType;
         });
     }
 
