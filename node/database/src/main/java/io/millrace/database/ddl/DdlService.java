@@ -24,6 +24,7 @@ import io.millrace.database.catalog.DroppedTable;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.sql.analysis.binding.ExpressionSubquery;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
@@ -122,8 +123,8 @@ public final class DdlService {
         if (strict.isPresent() && nodesBehind().isEmpty()) {
             return executeOnce(strict.get(), database, timeout, columnsOf);
         }
-        host.check(catalog, step);
-        int formatLevel = requireLevel(complete);
+        boolean isCorrelated = ExpressionSubquery.isCorrelatedIn(() -> host.check(catalog, step));
+        int formatLevel = isCorrelated ? requireLevelFor("a correlated subquery") : requireLevel(complete);
         StatementTerms terms = StatementTerms.of(catalog, complete, step, Instant.now());
         if (!DeadLetterTables.areIn(catalog) && host.needsDeadLetters(step)) {
             DeadLetterTables.statements().forEach(create -> execute(create, database, timeout, columnsOf));
@@ -156,13 +157,13 @@ public final class DdlService {
 
     /** Returns the format level that a syntax tree needs; all nodes have it. */
     private int requireLevel(Object tree) {
-        Optional<String> feature = PreviousRelease.C662C2A9.lacks(tree);
-        if (feature.isEmpty()) {
-            return FormatLevel.PREVIOUS;
-        }
+        return PreviousRelease.C662C2A9.lacks(tree).map(this::requireLevelFor).orElse(FormatLevel.PREVIOUS);
+    }
+
+    private int requireLevelFor(String feature) {
         List<NodeBehind> behind = nodesBehind();
         if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, feature.get()
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, feature
                     + " can be used as soon as all nodes of the cluster understand it. These have to be upgraded first: "
                     + NodeBehind.text(behind));
         }

@@ -128,12 +128,15 @@ final class Cluster implements Ticker {
 
     /** Tables that only remember what they were told. */
     static final class FakeTables implements TableHost {
+        Runnable checking = () -> {};
         final List<Effect> effects = new ArrayList<>();
         @Nullable
         RuntimeException nextFailure;
 
         @Override
-        public void check(Catalog before, CatalogStep step) {}
+        public void check(Catalog before, CatalogStep step) {
+            checking.run();
+        }
 
         @Override
         public TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {

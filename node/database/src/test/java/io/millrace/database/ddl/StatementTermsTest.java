@@ -14,8 +14,15 @@ import io.millrace.database.catalog.CatalogCodec;
 import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.Catalogs;
+import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.Principal;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +77,23 @@ final class StatementTermsTest {
         Expression asMutation = SqlParser.parseExpression("k IN (SELECT k FROM system.not_invented_yet)");
         assertThatThrownBy(() -> a.service.requireLevelOf(List.of(asMutation), List.of()))
                 .hasMessageContaining("old (");
+        String correlated = "SELECT (SELECT number + 1) AS next FROM numbers(1)";
+        Query query = ((Statement.SelectStatement) SqlParser.parse(correlated).statement()).query();
+        a.tables.checking = () -> SelectExecutor.describe(query, QueryContext.builder(Principal.NODE).build(),
+                new TableResolver() {
+                    @Override
+                    public Optional<TableSource> table(String database, String name) {
+                        return Optional.empty();
+                    }
+
+                    @Override
+                    public boolean databaseExists(String database) {
+                        return true;
+                    }
+                });
+        assertThatThrownBy(() -> a.run("CREATE VIEW v (next UInt64) AS " + correlated))
+                .hasMessageStartingWith("a correlated subquery can be used as soon as");
+        a.tables.checking = () -> {};
         a.znodes.multi(List.of(new ZnodeOp.Delete("/nodes/old", Znodes.ANY_VERSION)));
         a.run(msk);
         assertThat(lastLogged().formatLevel()).isEqualTo(FormatLevel.CURRENT);

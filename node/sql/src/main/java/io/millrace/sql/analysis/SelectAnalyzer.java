@@ -313,7 +313,7 @@ final class SelectAnalyzer {
             if (window != null) {
                 return window;
             }
-            if (grouping.needsGroups(s) || isLateUnfolding(s)) {
+            if (grouping.needsGroups(s) || isLateUnfolding(s) || scope.isOuterValue(s)) {
                 return s;
             }
             throw new UserException(ErrorCode.NOT_AN_AGGREGATE, "Column '" + s.name()

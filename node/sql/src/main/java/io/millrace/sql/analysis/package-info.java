@@ -7,7 +7,8 @@
  *
  * <p>This package plans the steps of a SELECT. It uses {@code from}, which uses {@code binding}, which uses {@code scope}.
  *
- * <p>Subqueries of IN and scalar subqueries run during analysis; their results are constants of the plan.
+ * <p>Subqueries of IN and scalar subqueries run during analysis; their results are constants of the plan. A
+ * <em>correlated</em> subquery, which reads values of the query around it, becomes a function of these values instead.
  */
 @NullMarked
 package io.millrace.sql.analysis;

@@ -11,6 +11,7 @@ import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.LimitByNode;
 import io.millrace.sql.plan.LimitNode;
 import io.millrace.sql.plan.OrderColumn;
+import io.millrace.sql.plan.OuterRowsNode;
 import io.millrace.sql.plan.PasteNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
@@ -45,6 +46,7 @@ record StepText(String name, String description, String memory, List<String> act
         return switch (plan) {
             case ScanNode node -> scan(node);
             case ValuesNode _ -> new StepText("ReadFromPreparedSource", "", STREAMS);
+            case OuterRowsNode _ -> new StepText("ReadFromOuterQuery", "", STREAMS);
             case FilterNode node -> new StepText("Filter", "", STREAMS, "Condition: " + text.of(node.condition()));
             case ProjectNode node ->
                 new StepText("Expression", "", STREAMS, "Output: " + text.list(node.expressions()));

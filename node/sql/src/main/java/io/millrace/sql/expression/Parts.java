@@ -3,6 +3,7 @@ package io.millrace.sql.expression;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -51,5 +52,12 @@ public final class Parts {
             visitor.accept(part);
             return false;
         });
+    }
+
+    /** The conditions that AND joins, at any depth. */
+    public static List<Bound> conjuncts(Bound condition) {
+        return condition instanceof Bound.Call call && call.function().name().equals("and")
+                ? call.arguments().stream().flatMap(a -> conjuncts(a).stream()).toList()
+                : List.of(condition);
     }
 }

@@ -3,8 +3,8 @@ package io.millrace.sql.function;
 import io.millrace.values.column.Column;
 
 /**
- * A resolved function over whole columns. Keeps nothing from call to call (but for rowNumberInAllBlocks), so any thread may use
- * it.
+ * A resolved function over whole columns. Keeps nothing from call to call, so any thread may use it. The exceptions, such as
+ * rowNumberInAllBlocks and correlated subqueries, stay on the query's own thread.
  */
 @FunctionalInterface
 public interface Kernel {

@@ -28,7 +28,7 @@ final class HashJoin implements Operator {
 
     private final Run run;
     private final PlanNode heldNode;
-    private final Operator stream;
+    private final PlanNode streamNode;
     private final List<Bound> streamKeys;
     private final List<Bound> heldKeys;
     private final JoinNode.Kind kind;
@@ -46,6 +46,7 @@ final class HashJoin implements Operator {
     private @Nullable ClosestRows closest;
     private long heldBytes;
 
+    private Operator stream;
     private @Nullable Batch current; // of the stream
     private List<Column> currentKeyColumns = List.of();
     private int[] currentKeys = new int[0];
@@ -57,7 +58,7 @@ final class HashJoin implements Operator {
 
     HashJoin(JoinNode node, Run run) {
         boolean swapped = node.kind().isSwapped();
-        PlanNode streamNode = swapped ? node.right() : node.left();
+        this.streamNode = swapped ? node.right() : node.left();
         this.run = run;
         this.heldNode = swapped ? node.left() : node.right();
         this.stream = Operator.open(streamNode, run);
@@ -286,12 +287,29 @@ final class HashJoin implements Operator {
 
     @Override
     public void close() {
+        release();
+        closeStream();
+    }
+
+    void closeStream() {
+        stream.close();
+    }
+
+    /** After {@link #closeStream}: joins the stream anew with the rows that are held. Not for FULL and INNER_ANY, which mark them. */
+    HashJoin restarted() {
+        stream = Operator.open(streamNode, run);
+        current = null;
+        ended = false;
+        return this;
+    }
+
+    /** Gives the memory back. */
+    void release() {
         held = null;
         closest = null;
         current = null;
         heldRows.clear();
         hold(0);
-        stream.close();
     }
 
     /** Puts the columns of both sides in the layout's order. */

@@ -9,6 +9,7 @@ import io.millrace.sql.plan.GroupingNode;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.LimitByNode;
 import io.millrace.sql.plan.LimitNode;
+import io.millrace.sql.plan.OuterRowsNode;
 import io.millrace.sql.plan.PasteNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
@@ -46,7 +47,8 @@ public interface Operator extends AutoCloseable {
             case SetFilterNode node -> new SetFilterOperator(node, run);
             case RecursionNode node -> new RecursionOperator(node, run);
             case PasteNode node -> new PasteOperator(node, run);
-            case JoinNode node -> new HashJoin(node, run);
+            case JoinNode node -> run.join(node);
+            case OuterRowsNode node -> new ValuesOperator(new ValuesNode(node.layout(), run.outerRows()), run);
             case SettingsNode node -> open(node.input(), run.withSettings(node.settings()));
         };
     }

@@ -2,11 +2,14 @@ package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.GroupingNode;
+import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One execution of a plan. Owned by the thread that runs the query. */
@@ -14,14 +17,21 @@ public final class Run {
     private final QueryContext context;
     /** The run that this one is a part of; null at the top. */
     private final @Nullable Run whole;
+    private final @Nullable SubqueryRuns subquery;
     private final IdentityHashMap<GroupingNode, Batch> totals;
     private long rowsBeforeLimit = -1;
 
     public Run(QueryContext context) {
-        this(context, null);
+        this(context, null, null);
     }
 
-    private Run(QueryContext context, @Nullable Run whole) {
+    /** All runs of a correlated subquery. */
+    Run(QueryContext context, SubqueryRuns subquery) {
+        this(context, null, subquery);
+    }
+
+    private Run(QueryContext context, @Nullable Run whole, @Nullable SubqueryRuns subquery) {
+        this.subquery = subquery;
         this.context = context;
         this.whole = whole;
         this.totals = whole == null ? new IdentityHashMap<>() : whole.totals;
@@ -33,7 +43,15 @@ public final class Run {
 
     /** A part of this run under settings of its own. */
     Run withSettings(SettingValues settings) {
-        return new Run(context.withSettings(settings), this);
+        return new Run(context.withSettings(settings), this, subquery);
+    }
+
+    Operator join(JoinNode node) {
+        return subquery == null ? new HashJoin(node, this) : subquery.join(node, this);
+    }
+
+    List<Batch> outerRows() {
+        return Objects.requireNonNull(subquery).asked();
     }
 
     Allowance allowance() {

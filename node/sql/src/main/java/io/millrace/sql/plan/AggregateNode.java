@@ -3,6 +3,7 @@ package io.millrace.sql.plan;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Groups rows by keys. The layout has the keys' slots, then the calls'. Without keys there is one group, also when there are no
@@ -13,5 +14,10 @@ public record AggregateNode(PlanNode input, List<Bound> keys, List<AggregateCall
     public AggregateNode {
         keys = List.copyOf(keys);
         calls = List.copyOf(calls);
+    }
+
+    @Override
+    public List<Bound> expressions() {
+        return Stream.concat(keys.stream(), calls.stream().flatMap(call -> call.arguments().stream())).toList();
     }
 }

@@ -13,4 +13,9 @@ public record ArrayJoinNode(PlanNode input, List<Bound> arrays, Layout layout, b
     public ArrayJoinNode {
         arrays = List.copyOf(arrays);
     }
+
+    @Override
+    public List<Bound> expressions() {
+        return arrays;
+    }
 }

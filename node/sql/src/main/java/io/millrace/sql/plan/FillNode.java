@@ -20,4 +20,9 @@ public record FillNode(PlanNode input, List<Bound.Slot> prefix, List<Bound.Slot>
         axes = List.copyOf(axes);
         interpolations = Map.copyOf(interpolations);
     }
+
+    @Override
+    public List<Bound> expressions() {
+        return List.copyOf(interpolations.values());
+    }
 }

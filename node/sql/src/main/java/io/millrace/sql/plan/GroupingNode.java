@@ -20,4 +20,9 @@ public record GroupingNode(AggregateNode input, List<List<Integer>> sets, List<L
         sets = List.copyOf(sets);
         groupings = List.copyOf(groupings);
     }
+
+    @Override
+    public List<Bound> expressions() {
+        return having == null ? List.of() : List.of(having);
+    }
 }

@@ -3,6 +3,7 @@ package io.millrace.sql.plan;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,5 +57,11 @@ public record JoinNode(PlanNode left, PlanNode right, List<Bound> leftKeys, List
     @Override
     public List<PlanNode> inputs() {
         return List.of(left, right);
+    }
+
+    @Override
+    public List<Bound> expressions() {
+        return Stream.of(leftKeys, rightKeys, Stream.ofNullable(pairCondition).toList(),
+                asof == null ? List.<Bound> of() : List.of(asof.left(), asof.right())).flatMap(List::stream).toList();
     }
 }

@@ -20,4 +20,9 @@ public record WindowNode(PlanNode input, List<OrderColumn> partitionBy, List<Ord
         orderBy = List.copyOf(orderBy);
         calls = List.copyOf(calls);
     }
+
+    @Override
+    public List<Bound> expressions() {
+        return calls.stream().flatMap(call -> call.arguments().stream()).toList();
+    }
 }

@@ -25,6 +25,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
@@ -283,7 +284,18 @@ public final class CallBinder {
         List<Bound> arguments = scope.withoutAggregates("inside another aggregate function",
                 () -> binder.bindAll(written));
         List<Argument> constants = parameters(call.parameters());
-        return aggregate(implementation(canonical), constants, binder.bindAll(call.parameters()), arguments);
+        Bound value = aggregate(implementation(canonical), constants, binder.bindAll(call.parameters()), arguments);
+        return scope.hasOneGroupPerOuterRow() ? nullWithoutRows(canonical, value) : value;
+    }
+
+    /** In a correlated subquery an aggregate of no rows is NULL, as in ClickHouse. A count is 0, as in standard SQL. */
+    private Bound nullWithoutRows(String name, Bound aggregate) {
+        if (name.startsWith("count") || name.startsWith("uniq")
+                || !TypeTraits.asNullable(aggregate.type()).isNullable()) {
+            return aggregate;
+        }
+        Bound hasRows = binder.bind(FunctionCall.of("greater", FunctionCall.of("count"), Literal.IntegerLiteral.of(0)));
+        return call("if", List.of(hasRows, aggregate, binder.bind(Literal.NullLiteral.NULL)));
     }
 
     /** The aggregate function that computes one of this name. */

@@ -203,7 +203,11 @@ public final class ExpressionBinder {
 
     /** The one value of a subquery; NULL when it has no rows. */
     private Bound scalar(Expression.Subquery s) {
-        PlannedQuery planned = analyzer.plan(s.query(), scope);
+        ExpressionSubquery subquery = new ExpressionSubquery(this, s.query());
+        if (subquery.isCorrelated()) {
+            return subquery.scalar();
+        }
+        PlannedQuery planned = subquery.planned();
         Column[] columns = analyzer.run(planned, 1);
         if (columns.length > 1) {
             return row(planned, columns);
@@ -240,7 +244,11 @@ public final class ExpressionBinder {
 
     /** Whether a subquery has rows. */
     Bound exists(Expression.Subquery s) {
-        PlannedQuery planned = analyzer.plan(s.query(), scope);
+        ExpressionSubquery subquery = new ExpressionSubquery(this, s.query());
+        if (subquery.isCorrelated()) {
+            return subquery.exists();
+        }
+        PlannedQuery planned = subquery.planned();
         boolean any = analyzer
                 .run(new PlannedQuery(new LimitNode(planned.node(), 1, 0), planned
                         .outputs(), planned.names()), Long.MAX_VALUE)[0]

@@ -33,9 +33,16 @@ final class Identifiers {
     }
 
     Bound resolve(Expression.Identifier identifier) {
-        Bound found = find(identifier.parts());
+        Bound found = findAnywhere(identifier.parts());
         return found != null ? found
                 : binder.bind(BareCalls.callOf(identifier).orElseThrow(() -> unknown(identifier)));
+    }
+
+    /** As {@link #find}, and at last in the queries around this one. */
+    @Nullable
+    Bound findAnywhere(List<String> parts) {
+        Bound found = find(parts);
+        return found != null ? found : scope.outerValue(parts);
     }
 
     @Nullable
@@ -133,6 +140,10 @@ final class Identifiers {
 
     private UserException unknown(Expression.Identifier identifier) {
         String name = identifier.joined();
+        if (scope.isLateral(identifier.parts())) {
+            return ExpressionBinder.notSupported("a lateral join: the right side of a JOIN reads " + name
+                    + " of the left side. In scope " + scope.line());
+        }
         for (ScopeTable table : scope.from().tables()) {
             if (table.qualifierLength(identifier.parts()) > 0) {
                 return new UserException(ErrorCode.UNKNOWN_IDENTIFIER,

@@ -158,7 +158,7 @@ final class Memberships {
             return s.query();
         }
         if (right instanceof Expression.Identifier i && i.parts().size() <= 2 && scope.parameter(i.joined()) == null
-                && scope.aliasOf(i.joined()) == null && !isColumn(i)) {
+                && scope.aliasOf(i.joined()) == null && !isColumn(i) && !isOuterColumn(i)) {
             // x IN table
             QualifiedName name = i.parts().size() == 2 ? QualifiedName.of(i.parts().get(0), i.parts().get(1))
                     : QualifiedName.of(i.parts().getFirst());
@@ -170,10 +170,18 @@ final class Memberships {
         return null;
     }
 
+    /** A table of that name comes first. */
+    private boolean isOuterColumn(Expression.Identifier identifier) {
+        QualifiedName name = QualifiedName.of(identifier.joined());
+        return scope.commonTable(name.name()) == null && analyzer.context().temporaryTable(name).isEmpty()
+                && analyzer.tables().open(name.inDatabase(analyzer.context().currentDatabase())).isEmpty()
+                && scope.outerValue(identifier.parts()) != null;
+    }
+
     private boolean isColumn(Expression.Identifier identifier) {
         String joined = identifier.joined();
         if (scope.outerNamed(joined) != null
-                || identifier.parts().size() > 1 && binder.identifiers().find(identifier.parts()) != null) {
+                || identifier.parts().size() > 1 && binder.identifiers().findAnywhere(identifier.parts()) != null) {
             return true;
         }
         return scope.from().overlay().containsKey(joined) || scope.from()
@@ -193,7 +201,11 @@ final class Memberships {
     }
 
     private ValueSet subquerySet(List<Bound> values, Query query) {
-        PlannedQuery planned = analyzer.plan(query, scope);
+        ExpressionSubquery subquery = new ExpressionSubquery(binder, query);
+        if (subquery.isCorrelated()) {
+            throw subquery.refusal("after IN; use EXISTS");
+        }
+        PlannedQuery planned = subquery.planned();
         List<DataType> given = planned.outputs().stream().map(Bound.Slot::type).toList();
         boolean tuples = values.size() > 1 && given.size() == 1 && given.getFirst() instanceof TupleType;
         if (given.getFirst() instanceof TupleType t && tuples) {

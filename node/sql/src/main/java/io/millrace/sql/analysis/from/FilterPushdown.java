@@ -3,6 +3,7 @@ package io.millrace.sql.analysis.from;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.Parts;
 import io.millrace.sql.expression.Substitution;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
@@ -32,7 +33,7 @@ record FilterPushdown(ExpressionBinder binder) {
     PlanNode into(PlanNode plan, @Nullable Bound filter) {
         // A materialized view is planned for each block, and a block has no index.
         return filter == null || binder.scope().analyzer().isMaterializedView() ? plan
-                : push(plan, JoinCondition.conjuncts(filter));
+                : push(plan, Parts.conjuncts(filter));
     }
 
     private PlanNode push(PlanNode plan, List<Bound> offered) {
@@ -92,7 +93,7 @@ record FilterPushdown(ExpressionBinder binder) {
     private PlanNode scan(ScanNode node, List<Bound> conditions) {
         ScanRequest before = node.request();
         List<Bound> all = Stream.concat(
-                before.filter().stream().flatMap(filter -> JoinCondition.conjuncts(filter.condition()).stream()),
+                before.filter().stream().flatMap(filter -> Parts.conjuncts(filter.condition()).stream()),
                 conditions.stream()).toList();
         Bound filter = Objects.requireNonNull(JoinCondition.all(all, binder));
         Map<Integer, String> names = node.layout()

@@ -47,7 +47,7 @@ final class JoinAnalyzer {
 
     FromClause analyze(FromItem.Join join) {
         FromClause left = sources.analyze(join.left());
-        FromClause right = sources.analyze(join.right());
+        FromClause right = scope.beside(left, () -> sources.analyze(join.right()));
         Lookups.checkJoin(join, right.only());
         if (join.kind() == FromItem.JoinKind.PASTE) {
             return paste(left, right);

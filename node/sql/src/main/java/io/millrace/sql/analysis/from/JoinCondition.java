@@ -134,7 +134,7 @@ final class JoinCondition {
     }
 
     void add(Bound condition) {
-        for (Bound part : conjuncts(condition)) {
+        for (Bound part : Parts.conjuncts(condition)) {
             if (!addEquality(part)) {
                 (isOf(part, ownsRight) ? onRight : isOf(part, ownsLeft) ? onLeft : onBoth).add(part);
             }
@@ -146,7 +146,7 @@ final class JoinCondition {
      * what is not taken is not lost, and what compares otherwise than keys do may be left out.
      */
     void addFilter(Bound filter, boolean keepsLeft, boolean keepsRight) {
-        for (Bound part : conjuncts(filter)) {
+        for (Bound part : Parts.conjuncts(filter)) {
             if (part.mayThrow() || part.isVolatile()) {
                 continue;
             }
@@ -214,12 +214,6 @@ final class JoinCondition {
     static @Nullable Bound all(List<Bound> conditions, ExpressionBinder binder) {
         return conditions.isEmpty() ? null
                 : conditions.size() == 1 ? conditions.getFirst() : binder.calls().call("and", conditions);
-    }
-
-    static List<Bound> conjuncts(Bound condition) {
-        return condition instanceof Bound.Call call && call.function().name().equals("and")
-                ? call.arguments().stream().flatMap(a -> conjuncts(a).stream()).toList()
-                : List.of(condition);
     }
 
     /** Whether it needs no other columns than the side's. */

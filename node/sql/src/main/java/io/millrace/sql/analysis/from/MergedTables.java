@@ -10,6 +10,7 @@ import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.Parts;
 import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.logic.LogicFunctions;
@@ -197,7 +198,7 @@ final class MergedTables {
                 names.put(slot, analyzer.cast(name, slot.type()));
             }
         }
-        return JoinCondition.conjuncts(filter.replace(names::get))
+        return Parts.conjuncts(filter.replace(names::get))
                 .stream()
                 .filter(part -> !part.isVolatile() && JoinCondition.isOf(part, _ -> false))
                 .anyMatch(part -> {

@@ -51,6 +51,11 @@ public final class SelectScope {
     private @Nullable String line;
     /** A table in the WITH of the outer scope that this one does not see. */
     private @Nullable String hiddenTable;
+    /** Only in the scope between an expression and a subquery in it. */
+    private @Nullable OuterValues outerValues;
+    private boolean isCorrelated;
+    /** The left side of the join whose right side is being analyzed. */
+    private List<ScopeTable> joinedTables = List.of();
 
     public SelectScope(Analyzer analyzer, Query.@Nullable Select select, @Nullable SelectScope outer) {
         this.analyzer = analyzer;
@@ -105,6 +110,53 @@ public final class SelectScope {
         SelectScope inner = new SelectScope(analyzer, null, this);
         inner.hiddenTable = name;
         return inner;
+    }
+
+    /** The scope for a subquery in an expression of this one. */
+    public SelectScope forSubquery(OuterValues values) {
+        SelectScope inner = new SelectScope(analyzer, null, this);
+        inner.outerValues = values;
+        return inner;
+    }
+
+    /** What a name means in the expression around this subquery; null if nothing. A subquery in FROM does not see its own SELECT. */
+    public @Nullable Bound outerValue(List<String> parts) {
+        Bound found = outerValues != null ? outerValues.find(parts) : outer == null ? null : outer.outerValue(parts);
+        isCorrelated |= found instanceof Bound.Slot;
+        return found;
+    }
+
+    /** Whether it is a slot that {@link #outerValue} gave, here or further out. */
+    public boolean isOuterValue(Bound bound) {
+        return outerValues != null && outerValues.valueOf(bound) != null || outer != null && outer.isOuterValue(bound);
+    }
+
+    /** Whether this SELECT has no GROUP BY, and what is bound of it so far depends on an outer row. */
+    public boolean hasOneGroupPerOuterRow() {
+        return isCorrelated && select != null && select.groupBy() == null;
+    }
+
+    /** False for the expressions of a table's definition. */
+    public boolean isOfSelect() {
+        return select != null;
+    }
+
+    /** Runs the analysis of a join's right side. */
+    public FromClause beside(FromClause left, Supplier<FromClause> right) {
+        joinedTables = left.tables();
+        try {
+            return right.get();
+        } finally {
+            joinedTables = List.of();
+        }
+    }
+
+    /** Whether the name is a column of a table that this subquery is joined with. */
+    public boolean isLateral(List<String> parts) {
+        return joinedTables.stream()
+                .anyMatch(t -> t.column(String.join(".", parts.subList(t.qualifierLength(parts), parts.size())))
+                        .isPresent())
+                || outer != null && outer.isLateral(parts);
     }
 
     public void defineViewArgument(String name, Bound.Constant value) {
