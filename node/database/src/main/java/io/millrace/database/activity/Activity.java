@@ -21,6 +21,7 @@ public final class Activity {
     private final Map<String, RunningQuery> running = new ConcurrentHashMap<>();
     private final NewestItems<QueryEvent> log;
     private final AsyncInsertLog asyncInserts;
+    private final IdleLimits idleLimits = new IdleLimits();
     private final Map<ErrorCode, ErrorCount> errors = new ConcurrentHashMap<>();
 
     /** A statement between its start and its end. */
@@ -55,6 +56,10 @@ public final class Activity {
         return asyncInserts;
     }
 
+    public IdleLimits idleLimits() {
+        return idleLimits;
+    }
+
     public int runningCount() {
         return running.size();
     }
@@ -86,7 +91,13 @@ public final class Activity {
         return viewer.equals(owner) || seesAll.test(viewer);
     }
 
-    void add(RunningQuery query) {
+    /** @param maxRunning 0 for no limit */
+    synchronized void add(RunningQuery query, long maxRunning) {
+        if (maxRunning > 0 && running.size() >= maxRunning) {
+            throw new UserException(ErrorCode.TOO_MANY_SIMULTANEOUS_QUERIES,
+                    "Too many simultaneous queries for all users. Current: " + running.size() + ", maximum: "
+                            + maxRunning + " (see " + QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS + ")");
+        }
         if (running.putIfAbsent(query.facts().id(), query) != null) {
             throw new UserException(ErrorCode.QUERY_WITH_SAME_ID_IS_ALREADY_RUNNING,
                     "Query with id = " + query.facts().id() + " is already running");

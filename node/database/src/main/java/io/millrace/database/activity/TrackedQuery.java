@@ -11,6 +11,7 @@ import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.QueryUsage;
 import io.millrace.values.error.UserException;
@@ -61,7 +62,7 @@ public final class TrackedQuery {
         settings = values;
     }
 
-    /** Lists it as running. @throws UserException QUERY_WITH_SAME_ID_IS_ALREADY_RUNNING (216) */
+    /** Lists it as running. @throws UserException QUERY_WITH_SAME_ID_IS_ALREADY_RUNNING (216), TOO_MANY_SIMULTANEOUS_QUERIES (202) */
     public void begin(QueryContext context) {
         Activity.RunningQuery query = new Activity.RunningQuery(facts(), context);
         if (settings.get(QuerySettings.REPLACE_RUNNING_QUERY)) {
@@ -69,7 +70,9 @@ public final class TrackedQuery {
                     .filter(older -> older.facts().user().equals(request.principal().user()))
                     .ifPresent(older -> replace(older, query));
         }
-        activity.add(query);
+        // KILL is how an operator makes room.
+        boolean isKill = parsed != null && parsed.statement() instanceof Statement.Kill;
+        activity.add(query, isKill ? 0 : settings.get(QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS));
         running = query;
     }
 

@@ -69,6 +69,8 @@ public final class StatementRunner implements QueryService {
         this.activity = activity;
         this.meters = new QueryMeters(meters);
         meters.gauge("ClickHouseMetrics_Query", "Running statements.", activity::runningCount);
+        activity.idleLimits().note(config.get().profile());
+        config.get().userProfiles().values().forEach(activity.idleLimits()::note);
     }
 
     @Override
@@ -110,6 +112,8 @@ public final class StatementRunner implements QueryService {
             principal = principal.readOnly("readonly is set for this query");
         }
         principal.require(NeededPrivilege.of(parsed.statement()));
+        SyntaxLimits.check(parsed.statement(), settings);
+        activity.idleLimits().note(settings);
         QueryContext context = context(request, principal, settings, limits);
         life.tracked().settings(RowsResult.settingsOf(context));
         life.begin(parsed.statement(), context);

@@ -1,6 +1,7 @@
 package io.millrace.database.system;
 
 import io.millrace.coordination.member.NodeInfo;
+import io.millrace.database.activity.IdleLimits;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.storage.background.MergeHistory;
 import io.millrace.storage.background.RunningMerge;
@@ -78,7 +79,7 @@ final class DiskTables {
         return policies;
     }
 
-    static RowTable warnings(NodeFacts node) {
+    static RowTable warnings(NodeFacts node, IdleLimits limits) {
         return new RowTable("warnings", """
                 message String
                 message_format_string LowCardinality(String)
@@ -88,6 +89,7 @@ final class DiskTables {
             names(node).flatMap(names -> names.warning().stream())
                     .forEach(message -> sink.row(message, StorageNames.WARNING));
             ShardWarnings.of(node.catalog(), node.shards()).forEach(message -> sink.row(message, ShardWarnings.FORMAT));
+            limits.warnings().forEach(message -> sink.row(message, IdleLimits.FORMAT));
         });
     }
 

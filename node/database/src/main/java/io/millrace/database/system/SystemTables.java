@@ -46,7 +46,7 @@ public final class SystemTables {
                         ServerTables.macros(node), CollectionTable.of(collections),
                         ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(),
                         DiskTables.disks(node, storage.merges()), DiskTables.storagePolicies(node),
-                        DiskTables.warnings(node),
+                        DiskTables.warnings(node, activity.idleLimits()),
                         MergeTreeSettingTable.of("merge_tree_settings", node),
                         MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
         tables.addAll(ActivityTables.of(node, activity, history));

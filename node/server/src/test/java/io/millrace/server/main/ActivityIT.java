@@ -79,6 +79,17 @@ final class ActivityIT {
     }
 
     @Test
+    void aBusyNodeRefusesAllButKill() {
+        String limited = "max_concurrent_queries_for_all_users=1";
+        CompletableFuture<String> endless = send("query_id=b1", "SELECT sum(number) FROM system.numbers");
+        await("SELECT count() FROM system.processes WHERE query_id = 'b1'", "1");
+        assertThat(send(limited, "SELECT 1").join()).startsWith("Code: 202");
+        assertThat(send(limited, "KILL QUERY WHERE query_id = 'b1' SYNC").join()).startsWith("finished");
+        assertThat(endless.join()).startsWith("Code: 394");
+        assertThat(send("max_concurrent_queries_for_all_users=5", "SELECT 1").join()).isEqualTo("1");
+    }
+
+    @Test
     void replacesOnlyTheUsersOwnQuery() {
         String replacing = "query_id=r1&replace_running_query=1&replace_running_query_max_wait_ms=60000";
         CompletableFuture<String> older = send(replacing, "SELECT sum(number) FROM system.numbers");

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A read-only user may change settings, but the limits and the query log of its profile hold. */
 final class ReadOnlyLimitsIT {
     private static final String READER = "user=reader&password=r";
+    private static final String GUARDED = "user=guarded&password=g";
     private static final String SLOW = "user=slow&password=s";
 
     @TempDir
@@ -27,7 +28,10 @@ final class ReadOnlyLimitsIT {
                   reader: {password: r, profile: sized}
                   slow: {password: s, profile: timed}
                   writer: {password: w, profile: writing}
+                  guarded: {password: g, profile: guards}
                 profiles:
+                  default: {max_columns_to_read: 2, max_sessions_for_user: 5}
+                  guards: {readonly: 1, force_primary_key: 1, max_partitions_to_read: 1, max_subquery_depth: 1}
                   sized: {readonly: 1, max_rows_to_read: 1000, max_result_rows: 100}
                   timed: {readonly: 1, max_execution_time: 0.2, max_memory_usage: 5000000}
                   writing: {max_rows_to_read: 1000}
@@ -73,6 +77,42 @@ final class ReadOnlyLimitsIT {
         }
     }
 
+    @Test
+    void guardsHold() throws Exception {
+        node.run("CREATE TABLE keyed (k UInt8) ENGINE = MergeTree PARTITION BY k ORDER BY k",
+                "INSERT INTO keyed VALUES (1), (2)");
+        assertThat(everyWay(GUARDED, "SELECT k FROM keyed", "force_primary_key", "0"))
+                .allMatch(answer -> answer.startsWith("Code: 277"));
+        assertThat(everyWay(GUARDED, "SELECT k FROM keyed WHERE k > 0", "max_partitions_to_read", "-1"))
+                .allMatch(answer -> answer.startsWith("Code: 565"));
+        assertThat(everyWay(GUARDED, "SELECT (SELECT (SELECT 1))", "max_subquery_depth", "0"))
+                .allMatch(answer -> answer.startsWith("Code: 162"));
+        assertThat(node.ask(GUARDED, "SELECT * FROM (SELECT k FROM keyed SETTINGS force_primary_key = 0)"))
+                .startsWith("Code: 277");
+        assertThat(node.ask(GUARDED, "SELECT k FROM keyed WHERE k = 2")).isEqualTo("2");
+    }
+
+    @Test
+    void noGuardOfAProfileOrAStoredQueryStopsAView() throws Exception {
+        String free = "max_columns_to_read=0";
+        node.run("CREATE TABLE source (a UInt8, b UInt8, c UInt8) ENGINE = Null",
+                "CREATE TABLE sums (s UInt32) ENGINE = Memory");
+        assertThat(node.ask(free, "CREATE MATERIALIZED VIEW adding TO sums AS SELECT a + b + c AS s FROM source"
+                + " SETTINGS max_rows_to_read_leaf = 1")).isEmpty();
+        node.run("INSERT INTO source VALUES (1, 2, 3), (4, 5, 6)");
+        assertThat(node.ask("SELECT sum(s) FROM sums")).isEqualTo("21");
+        assertThat(node.ask("SELECT a + b + c FROM source")).startsWith("Code: 161");
+    }
+
+    @Test
+    void aLimitWithoutEffectCausesAWarning() throws Exception {
+        node.run("SET max_rows_to_transfer = 0");
+        assertThat(node.ask("SELECT 1 SETTINGS max_memory_usage_for_user = 1")).isEqualTo("1");
+        assertThat(node
+                .ask("SELECT extract(message, 'max_[a-z_]+') FROM system.warnings WHERE message LIKE '%no effect%'"))
+                .isEqualTo("max_memory_usage_for_user\nmax_sessions_for_user");
+    }
+
     /** The second is how JDBC asks for the first rows. */
     @Test
     void aTighterLimitHoldsWithItsOwnModeButNotBeyondTheProfiles() throws Exception {
@@ -93,7 +133,7 @@ final class ReadOnlyLimitsIT {
         }
         node.ask(READER + "&log_queries=0", "SELECT 'logged' with a syntax error");
         node.await("SELECT count() FROM system.query_log WHERE user = 'reader' AND type != 'QueryStart'"
-                + " AND query LIKE 'SELECT ''logged''%' AND Settings['readonly'] = '1'",
+                + " AND query LIKE 'SELECT ''logged''%' AND Settings['readonly'] = '1' SETTINGS max_columns_to_read = 0",
                 Integer.toString(settings.size() + 1));
     }
 

@@ -44,13 +44,19 @@ public final class QueryPlanner {
     private static PlannedQuery select(Analyzer analyzer, Query.Select select, @Nullable SelectScope outer) {
         SettingValues written = SettingValues.ofLenient(select.settings());
         SettingValues settings = analyzer.isMaterializedView() ? ViewSettings.applied(written) : written;
-        PlannedQuery planned = analyzer.withSettings(settings, new SelectAnalyzer(analyzer, select, outer)::plan);
+        PlannedQuery planned = analyzer.withSettings(settings, () -> withinLimits(analyzer, select, outer));
         if (settings.isEmpty()) {
             return planned;
         }
         PlanNode node = analyzer.isInSubquery() || analyzer.isMaterializedView() ? limited(planned.node(), settings)
                 : planned.node();
         return new PlannedQuery(new SettingsNode(node, settings), planned.outputs(), planned.names());
+    }
+
+    private static PlannedQuery withinLimits(Analyzer analyzer, Query.Select select, @Nullable SelectScope outer) {
+        PlannedQuery planned = analyzer.limits().select(new SelectAnalyzer(analyzer, select, outer)::plan);
+        new ColumnLimits(analyzer.context().withSettings(analyzer.clauseSettings()).guards()).check(planned.node());
+        return planned;
     }
 
     /** The settings {@code limit} and {@code offset} of a subquery. Those of a statement are applied when its answer is sent. */

@@ -7,7 +7,7 @@ import io.millrace.sql.table.Granules;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ReadAhead;
 import io.millrace.sql.table.ReadAhead.Piece;
-import io.millrace.sql.table.SizeLimit;
+import io.millrace.sql.table.ReadLimits;
 import io.millrace.values.type.ColumnShapes;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ final class GranuleOperator implements Operator {
     private final Granules granules;
     private final Layout layout;
     private final QueryContext context;
-    private final SizeLimit limit;
+    private final ReadLimits limits;
     private final ReadAhead.Pieces pieces;
     private boolean isEnough;
 
@@ -25,7 +25,7 @@ final class GranuleOperator implements Operator {
         this.granules = steps.granules();
         this.layout = layout;
         this.context = context;
-        this.limit = SizeLimit.of(SizeLimit.Kind.READ, context);
+        this.limits = new ReadLimits(context);
         this.pieces = context.readAhead()
                 .open(granules, order, granule -> steps.apply(granule, layout.slots(), null), context);
     }
@@ -56,7 +56,7 @@ final class GranuleOperator implements Operator {
                 return null;
             }
             context.addRead(granules.rowCount(piece.granule()), piece.readBytes());
-            isEnough = !limit.allowsReadOf(context);
+            isEnough = !limits.allowMore();
             if (piece.rowCount() > 0) {
                 return piece;
             }

@@ -4,7 +4,7 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.SizeLimit;
+import io.millrace.sql.table.ReadLimits;
 import io.millrace.values.type.Block;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ final class ScanOperator implements Operator {
     private final Run run;
     private final QueryContext context;
     private final BlockStream stream;
-    private final SizeLimit limit;
+    private final ReadLimits limits;
     private boolean isEnough;
 
     ScanOperator(ScanNode node, Run run) {
@@ -22,7 +22,7 @@ final class ScanOperator implements Operator {
         this.run = run;
         this.context = run.context();
         this.stream = node.table().scan(node.request(), context);
-        this.limit = SizeLimit.of(SizeLimit.Kind.READ, context);
+        this.limits = new ReadLimits(context);
     }
 
     @Override
@@ -33,7 +33,7 @@ final class ScanOperator implements Operator {
         if (block == null) {
             return null;
         }
-        isEnough = !limit.allowsReadOf(context);
+        isEnough = !limits.allowMore();
         return new Batch(node.layout(), block.columns(), block.rowCount());
     }
 

@@ -54,7 +54,7 @@ public final class SyntaxTrees {
     }
 
     /** The values of a node's components, in order. */
-    private static List<@Nullable Object> components(Record node) {
+    public static List<@Nullable Object> components(Record node) {
         List<@Nullable Object> values = new ArrayList<>();
         for (RecordComponent component : node.getClass().getRecordComponents()) {
             try {

@@ -22,7 +22,20 @@ public final class ProfileLimits {
     private static final List<SettingKey<?>> MAXIMA = List.of(QuerySettings.MAX_EXECUTION_TIME,
             QuerySettings.MAX_MEMORY_USAGE, QuerySettings.MAX_THREADS, QuerySettings.MAX_BLOCK_SIZE,
             QuerySettings.MAX_QUERY_SIZE, QuerySettings.MAX_RECURSIVE_CTE_EVALUATION_DEPTH, QuerySettings.LIMIT,
-            QuerySettings.EXTRACT_KEY_VALUE_PAIRS_MAX_PAIRS_PER_ROW);
+            QuerySettings.EXTRACT_KEY_VALUE_PAIRS_MAX_PAIRS_PER_ROW, QuerySettings.MAX_EXECUTION_TIME_LEAF,
+            QuerySettings.MAX_ESTIMATED_EXECUTION_TIME, QuerySettings.MAX_PARTITIONS_TO_READ,
+            QuerySettings.MAX_COLUMNS_TO_READ, QuerySettings.MAX_TEMPORARY_COLUMNS,
+            QuerySettings.MAX_TEMPORARY_NON_CONST_COLUMNS, QuerySettings.MAX_SUBQUERY_DEPTH,
+            QuerySettings.MAX_ANALYZE_DEPTH, QuerySettings.MAX_PARSER_DEPTH, QuerySettings.MAX_AST_DEPTH,
+            QuerySettings.MAX_AST_ELEMENTS, QuerySettings.MAX_EXPANDED_AST_ELEMENTS,
+            QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS);
+    /** A smaller value is looser. */
+    private static final List<SettingKey<?>> MINIMA = List.of(QuerySettings.MIN_EXECUTION_SPEED,
+            QuerySettings.MIN_EXECUTION_SPEED_BYTES, QuerySettings.FORCE_PRIMARY_KEY,
+            QuerySettings.FORCE_INDEX_BY_DATE);
+    /** These do not apply before {@code timeout_before_checking_execution_speed}. */
+    private static final List<SettingKey<?>> SPEEDS = List.of(QuerySettings.MIN_EXECUTION_SPEED,
+            QuerySettings.MIN_EXECUTION_SPEED_BYTES, QuerySettings.MAX_ESTIMATED_EXECUTION_TIME);
     /** For each setting of the log: whether a value logs at least as much as the profile's, or else the default. */
     private static final Map<SettingKey<?>, BiPredicate<String, String>> LOGS_ENOUGH = Map.of(
             QuerySettings.LOG_QUERIES, ProfileLimits::isAtLeast,
@@ -65,6 +78,14 @@ public final class ProfileLimits {
         List<SettingKey<String>> modes = new ArrayList<>();
         if (isLimited(QuerySettings.MAX_EXECUTION_TIME)) {
             modes.add(QuerySettings.TIMEOUT_OVERFLOW_MODE);
+        }
+        if (isLimited(QuerySettings.MAX_EXECUTION_TIME_LEAF)) {
+            modes.add(QuerySettings.TIMEOUT_OVERFLOW_MODE_LEAF);
+        }
+        MINIMA.stream().filter(key -> !isAtLeast(settings.text(key), profile.text(key))).forEach(looser::add);
+        SettingKey<?> unjudged = QuerySettings.TIMEOUT_BEFORE_CHECKING_EXECUTION_SPEED;
+        if (SPEEDS.stream().anyMatch(this::isLimited) && !isAtLeast(profile.text(unjudged), settings.text(unjudged))) {
+            looser.add(unjudged);
         }
         for (SizeLimit.Kind kind : SizeLimit.Kind.values()) {
             maxima.addAll(kind.maxima());

@@ -155,6 +155,14 @@ public final class QueryContext implements FunctionContext {
         return settings;
     }
 
+    /**
+     * The settings, to read a guard from: a limit that keeps clients from costly queries, such as {@code force_primary_key}. The node's
+     * own work has none, whatever a profile or a stored query says, so that no guard stops ingestion or keeps a table from opening.
+     */
+    public SettingValues guards() {
+        return made.principal.isNode() ? SettingValues.DEFAULTS : settings;
+    }
+
     @Override
     public Optional<String> macro(String name) {
         return Optional.ofNullable(made.macros.get(name));

@@ -26,6 +26,10 @@ public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflo
         READ(QuerySettings.MAX_ROWS_TO_READ, QuerySettings.MAX_BYTES_TO_READ, QuerySettings.READ_OVERFLOW_MODE,
                 "rows or bytes to read", ErrorCode.TOO_MANY_ROWS,
                 ErrorCode.TOO_MANY_BYTES),
+        /** The same for the part of a query that one server runs, which here is all of it. */
+        READ_LEAF(QuerySettings.MAX_ROWS_TO_READ_LEAF, QuerySettings.MAX_BYTES_TO_READ_LEAF,
+                QuerySettings.READ_OVERFLOW_MODE_LEAF, "rows or bytes to read on leaf node", ErrorCode.TOO_MANY_ROWS,
+                ErrorCode.TOO_MANY_BYTES),
         /** Rows that are answered. */
         RESULT(QuerySettings.MAX_RESULT_ROWS, QuerySettings.MAX_RESULT_BYTES, QuerySettings.RESULT_OVERFLOW_MODE,
                 "result", ErrorCode.TOO_MANY_ROWS_OR_BYTES),
@@ -98,7 +102,8 @@ public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflo
     /** As the settings of a query have it. */
     public static SizeLimit of(Kind kind, QueryContext context) {
         ProfileLimits limits = context.profileLimits();
-        return of(kind, context.settings(), limits.isBinding() ? of(kind, limits.settings(), null) : null);
+        return of(kind, kind == Kind.READ_LEAF ? context.guards() : context.settings(),
+                limits.isBinding() ? of(kind, limits.settings(), null) : null);
     }
 
     private static SizeLimit of(Kind kind, SettingValues settings, @Nullable SizeLimit ofProfile) {
@@ -107,7 +112,7 @@ public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflo
     }
 
     /** As {@link #allows}, for what scans have read. A subquery with SETTINGS counts for itself, but the profile limits the sum. */
-    public boolean allowsReadOf(QueryContext context) {
+    boolean allowsReadOf(QueryContext context) {
         boolean isAllowed = allowsOwn(context.readRows(), context.readBytes());
         if (ofProfile == null) {
             return isAllowed;

@@ -76,6 +76,8 @@ final class FinalScan implements BlockStream {
         names.addAll(rule.columnsFor(shown));
         this.merged = List.copyOf(names);
         List<Group> all = groups(table, snapshot.parts(), request, context);
+        new ScanGuards(table, context).checkPartitions(
+                () -> all.stream().flatMap(group -> group.parts().stream()).map(each -> each.part()));
         context.usage()
                 .expectRows(all.stream()
                         .flatMap(group -> group.parts().stream())

@@ -63,6 +63,8 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         FillGate.await(replica, definition, context);
         PartSnapshot snapshot = snapshot(context);
         try {
+            ScanGuards guards = new ScanGuards(this, context);
+            guards.requireKeys(asked, snapshot.parts());
             PendingDeletes deletes = new PendingDeletes(this, snapshot, context);
             ScanRequest request = deletes.adjust(asked);
             IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty() && request.equals(asked), context);
@@ -70,6 +72,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             if (request.isFinal()) {
                 return new FinalScan(this, snapshot, deletes, request, context);
             }
+            guards.checkPartitions(snapshot.parts(), pruner);
             ScannedColumns columns = new ScannedColumns(meaning.layout(), request.columns());
             ReadRequest read = readRequest(columns.stored(), snapshot.parts(),
                     pruner);
@@ -95,6 +98,9 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
                 return Optional.empty();
             }
             IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty(), context);
+            ScanGuards guards = new ScanGuards(this, context);
+            guards.requireKeys(request, snapshot.parts());
+            guards.checkPartitions(snapshot.parts(), pruner);
             return Optional.of(new PartGranules(snapshot,
                     snapshot.scan(readRequest(request.columns(), snapshot.parts(), pruner)).granules()));
         } catch (RuntimeException | Error e) {

@@ -1,5 +1,6 @@
 package io.millrace.sql.analysis.binding;
 
+import io.millrace.sql.analysis.scope.AnalysisLimits;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.QueryLine;
@@ -78,6 +79,11 @@ public final class ExpressionBinder {
     }
 
     public Bound bind(Expression expression) {
+        AnalysisLimits limits = analyzer.limits();
+        return limits.limitsExpressions() ? limits.expression(() -> bindByKind(expression)) : bindByKind(expression);
+    }
+
+    private Bound bindByKind(Expression expression) {
         return switch (expression) {
             case Literal l -> Literals.of(l);
             case Expression.Identifier i -> identifiers.resolve(i);

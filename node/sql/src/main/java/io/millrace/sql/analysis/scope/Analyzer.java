@@ -43,6 +43,7 @@ public final class Analyzer {
     private final QueryContext context;
     private final TableResolver resolver;
     private final Planner planner;
+    private final AnalysisLimits limits;
     private final IdentityHashMap<LookupTable, KeyedRows> lookups = new IdentityHashMap<>();
     /** Threads share a compiled mutation, which may look into dictionaries. */
     private final Map<DictionaryTable, KeySearch> searches = Collections.synchronizedMap(new IdentityHashMap<>());
@@ -64,6 +65,11 @@ public final class Analyzer {
         this.planner = planner;
         this.context = context;
         this.resolver = resolver;
+        this.limits = new AnalysisLimits(context.guards());
+    }
+
+    public AnalysisLimits limits() {
+        return limits;
     }
 
     /** @throws UserException whatever is wrong with the query */

@@ -1,0 +1,34 @@
+package io.millrace.database.activity;
+
+import io.millrace.sql.settings.KnownSetting;
+import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.SettingValues;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns of the limits without effect that a profile or a statement has set since the node started, once for each. Thread-safe. */
+public final class IdleLimits {
+    public static final String FORMAT = "The limit {} was set, but it has no effect in this version";
+    private static final Logger LOG = LoggerFactory.getLogger(IdleLimits.class);
+
+    private final Set<String> names = new ConcurrentSkipListSet<>();
+
+    IdleLimits() {}
+
+    public void note(SettingValues settings) {
+        settings.texts().forEach((name, text) -> {
+            KnownSetting setting = KnownSettings.get().find(name);
+            if (setting.effect() == KnownSetting.Effect.WARNING && !text.equals(setting.defaultText())
+                    && names.add(name)) {
+                LOG.warn(FORMAT, name);
+            }
+        });
+    }
+
+    public List<String> warnings() {
+        return names.stream().map(name -> FORMAT.replace("{}", name)).toList();
+    }
+}
