@@ -78,7 +78,7 @@ public final class Matchers {
         List<Expression> all = new ArrayList<>();
         for (Expression expression : expressions) {
             if (isMatcher(expression)) {
-                match(expression).forEach(m -> all.add(m.expression()));
+                match(expression).forEach(m -> all.add(byName(m)));
             } else {
                 all.add(expression);
             }
@@ -177,7 +177,7 @@ public final class Matchers {
                 joined != null ? joined : column.value().get()));
     }
 
-    private static List<Match> transformed(List<Match> matches, List<ColumnTransformer> transformers) {
+    private List<Match> transformed(List<Match> matches, List<ColumnTransformer> transformers) {
         List<Match> left = new ArrayList<>(matches);
         for (ColumnTransformer transformer : transformers) {
             switch (transformer) {
@@ -196,12 +196,27 @@ public final class Matchers {
                     left.replaceAll(replacing(r));
                 }
                 case ColumnTransformer.ApplyFunction(Expression.FunctionCall call) -> left.replaceAll(m -> applied(
-                        new Expression.FunctionCall(call.name(), call.parameters(), List.of(m.expression()))));
+                        new Expression.FunctionCall(call.name(), call.parameters(), List.of(byName(m)))));
                 case ColumnTransformer.ApplyLambda(Expression.Lambda lambda) ->
-                    left.replaceAll(m -> applied(ColumnApplication.of(lambda, m.expression())));
+                    left.replaceAll(m -> applied(ColumnApplication.of(lambda, byName(m))));
             }
         }
         return left;
+    }
+
+    /** Stored definitions must still open, so there the name goes on meaning the earlier table's column. */
+    private Expression byName(Match match) {
+        ScopeTable own = match.table();
+        boolean isHidden = own != null && own.qualifiers().isEmpty() && scope.from()
+                .tables()
+                .stream()
+                .takeWhile(table -> !table.equals(own))
+                .anyMatch(table -> table.column(match.column()).isPresent());
+        if (isHidden && !scope.analyzer().context().principal().isNode()) {
+            throw new UserException(ErrorCode.ALIAS_REQUIRED, "Two joined tables have a column " + match.column()
+                    + ": give the second one an alias. In scope " + scope.line());
+        }
+        return match.expression();
     }
 
     /** Each APPLY can double the size of an expression. */
