@@ -57,7 +57,7 @@ final class RecursionOperator implements Operator {
                             + " steps. Check its condition, or raise "
                             + QuerySettings.MAX_RECURSIVE_CTE_EVALUATION_DEPTH);
         }
-        RecursionNode.Step next = node.steps().apply(List.copyOf(made));
+        RecursionNode.Step next = node.planner().apply(List.copyOf(made));
         stepBytes = madeBytes + next.heldBytes();
         madeBytes = 0;
         made.clear();

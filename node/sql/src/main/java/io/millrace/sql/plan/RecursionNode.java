@@ -10,10 +10,10 @@ import java.util.function.Function;
  * All these plans have the same layout.
  *
  * @param emptyStep a step over no rows; it shows what steps read, and is never run
- * @param steps plans each step anew, because its subqueries may read the step before
+ * @param planner plans each step anew, because its subqueries may read the step before
  */
 public record RecursionNode(String name, PlanNode first, PlanNode emptyStep,
-        Function<List<Batch>, Step> steps) implements PlanNode {
+        Function<List<Batch>, Step> planner) implements PlanNode {
     /** @param heldBytes memory that the plan holds; whoever runs it gives that back */
     public record Step(PlanNode plan, long heldBytes) {}
 
