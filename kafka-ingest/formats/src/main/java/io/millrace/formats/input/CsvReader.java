@@ -6,7 +6,6 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
-import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.type.NullableReader;
 import io.millrace.values.type.Schema;
@@ -203,7 +202,7 @@ final class CsvReader extends HeaderedReader {
 
     @Override
     int between(byte[] b, int p, int end) {
-        return JsonScan.expect((char) delimiter, b, blanks(b, p, end), end);
+        return fields.context.field.afterDelimiter(b, blanks(b, p, end), end);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.values.text;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.error.ErrorCode;
 
 /**
@@ -7,6 +8,8 @@ import io.millrace.values.error.ErrorCode;
  * {@code source[from, from + length)}. Owned by one thread.
  */
 public final class FieldText {
+    private final String delimiterText;
+    private final boolean isDelimiterOneByte;
     private final byte delimiter;
     private final boolean singleQuotes;
     private final boolean doubleQuotes;
@@ -19,7 +22,9 @@ public final class FieldText {
 
     public FieldText(FormatSettings settings) {
         String text = settings.text(FormatSetting.FORMAT_CSV_DELIMITER);
-        this.delimiter = text.isEmpty() ? (byte) ',' : (byte) text.charAt(0);
+        this.delimiterText = text.isEmpty() ? "," : text;
+        this.isDelimiterOneByte = delimiterText.charAt(0) < 0x80 || !ByteText.isUtf8(delimiterText);
+        this.delimiter = (byte) delimiterText.charAt(0);
         this.singleQuotes = settings.isOn(FormatSetting.FORMAT_CSV_ALLOW_SINGLE_QUOTES);
         this.doubleQuotes = settings.isOn(FormatSetting.FORMAT_CSV_ALLOW_DOUBLE_QUOTES);
         this.trim = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_TRIM_WHITESPACES);
@@ -28,6 +33,18 @@ public final class FieldText {
 
     public byte delimiter() {
         return delimiter;
+    }
+
+    /** The position behind the CSV delimiter that must stand at {@code p}. */
+    public int afterDelimiter(byte[] b, int p, int end) {
+        if (!isDelimiterOneByte) {
+            throw new ParseFailure(ErrorCode.BAD_ARGUMENTS, "For input, format_csv_delimiter must be one byte, not '"
+                    + delimiterText + "'. The format CustomSeparated takes longer delimiters", p);
+        }
+        if (p >= end || b[p] != delimiter) {
+            throw ParseFailure.expected(delimiterText, b, p, end);
+        }
+        return p + 1;
     }
 
     public boolean isCsvQuote(byte c) {

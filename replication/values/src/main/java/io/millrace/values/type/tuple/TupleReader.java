@@ -156,7 +156,7 @@ final class TupleReader extends CompositeReader {
         int q = p;
         for (int i = 0; i < elements.length; i++) {
             if (i > 0) {
-                q = skipBlanks(b, JsonScan.expect((char) context.field.delimiter(), b, skipBlanks(b, q, end), end),
+                q = skipBlanks(b, context.field.afterDelimiter(b, skipBlanks(b, q, end), end),
                         end);
             }
             q = elements[i].csv(b, q, end);
