@@ -124,7 +124,10 @@ public final class DdlService {
             return executeOnce(strict.get(), database, timeout, columnsOf);
         }
         boolean isCorrelated = ExpressionSubquery.isCorrelatedIn(() -> host.check(catalog, step));
-        int formatLevel = isCorrelated ? requireLevelFor("a correlated subquery") : requireLevel(complete);
+        int formatLevel = isCorrelated ? requireLevelFor("a correlated subquery")
+                : ColumnarKafkaTables.lackedIn(step, host.collections())
+                        .map(this::requireLevelFor)
+                        .orElseGet(() -> requireLevel(complete));
         StatementTerms terms = StatementTerms.of(catalog, complete, step, Instant.now());
         if (!DeadLetterTables.areIn(catalog) && host.needsDeadLetters(step)) {
             DeadLetterTables.statements().forEach(create -> execute(create, database, timeout, columnsOf));

@@ -1,0 +1,54 @@
+package io.millrace.database.ddl;
+
+import io.millrace.database.catalog.CatalogStep;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.namedcollection.CollectionArguments;
+import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.values.type.dynamic.SchemalessType;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The previous release cannot open a Kafka table in Parquet, ORC or Arrow that has a JSON, Dynamic or Variant column. A statement does
+ * not show that to {@link PreviousRelease}: the format may be in the table that it alters, or in a named collection. Pure.
+ */
+final class ColumnarKafkaTables {
+    private static final String FORMAT = "kafka_format";
+    private static final int FORMAT_ARGUMENT = 3;
+
+    private ColumnarKafkaTables() {}
+
+    /** The feature, as a message names it, if the step makes such a table. */
+    static Optional<String> lackedIn(CatalogStep step, Map<String, NamedCollection> collections) {
+        return step.effects().stream().flatMap(effect -> switch (effect) {
+            case CatalogStep.Effect.Appeared appeared -> Stream.of(appeared.table());
+            case CatalogStep.Effect.Altered altered -> Stream.of(altered.after());
+            default -> Stream.<TableEntry> empty();
+        })
+                .filter(table -> table.kind() == TableKind.KAFKA
+                        && table.columns().stream().anyMatch(column -> SchemalessType.isIn(column.type())))
+                .flatMap(table -> formatOf(table, collections).stream())
+                .filter(format -> format.matches("(?i)Parquet|ORC|Arrow(Stream)?"))
+                .map(format -> "JSON, Dynamic or Variant in the format " + format)
+                .findFirst();
+    }
+
+    private static Optional<String> formatOf(TableEntry table, Map<String, NamedCollection> collections) {
+        DdlStatement.Engine engine = table.engine().orElseThrow();
+        Optional<String> collection = CollectionArguments.name(engine);
+        return Stream.concat(table.storage().settings().stream(), CollectionArguments.overrides(engine).stream())
+                .filter(setting -> setting.name().equals(FORMAT))
+                .<Expression> flatMap(setting -> Stream.ofNullable(setting.value()))
+                .findFirst()
+                .or(() -> collection.isEmpty() ? engine.argumentList().stream().skip(FORMAT_ARGUMENT).findFirst()
+                        : collection.map(collections::get)
+                                .map(named -> named.entries().get(FORMAT))
+                                .map(DdlStatement.CollectionEntry::value))
+                .map(Settings::text);
+    }
+}
