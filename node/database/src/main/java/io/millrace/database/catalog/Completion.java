@@ -88,7 +88,10 @@ public final class Completion {
                         .map(CatalogColumn::written)
                         .toList());
         List<AlterAction> actions = new ArrayList<>();
-        for (AlterAction action : s.actions()) {
+        for (AlterAction written : s.actions()) {
+            AlterAction action = written instanceof AlterAction.AddColumn || written instanceof AlterAction.ModifyColumn
+                    || written instanceof AlterAction.AddConstraint ? DictionaryUses.qualify(written, database)
+                            : written;
             actions.add(switch (action) {
                 case AlterAction.ModifyQuery m -> new AlterAction.ModifyQuery(qualified(m.query()));
                 case AlterAction.ModifyRefresh m -> new AlterAction.ModifyRefresh(m.refresh().inDatabase(database));
@@ -113,7 +116,8 @@ public final class Completion {
         return BareCalls.withBrackets(statement, columns::contains);
     }
 
-    private DdlStatement.TableElements typed(DdlStatement.TableElements definition) {
+    private DdlStatement.TableElements typed(DdlStatement.TableElements written) {
+        DdlStatement.TableElements definition = DictionaryUses.qualify(written, database);
         return new DdlStatement.TableElements(new ColumnCompletion(types, List.of()).complete(definition.columns()),
                 definition.indexes(), definition.constraints());
     }

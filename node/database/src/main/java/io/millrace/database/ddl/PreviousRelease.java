@@ -1,5 +1,6 @@
 package io.millrace.database.ddl;
 
+import io.millrace.database.catalog.DictionaryUses;
 import io.millrace.database.namedcollection.CollectionArguments;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.output.OutputFormats;
@@ -102,6 +103,8 @@ final class PreviousRelease {
             case Setting setting when setting.name().equals("kafka_map_virtual_columns_on_write") ->
                 mappedColumns(tree);
             case Setting setting -> setting(setting.name(), setting.value());
+            case DdlStatement.ColumnDefinition _,DdlStatement.ConstraintDefinition _ when DictionaryUses.areIn(node) ->
+                Stream.of("a dictionary in a column or a constraint");
             case DictionaryClauses dictionary -> dictionary(dictionary);
             case TypeName type -> Stream.concat(words(type.name()), spellings(type.toString()));
             case Expression.FunctionCall call -> Stream.concat(call(call), timeArguments(call));

@@ -251,6 +251,7 @@ public final class StatementRunner implements QueryService {
                 .allowance(allowance(settings, memory))
                 .readAhead(readAhead)
                 .profileLimits(limits)
-                .build();
+                .build()
+                .useDictionaries(tables);
     }
 }

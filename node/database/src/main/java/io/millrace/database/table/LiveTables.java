@@ -42,10 +42,11 @@ public final class LiveTables implements TableResolver {
     private volatile @Nullable SystemTables systemTables;
 
     public LiveTables(TableServices services) {
-        this.services = services;
+        this.services = new TableServices(services.server().withDictionaries(this), services.storage(),
+                services.kafka());
         this.shards = new ShardCheck(services.storage(), () -> catalog);
-        this.inserts = new InsertPlans(this, services);
-        this.consumption = new Consumption(services, inserts::planOf);
+        this.inserts = new InsertPlans(this, this.services);
+        this.consumption = new Consumption(this.services, inserts::planOf);
     }
 
     public TableServices services() {

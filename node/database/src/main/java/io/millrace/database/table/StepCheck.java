@@ -38,6 +38,7 @@ import java.util.stream.Stream;
 /** Checks, before a statement is logged, that the tables which it creates or changes could run. */
 record StepCheck(TableServices services, LiveTables tables) {
     void run(Catalog before, CatalogStep step) {
+        new DictionaryCheck(services, tables).run(before, step.next());
         for (Effect effect : step.effects()) {
             DeadLetterTables.check(effect);
             switch (effect) {
@@ -117,7 +118,10 @@ record StepCheck(TableServices services, LiveTables tables) {
     /** As in ClickHouse, not those of subqueries. */
     private static void requireKnownSettings(Query query) {
         switch (query) {
-            case Query.Select select -> select.settings().forEach(setting -> KnownSettings.get().find(setting.name()));
+            case Query.Select select -> select.settings()
+                    .stream()
+                    .filter(setting -> !setting.name().equals(ViewErrorMode.SETTING))
+                    .forEach(setting -> KnownSettings.get().find(setting.name()));
             case Query.Union union -> union.members().forEach(StepCheck::requireKnownSettings);
         }
     }
@@ -139,7 +143,8 @@ record StepCheck(TableServices services, LiveTables tables) {
         Schema schema = new Schema(columns.stream()
                 .map(c -> new Field(c.name(), DataTypes.parse(String.valueOf(c.type()))))
                 .toList());
-        DataType type = CompiledExpressions.compile(List.of(expression), schema, services.contexts())
+        DataType type = CompiledExpressions
+                .compileWithDictionaries(List.of(expression), null, schema, services.contexts())
                 .fields()
                 .getFirst()
                 .type();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.database.catalog.Catalogs;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What the previous release cannot do with dictionaries waits until all nodes are upgraded. */
@@ -12,6 +13,15 @@ final class DictionaryLevelTest {
         return PreviousRelease.C662C2A9.lacks(Catalogs.parse(
                 "CREATE DICTIONARY d (k String) PRIMARY KEY k SOURCE(" + source + ") LIFETIME(0) LAYOUT(" + layout
                         + ")"));
+    }
+
+    @Test
+    void lookupsAreLackingInATableButNotInAView() {
+        assertThat(Stream.of("ALTER TABLE t ADD COLUMN a UInt8 DEFAULT 1 + dictHas('d', b)",
+                "CREATE TABLE t (a UInt8, CONSTRAINT c CHECK dictHas('d', a)) ENGINE = Log",
+                "CREATE VIEW v AS SELECT dictHas('d', 1)")
+                .map(text -> PreviousRelease.C662C2A9.lacks(Catalogs.parse(text)).isPresent()))
+                .containsExactly(true, true, false);
     }
 
     @Test

@@ -436,6 +436,16 @@ final class KafkaPipelinesIT {
 
         replace(file, "1,low\n2,high\n");
         await("SELECT s FROM v ORDER BY s", "high\nlow");
+
+        run("DROP TABLE v",
+                "CREATE TABLE t (k UInt8, s String MATERIALIZED dictGet('d', 's', k)) ENGINE = MergeTree ORDER BY s",
+                "CREATE MATERIALIZED VIEW v TO t AS SELECT k FROM q SETTINGS materialized_view_error_mode = 'skip'",
+                "DETACH DICTIONARY d");
+        send("bands", "\t2");
+        await("SELECT count() FROM system.kafka_consumers WHERE toString(exceptions.text) LIKE '%.d does not exist%'",
+                "1");
+        run("ATTACH DICTIONARY d");
+        await("SELECT s FROM t", "high");
         replace(file, IntStream.range(0, 70_000).mapToObj(k -> k + ",band\n").collect(Collectors.joining()));
         await("SELECT count() FROM d", "70000");
         Files.delete(file);

@@ -39,6 +39,7 @@ final class SmallTablesIT {
                 first.run("ALTER TABLE j DELETE WHERE v = 1 SETTINGS mutations_sync = 2");
                 assertThat(second.ask("SELECT joinGet(j, 'v', 1)")).isEqualTo("0");
                 readsOnlyAllowedUrls(first);
+                agreeOnAnAddedColumn(first, second);
                 second.run(
                         "CREATE TABLE b ENGINE = AggregatingMergeTree ORDER BY k AS SELECT 1 AS k, groupBitmapState(number) AS ids FROM numbers(50)");
             }
@@ -53,6 +54,9 @@ final class SmallTablesIT {
                         "OPTIMIZE TABLE b FINAL");
                 assertThat(late.ask("SELECT bitmapCardinality(ids) FROM b")).isEqualTo("60");
                 assertThat(late.ask("SELECT v FROM j ORDER BY k")).isEqualTo("2\n3");
+                late.run("INSERT INTO a (k) VALUES (1)");
+                assertThat(late.ask("SELECT count(), countIf(name = 'new') > 0 FROM a")).as("a opens before z")
+                        .isEqualTo("2\t1");
             }
             try (TestNode otherShard = start("n3", "b", zooKeeper)) {
                 assertThat(otherShard.ask("SELECT v FROM m")).isEqualTo("3");
@@ -62,6 +66,18 @@ final class SmallTablesIT {
                 assertThat(otherShard.ask("SELECT * FROM cluster(c, default.j)")).contains("several shards");
             }
         }
+    }
+
+    private static void agreeOnAnAddedColumn(TestNode first, TestNode second) throws Exception {
+        first.run("CREATE TABLE names (k UInt8, name String) ENGINE = MergeTree ORDER BY k",
+                "INSERT INTO names VALUES (1, 'old')",
+                "CREATE DICTIONARY z (k UInt64, name String) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE names)) LIFETIME(0) LAYOUT(FLAT())",
+                "SYSTEM RELOAD DICTIONARY z", "TRUNCATE TABLE names", "INSERT INTO names VALUES (1, 'new')",
+                "CREATE TABLE a (k UInt8) ENGINE = MergeTree ORDER BY k", "INSERT INTO a VALUES (1)");
+        assertThat(first.ask("SELECT dictGet(z, 'name', 1)")).isEqualTo("old");
+        assertThat(second.ask("SELECT dictGet(z, 'name', 1)")).isEqualTo("new");
+        first.run("ALTER TABLE a ADD COLUMN name String MATERIALIZED dictGet(z, 'name', k) SETTINGS alter_sync = 2");
+        assertThat(second.ask("SELECT name FROM a")).isIn("old", "new").isEqualTo(first.ask("SELECT name FROM a"));
     }
 
     private static void readsOnlyAllowedUrls(TestNode node) throws Exception {

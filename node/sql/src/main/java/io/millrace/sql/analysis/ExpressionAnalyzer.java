@@ -24,7 +24,9 @@ import java.util.Optional;
 
 /** Binds expressions over the columns of one schema, without a query around them: defaults, keys. Used once, by one thread. */
 public final class ExpressionAnalyzer {
-    private static final TableResolver NO_TABLES = new TableResolver() {
+    private static final TableResolver NO_TABLES = new NoTables(Optional.empty());
+
+    private record NoTables(Optional<TableResolver> ofDictionaries) implements TableResolver {
         @Override
         public Optional<TableSource> table(String database, String name) {
             return Optional.empty();
@@ -33,14 +35,19 @@ public final class ExpressionAnalyzer {
         @Override
         public void requireTables(String function) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "Function " + function + " reads a table, so it is supported only in queries and views");
+                    "Function " + function + " reads a table, so it is not supported here");
+        }
+
+        @Override
+        public TableResolver dictionaries(String function) {
+            return ofDictionaries.orElseGet(() -> TableResolver.super.dictionaries(function));
         }
 
         @Override
         public boolean databaseExists(String database) {
             return true;
         }
-    };
+    }
 
     private final Analyzer analyzer;
     private final SelectScope scope;
@@ -49,6 +56,11 @@ public final class ExpressionAnalyzer {
 
     public ExpressionAnalyzer(Schema schema, QueryContext context) {
         this(schema, context, NO_TABLES);
+    }
+
+    /** One whose expressions may look into the dictionaries of the context. */
+    public static ExpressionAnalyzer withDictionaries(Schema schema, QueryContext context) {
+        return new ExpressionAnalyzer(schema, context, new NoTables(context.dictionaries()));
     }
 
     /** @param tables what subqueries may read */

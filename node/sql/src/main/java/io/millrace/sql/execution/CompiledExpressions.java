@@ -28,24 +28,21 @@ import org.jspecify.annotations.Nullable;
  * Immutable, thread-safe.
  */
 public final class CompiledExpressions {
-    private final Schema schema;
     private final List<Expression> expressions;
     private final @Nullable List<DataType> wanted;
-    private final Supplier<QueryContext> contexts;
+    private final Supplier<ExpressionAnalyzer> analyzers;
     private final boolean perQuery;
     private final Program program;
 
     private record Program(Layout layout, List<Bound> bound, boolean perQuery) {}
 
-    private CompiledExpressions(Schema schema, List<Expression> expressions, @Nullable List<DataType> wanted,
-            Supplier<QueryContext> contexts, @Nullable TableResolver fixedTables) {
-        this.schema = schema;
+    private CompiledExpressions(List<Expression> expressions, @Nullable List<DataType> wanted,
+            Supplier<ExpressionAnalyzer> analyzers, boolean isOnce) {
         this.expressions = List.copyOf(expressions);
         this.wanted = wanted == null ? null : List.copyOf(wanted);
-        this.contexts = contexts;
-        this.program = fixedTables == null ? compile()
-                : bind(new ExpressionAnalyzer(schema, contexts.get(), fixedTables));
-        this.perQuery = fixedTables == null && program.perQuery();
+        this.analyzers = analyzers;
+        this.program = compile();
+        this.perQuery = !isOnce && program.perQuery();
     }
 
     /**
@@ -54,13 +51,25 @@ public final class CompiledExpressions {
      */
     public static CompiledExpressions compile(List<Expression> expressions, Schema schema,
             Supplier<QueryContext> contexts) {
-        return new CompiledExpressions(schema, expressions, null, contexts, null);
+        return new CompiledExpressions(expressions, null, () -> new ExpressionAnalyzer(schema, contexts.get()), false);
     }
 
     /** The same, each result cast to a type. */
     public static CompiledExpressions compile(List<Expression> expressions, List<DataType> types, Schema schema,
             Supplier<QueryContext> contexts) {
-        return new CompiledExpressions(schema, expressions, types, contexts, null);
+        return new CompiledExpressions(expressions, types, () -> new ExpressionAnalyzer(schema, contexts.get()), false);
+    }
+
+    /**
+     * For defaults and constraints, which may look into the dictionaries of the context. Each block sees these as they are then.
+     *
+     * @param types null to cast nothing
+     */
+    public static CompiledExpressions compileWithDictionaries(List<Expression> expressions,
+            @Nullable List<DataType> types,
+            Schema schema, Supplier<QueryContext> contexts) {
+        return new CompiledExpressions(expressions, types,
+                () -> ExpressionAnalyzer.withDictionaries(schema, contexts.get()), false);
     }
 
     /**
@@ -70,14 +79,11 @@ public final class CompiledExpressions {
      */
     public static CompiledExpressions compileOnce(List<Expression> expressions, @Nullable List<DataType> types,
             Schema schema, QueryContext context, TableResolver tables) {
-        return new CompiledExpressions(schema, expressions, types, () -> context, tables);
+        return new CompiledExpressions(expressions, types, () -> new ExpressionAnalyzer(schema, context, tables), true);
     }
 
     private Program compile() {
-        return bind(new ExpressionAnalyzer(schema, contexts.get()));
-    }
-
-    private Program bind(ExpressionAnalyzer analyzer) {
+        ExpressionAnalyzer analyzer = analyzers.get();
         List<Bound> bound = new ArrayList<>();
         for (int i = 0; i < expressions.size(); i++) {
             Bound one = analyzer.bind(expressions.get(i));

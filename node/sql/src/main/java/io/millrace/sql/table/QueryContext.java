@@ -86,6 +86,17 @@ public final class QueryContext implements FunctionContext {
         return made.userFunctions;
     }
 
+    /** Where defaults and constraints find their dictionaries. Empty outside a node. */
+    public Optional<TableResolver> dictionaries() {
+        return Optional.ofNullable(made.dictionaries);
+    }
+
+    /** For a context that nobody has used yet. Returns it. */
+    public QueryContext useDictionaries(TableResolver tables) {
+        made.dictionaries = tables;
+        return this;
+    }
+
     public ReadAhead readAhead() {
         return made.readAhead;
     }
@@ -226,6 +237,7 @@ public final class QueryContext implements FunctionContext {
         private UserFunctions userFunctions = UserFunctions.NONE;
         private Allowance allowance = Allowance.unlimited();
         private ReadAhead readAhead = ReadAhead.NONE;
+        private @Nullable TableResolver dictionaries;
 
         private Builder(Principal principal) {
             this.principal = principal;

@@ -3,7 +3,10 @@ package io.millrace.database.statement.alter;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.MutationCommand;
+import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.database.catalog.DictionaryUses;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.storage.background.TableMerges;
 import io.millrace.values.error.ErrorCode;
@@ -11,25 +14,19 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Rewrites old parts after DROP COLUMN or a change of type. Answers are the same without it; it frees the disk and saves the casts.
- * Used by one thread.
+ * Also after a column has begun to look into a dictionary. Each node has its own copy of that, so old parts would have other values on
+ * each replica until one of them has stored its values for all. Used by one thread.
  */
 record ColumnRewrite(TableEntry before, TableEntry after) {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** @param sync {@code alter_sync} */
     void run(TableMerges merges, long sync) {
-        List<String> stale = before.columns()
-                .stream()
-                .filter(old -> old.isStored()
-                        && after.column(old.id()).filter(now -> now.sinceVersion() == old.sinceVersion()).isEmpty())
-                .map(old -> after.column(old.id())
-                        .map(now -> "MODIFY COLUMN " + SqlText.quotedIdentifier(now.name()) + " "
-                                + now.declaredType().text())
-                        .orElse("DROP COLUMN " + SqlText.quotedIdentifier(old.name())))
-                .toList();
+        List<String> stale = Stream.concat(changedColumns(), newLookups()).toList();
         if (stale.isEmpty()) {
             return;
         }
@@ -42,5 +39,28 @@ record ColumnRewrite(TableEntry before, TableEntry after) {
             throw new UserException(ErrorCode.UNFINISHED, "Table " + after.name()
                     + " is changed, but its old parts are not all rewritten. Cause: " + e.getMessage(), e);
         }
+    }
+
+    private Stream<String> changedColumns() {
+        return before.columns()
+                .stream()
+                .filter(old -> old.isStored()
+                        && after.column(old.id()).filter(now -> now.sinceVersion() == old.sinceVersion()).isEmpty())
+                .map(old -> after.column(old.id())
+                        .map(now -> "MODIFY COLUMN " + SqlText.quotedIdentifier(now.name()) + " "
+                                + now.declaredType().text())
+                        .orElse("DROP COLUMN " + SqlText.quotedIdentifier(old.name())));
+    }
+
+    private Stream<String> newLookups() {
+        return after.columns()
+                .stream()
+                .filter(now -> now.isStored() && looksUp(after, now)
+                        && before.column(now.id()).filter(old -> looksUp(before, old)).isEmpty())
+                .map(now -> "MATERIALIZE COLUMN " + SqlText.quotedIdentifier(now.name()));
+    }
+
+    private static boolean looksUp(TableEntry table, CatalogColumn column) {
+        return DictionaryUses.areIn(new AliasColumns(table).expressionOf(column));
     }
 }

@@ -39,7 +39,7 @@ record EarlierMutations(TableEntry table, TableStorage storage, TableMerges merg
             context.checkRunning();
         }
         for (Mutation mutation : pendingPrograms()) {
-            CompiledMutation program = new CompiledMutation(mutation.command());
+            CompiledMutation program = new CompiledMutation(mutation.command(), context.dictionaries());
             for (AlterAction action : actions) {
                 if ((readsRows(action) && program.hasUpdates())
                         || changedColumn(action).filter(name -> needsDefault(mutation, program, name)).isPresent()) {

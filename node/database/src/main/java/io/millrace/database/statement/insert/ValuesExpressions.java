@@ -39,7 +39,8 @@ record ValuesExpressions(QueryContext context, FormatSettings formats) implement
     public boolean append(byte[] source, int from, int endExclusive, Field field, ColumnBuilder to) {
         Expression expression = SqlParser
                 .parseExpression(new String(source, from, endExclusive - from, StandardCharsets.UTF_8));
-        CompiledExpressions compiled = CompiledExpressions.compile(List.of(expression), NOTHING, () -> context);
+        CompiledExpressions compiled = CompiledExpressions.compileWithDictionaries(List.of(expression), null, NOTHING,
+                () -> context);
         Column value = compiled.apply(new Block(NOTHING, List.of(), 1)).getFirst();
         if (value.isNull(0) && !field.type().isNullable()) {
             return false;

@@ -59,9 +59,9 @@ public final class Constraints {
                 .filter(ColumnDefinition::isStored)
                 .map(column -> new Field(column.name(), column.type()))
                 .toList());
-        CompiledExpressions condition = CompiledExpressions.compile(
+        CompiledExpressions condition = CompiledExpressions.compileWithDictionaries(
                 List.of(new AliasColumns(entry).expand(constraint.condition(), "Constraint " + constraint.name())),
-                stored, contexts);
+                null, stored, contexts);
         if (constraint.assume()) {
             return;
         }

@@ -65,7 +65,7 @@ public final class Definitions {
                         .filter(c -> c.kind() != ColumnDefinition.Kind.ALIAS)
                         .map(c -> new Field(c.name(), c.declaredType()))
                         .toList());
-                CompiledExpressions.compile(List.of(column.expression()), List.of(column.type()), all,
+                CompiledExpressions.compileWithDictionaries(List.of(column.expression()), List.of(column.type()), all,
                         server.contexts());
             }
         }

@@ -1,6 +1,7 @@
 package io.millrace.database.table.definition;
 
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
 import io.millrace.values.text.FormatSettings;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -15,6 +16,12 @@ import java.util.function.Supplier;
  */
 public record ServerDefaults(Supplier<QueryContext> contexts, ZoneId zone, FormatSettings formats,
         Path userFilesPath, Supplier<AllowedHosts> allowedHosts) {
+    /** The same, with contexts that find dictionaries among these tables. */
+    public ServerDefaults withDictionaries(TableResolver tables) {
+        return new ServerDefaults(() -> contexts.get().useDictionaries(tables), zone, formats, userFilesPath,
+                allowedHosts);
+    }
+
     /** Allows no host. */
     public ServerDefaults(Supplier<QueryContext> contexts, ZoneId zone, FormatSettings formats, Path userFilesPath) {
         this(contexts, zone, formats, userFilesPath, () -> AllowedHosts.NONE);

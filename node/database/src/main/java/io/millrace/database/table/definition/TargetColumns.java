@@ -241,7 +241,7 @@ public final class TargetColumns {
     private @Nullable CompiledExpressions expression(ColumnDefinition column, Map<String, Field> available,
             boolean mayWait) {
         try {
-            return CompiledExpressions.compile(List.of(Objects.requireNonNull(column.expression())),
+            return CompiledExpressions.compileWithDictionaries(List.of(Objects.requireNonNull(column.expression())),
                     List.of(column.type()), new Schema(List.copyOf(available.values())), contexts);
         } catch (UserException e) {
             if (e.code() == ErrorCode.UNKNOWN_IDENTIFIER && mayWait) {

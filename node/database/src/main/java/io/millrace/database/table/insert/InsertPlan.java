@@ -87,13 +87,19 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
 
     private void insert(Block given, @Nullable OmittedMask omitted, List<View> path, Consumer<Routed> out,
             @Nullable List<ViewFailure> failures) {
+        Block complete = complete(given, omitted);
+        out.accept(new Routed(table, complete, path.stream().map(View::id).collect(Collectors.joining("/")),
+                path.isEmpty() ? 0 : path.getLast().version()));
+        pass(complete, path, out, failures);
+    }
+
+    /** The rows with all stored columns, if they pass the constraints. */
+    Block complete(Block given, @Nullable OmittedMask omitted) {
         Block complete = columns == null ? given : columns.complete(given, omitted);
         if (constraints != null) {
             constraints.check(complete);
         }
-        out.accept(new Routed(table, complete, path.stream().map(View::id).collect(Collectors.joining("/")),
-                path.isEmpty() ? 0 : path.getLast().version()));
-        pass(complete, path, out, failures);
+        return complete;
     }
 
     /** Rows that its views see, without keeping them. */

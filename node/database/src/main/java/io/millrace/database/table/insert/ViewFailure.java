@@ -49,11 +49,11 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
         return path.reversed().stream().flatMap(view -> view.policy().stream()).findFirst().orElse(otherwise);
     }
 
-    /** @throws UserException if the view fails without rows too, as on a scalar subquery that fails */
+    /** @throws UserException if the view or its target fails without rows too, as on a scalar subquery or a detached dictionary */
     void requireCausedByRows() {
         InsertPlan.View view = path.getLast();
         try {
-            view.program().apply(input.slice(0, 0));
+            view.target().complete(view.program().apply(input.slice(0, 0)).slice(0, 0), null);
         } catch (UserException e) {
             throw view.named(e);
         }

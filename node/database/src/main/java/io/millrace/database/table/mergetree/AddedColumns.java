@@ -1,6 +1,7 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.database.catalog.DictionaryUses;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
@@ -10,6 +11,7 @@ import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.BareCalls;
+import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
@@ -49,7 +51,7 @@ public final class AddedColumns {
     private final Map<Integer, StoredCast> casts = new HashMap<>();
     /** One row each. */
     private final Map<String, Column> constants = new HashMap<>();
-    private final Map<String, CompiledExpressions> computed = new HashMap<>();
+    private final Map<String, Supplier<CompiledExpressions>> computed = new HashMap<>();
 
     public AddedColumns(TableEntry entry, TableLayout layout, Supplier<QueryContext> contexts) {
         this.table = entry.name().toString();
@@ -59,10 +61,26 @@ public final class AddedColumns {
             casts.put(column.id(), new StoredCast(entry, column, contexts));
             Expression written = aliases.expressionOf(column);
             Expression expression = written == null ? nestedDefault(entry, column) : written;
-            if (expression != null && layout.column(column.name()) != null) {
+            if (expression == null || layout.column(column.name()) == null) {
+                continue;
+            }
+            if (!DictionaryUses.areIn(expression)) {
                 compile(column, expression, contexts);
+            } else if (!readsEphemeral(entry, expression)) {
+                // Not now: the table must open even if the dictionary is not open yet, or is detached.
+                computed.put(column.name(), () -> CompiledExpressions.compileWithDictionaries(List.of(expression),
+                        List.of(column.type()), layout.schema(), contexts));
             }
         }
+    }
+
+    private static boolean readsEphemeral(TableEntry entry, Expression withoutAliases) {
+        return ExpressionTraits.parts(withoutAliases)
+                .anyMatch(part -> part instanceof Expression.Identifier name
+                        && entry.column(name.joined())
+                                .or(() -> entry.column(name.parts().getFirst()))
+                                .filter(column -> column.written().defaultKind() == DdlStatement.DefaultKind.EPHEMERAL)
+                                .isPresent());
     }
 
     /** An array that was added to a nested table is as long as the oldest plain array of that table. Null for other columns. */
@@ -109,8 +127,9 @@ public final class AddedColumns {
 
     private void computed(CatalogColumn column, Expression expression, Supplier<QueryContext> contexts) {
         try {
-            computed.put(column.name(), CompiledExpressions.compile(List.of(expression), List.of(column.type()),
-                    layout.schema(), contexts));
+            CompiledExpressions compiled = CompiledExpressions.compile(List.of(expression), List.of(column.type()),
+                    layout.schema(), contexts);
+            computed.put(column.name(), () -> compiled);
         } catch (UserException e) {
             // An EPHEMERAL column is in no part, so nothing tells the value but the type.
             if (e.code() != ErrorCode.UNKNOWN_IDENTIFIER) {
@@ -157,9 +176,9 @@ public final class AddedColumns {
         List<String> waiting = new ArrayList<>(wanted);
         while (!waiting.isEmpty()) {
             String name = waiting.removeLast();
-            CompiledExpressions expression = computed.get(name);
+            Supplier<CompiledExpressions> expression = computed.get(name);
             if (expression != null && !parts.stream().allMatch(part -> isIn(part.manifest(), name))) {
-                expression.requiredColumns().stream().filter(all::add).forEach(waiting::add);
+                expression.get().requiredColumns().stream().filter(all::add).forEach(waiting::add);
             }
         }
         return List.copyOf(all);
@@ -185,7 +204,7 @@ public final class AddedColumns {
         if (columns.containsKey(name)) {
             return;
         }
-        CompiledExpressions expression = Objects.requireNonNull(computed.get(name), name);
+        CompiledExpressions expression = Objects.requireNonNull(computed.get(name), name).get();
         List<Field> fields = new ArrayList<>();
         List<Column> values = new ArrayList<>();
         for (String required : expression.requiredColumns()) {

@@ -8,6 +8,7 @@ import io.millrace.database.table.definition.StoredCast;
 import io.millrace.database.table.mutation.CompiledMutation;
 import io.millrace.database.table.mutation.MutatedRows;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
 import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.Mutator;
@@ -50,6 +51,7 @@ public final class MergeTreeMutator implements Mutator {
     private final AddedColumns added;
     private final Supplier<MergeTreeRows> keys;
     private final ZoneId zone;
+    private final Optional<TableResolver> dictionaries;
     private final Map<Integer, StoredCast> casts = new HashMap<>();
     private final Map<Integer, TableColumn> columnsById = new HashMap<>();
     /** A program is forgotten with its mutation. */
@@ -62,6 +64,7 @@ public final class MergeTreeMutator implements Mutator {
         this.added = added;
         this.keys = keys;
         this.zone = contexts.get().serverZone();
+        this.dictionaries = contexts.get().dictionaries();
         entry.columns().forEach(column -> casts.put(column.id(), new StoredCast(entry, column, contexts)));
         layout.columns().forEach(column -> columnsById.put(column.id(), column));
     }
@@ -117,7 +120,7 @@ public final class MergeTreeMutator implements Mutator {
         return mutations.stream()
                 .map(Mutation::command)
                 .filter(command -> !command.isRewrite())
-                .map(command -> compiled.computeIfAbsent(command, CompiledMutation::new))
+                .map(command -> compiled.computeIfAbsent(command, _ -> new CompiledMutation(command, dictionaries)))
                 .toList();
     }
 

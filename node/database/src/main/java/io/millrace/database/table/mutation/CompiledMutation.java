@@ -8,6 +8,7 @@ import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -34,21 +36,23 @@ public final class CompiledMutation {
     private final int schemaVersion;
     private final List<Step> steps;
 
-    public CompiledMutation(MutationCommand command) {
-        this(MutationProgram.decode(command.program()), command.schemaVersion());
+    /** @param dictionaries for the columns that it computes again */
+    public CompiledMutation(MutationCommand command, Optional<TableResolver> dictionaries) {
+        this(MutationProgram.decode(command.program()), command.schemaVersion(), dictionaries);
     }
 
-    CompiledMutation(MutationProgram program, int schemaVersion) {
+    CompiledMutation(MutationProgram program, int schemaVersion, Optional<TableResolver> dictionaries) {
         this.program = program;
         this.schemaVersion = schemaVersion;
         QueryContext context = QueryContext.builder(Principal.NODE)
                 .serverZone(program.zone())
                 .settings(program.settings())
                 .build();
-        this.steps = program.steps().stream().map(step -> compile(step, context)).toList();
+        TableResolver tables = dictionaries.map(program.constants()::withDictionaries).orElse(program.constants());
+        this.steps = program.steps().stream().map(step -> compile(step, context, tables)).toList();
     }
 
-    private Step compile(MutationProgram.Step step, QueryContext context) {
+    private Step compile(MutationProgram.Step step, QueryContext context, TableResolver tables) {
         Expression zero = Literal.IntegerLiteral.of(0);
         Expression holds = Expression.FunctionCall.of("ifNull",
                 Expression.FunctionCall.of("notEquals", step.where(), zero), zero);
@@ -60,8 +64,7 @@ public final class CompiledMutation {
             List<MutationProgram.UsedColumn> targets = columns(stage::containsKey);
             CompiledExpressions values = CompiledExpressions.compileOnce(
                     targets.stream().map(each -> Objects.requireNonNull(stage.get(each.field().name()))).toList(),
-                    targets.stream().map(each -> each.field().type()).toList(), program.schema(), context,
-                    program.constants());
+                    targets.stream().map(each -> each.field().type()).toList(), program.schema(), context, tables);
             stages.add(new Stage(columns(values.requiredColumns()::contains), values, targets));
             assigned.addAll(stage.keySet());
         }
@@ -100,8 +103,17 @@ public final class CompiledMutation {
                 || steps.stream().anyMatch(step -> !step.written().isDelete() && step.stages().isEmpty());
     }
 
+    /** Compiles nothing. */
+    public static boolean hasUpdates(MutationCommand command) {
+        return hasUpdates(MutationProgram.decode(command.program()));
+    }
+
+    private static boolean hasUpdates(MutationProgram program) {
+        return program.steps().stream().anyMatch(step -> !step.stages().isEmpty());
+    }
+
     public boolean hasUpdates() {
-        return steps.stream().anyMatch(step -> !step.stages().isEmpty());
+        return hasUpdates(program);
     }
 
     /** Whether it finds a row to change. Reads only the columns of the conditions. */

@@ -5,6 +5,7 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.SmallRows;
+import io.millrace.sql.analysis.binding.DictionaryCalls;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.function.FunctionDefinition;
@@ -36,8 +37,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Rewrites the expressions of one mutation so that they need only stored columns and fixed tables. Owned by the statement's thread. */
-record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tables, FixedTables constants) {
+/**
+ * Rewrites the expressions of one mutation so that they need only stored columns and fixed tables. Owned by the statement's thread.
+ *
+ * @param mayLookUp whether calls of {@code dictGet} may stay
+ */
+record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tables, FixedTables constants,
+        boolean mayLookUp) {
     private static final SettingValues WHOLE_RESULT = SettingValues.DEFAULTS.with(QuerySettings.LIMIT, "0")
             .with(QuerySettings.OFFSET, "0")
             .with(QuerySettings.MAX_RESULT_ROWS, "0")
@@ -117,6 +123,12 @@ record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tab
     }
 
     private Expression call(Expression.FunctionCall call, Set<String> hidden) {
+        if (mayLookUp && DictionaryCalls.isOne(call.name())) {
+            List<Expression> arguments = new ArrayList<>(
+                    all(call.arguments().subList(1, call.arguments().size()), hidden));
+            arguments.addFirst(call.arguments().getFirst());
+            return new Expression.FunctionCall(call.name(), call.parameters(), arguments);
+        }
         if (Stream.of("dictGet", "dictHas", "joinGet").anyMatch(call.name()::startsWith)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, call.name()
                     + " is not supported in a mutation, because its table can change before the mutation ends. Use a subquery");

@@ -76,6 +76,26 @@ final class FixedTables implements TableResolver {
                         List.of(), List.of(), List.of(), null), block));
     }
 
+    /** These tables, and the dictionaries of the node. */
+    TableResolver withDictionaries(TableResolver node) {
+        return new TableResolver() {
+            @Override
+            public Optional<TableSource> table(String database, String name) {
+                return FixedTables.this.table(database, name);
+            }
+
+            @Override
+            public TableResolver dictionaries(String function) {
+                return node;
+            }
+
+            @Override
+            public boolean databaseExists(String database) {
+                return true;
+            }
+        };
+    }
+
     @Override
     public boolean databaseExists(String database) {
         return true;

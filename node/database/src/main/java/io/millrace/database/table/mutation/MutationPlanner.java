@@ -51,6 +51,8 @@ public final class MutationPlanner {
     private final Set<String> keyColumns;
     private final FixedTables constants = new FixedTables();
     private final ExpressionFixer fixer;
+    /** For the expressions of columns. */
+    private final ExpressionFixer defaultFixer;
     private final List<MutationProgram.Step> steps = new ArrayList<>();
 
     /** @param inKeys the columns that the sorting key or the partition key reads */
@@ -60,7 +62,8 @@ public final class MutationPlanner {
         this.layout = layout;
         this.context = context;
         this.keyColumns = new HashSet<>(inKeys);
-        this.fixer = new ExpressionFixer(table, context, tables, constants);
+        this.fixer = new ExpressionFixer(table, context, tables, constants, false);
+        this.defaultFixer = new ExpressionFixer(table, context, tables, constants, true);
         EngineArguments engine = EngineArguments.of(table.engine().orElseThrow());
         if (WITH_SIGN_OR_VERSION.contains(engine.variant()) && !engine.ofVariant().isEmpty()
                 && engine.ofVariant().getFirst() instanceof Expression.Identifier column) {
@@ -106,7 +109,7 @@ public final class MutationPlanner {
         for (CatalogColumn column : columns.stream().filter(this::isStored).toList()) {
             requireNoKey(column, ErrorCode.ALTER_OF_COLUMN_IS_FORBIDDEN, "CLEAR");
             values.put(column.name(),
-                    defaultOf(column).map(fixer::fix).orElseGet(() -> emptyValue(column, columns.size())));
+                    defaultOf(column).map(defaultFixer::fix).orElseGet(() -> emptyValue(column, columns.size())));
         }
         if (!values.isEmpty()) {
             assign(partition, ALL_ROWS, values);
@@ -141,7 +144,7 @@ public final class MutationPlanner {
                     "Cannot MATERIALIZE column " + name + ": it has no DEFAULT or MATERIALIZED expression");
         }
         if (isStored(column)) {
-            assign(partition, ALL_ROWS, isMaterialized(column) ? Map.of(name, fixer.fix(value)) : Map.of());
+            assign(partition, ALL_ROWS, isMaterialized(column) ? Map.of(name, defaultFixer.fix(value)) : Map.of());
         }
     }
 
@@ -160,11 +163,11 @@ public final class MutationPlanner {
                 .toList();
         CompiledMutation checked = new CompiledMutation(
                 new MutationProgram(stored, steps, constants, context.serverZone(), context.settings()),
-                table.schemaVersion());
+                table.schemaVersion(), context.dictionaries());
         String text = new MutationProgram(checked.usedColumns(), steps, constants, context.serverZone(),
                 context.settings())
                 .encode();
-        var _ = new CompiledMutation(MutationProgram.decode(text), table.schemaVersion()); // as every replica will
+        var _ = new CompiledMutation(MutationProgram.decode(text), table.schemaVersion(), context.dictionaries()); // as every replica will
         replicas.require(steps.stream().flatMap(MutationProgram.Step::expressions).toList(), constants.types());
         return text;
     }
@@ -204,7 +207,7 @@ public final class MutationPlanner {
             defaultOf(column).filter(value -> !Collections.disjoint(changed, inputsOf(value))).ifPresent(value -> {
                 requireNoKey(column, ErrorCode.CANNOT_UPDATE_COLUMN,
                         "change " + String.join(", ", changed) + " and with it the MATERIALIZED");
-                values.put(column.name(), fixer.fix(value));
+                values.put(column.name(), defaultFixer.fix(value));
             });
         }
         return values;
@@ -218,7 +221,7 @@ public final class MutationPlanner {
 
     private Set<String> inputsOf(Expression value) {
         Schema all = new Schema(table.columns().stream().map(each -> new Field(each.name(), each.type())).toList());
-        return CompiledExpressions.compile(List.of(value), all, () -> context).requiredColumns();
+        return CompiledExpressions.compileWithDictionaries(List.of(value), null, all, () -> context).requiredColumns();
     }
 
     private boolean isStored(CatalogColumn column) {

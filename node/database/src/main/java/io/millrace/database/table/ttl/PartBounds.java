@@ -52,7 +52,7 @@ final class PartBounds {
                 .stream()
                 .map(Mutation::command)
                 .anyMatch(command -> !command.isRewrite()
-                        && updates.computeIfAbsent(command, _ -> new CompiledMutation(command).hasUpdates()));
+                        && updates.computeIfAbsent(command, CompiledMutation::hasUpdates));
     }
 
     /** A bound that has passed was computed from all rows. Empty if the part awaits an update, or has to be read and is not here. */
