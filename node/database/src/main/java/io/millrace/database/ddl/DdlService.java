@@ -127,7 +127,7 @@ public final class DdlService {
         int formatLevel = isCorrelated ? requireLevelFor("a correlated subquery")
                 : ColumnarKafkaTables.lackedIn(step, host.collections())
                         .map(this::requireLevelFor)
-                        .orElseGet(() -> requireLevel(complete));
+                        .orElseGet(() -> requireLevel(List.of(complete, alteredKeys(step))));
         StatementTerms terms = StatementTerms.of(catalog, complete, step, Instant.now());
         if (!DeadLetterTables.areIn(catalog) && host.needsDeadLetters(step)) {
             DeadLetterTables.statements().forEach(create -> execute(create, database, timeout, columnsOf));
@@ -156,6 +156,17 @@ public final class DdlService {
      */
     public void requireLevelOf(List<Expression> expressions, List<TypeName> types) {
         requireLevel(List.of(expressions, types));
+    }
+
+    /** What a TTL needs depends on the keys of its table, which an ALTER does not name. */
+    private static List<DdlStatement.Key> alteredKeys(CatalogStep step) {
+        return step.effects()
+                .stream()
+                .flatMap(effect -> effect instanceof CatalogStep.Effect.Altered(_, TableEntry table)
+                        ? Stream.of(table.storage().orderBy(), table.storage().partitionBy())
+                        : Stream.empty())
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Returns the format level that a syntax tree needs; all nodes have it. */

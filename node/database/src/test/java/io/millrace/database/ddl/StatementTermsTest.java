@@ -63,6 +63,7 @@ final class StatementTermsTest {
 
     @Test
     void whatThePreviousReleaseLacksWaitsForItsLastNode() {
+        a.run("CREATE TABLE days (d Date) ORDER BY toMonday(d)");
         String msk = "CREATE TABLE k (k UInt8) ENGINE = Kafka SETTINGS kafka_sasl_mechanism = 'AWS_MSK_IAM'";
         a.znodes.multi(List.of(new ZnodeOp.Create("/nodes/old",
                 NodeInfo.of("old", "i", "run", "0.1.0", 0, Map.of(), Map.of())
@@ -74,6 +75,8 @@ final class StatementTermsTest {
                 .hasMessage(
                         "kafka_sasl_mechanism = 'AWS_MSK_IAM' can be used as soon as all nodes of the cluster understand"
                                 + " it. These have to be upgraded first: old (release 0.1.0, format level 6)");
+        assertThatThrownBy(() -> a.run("ALTER TABLE days MODIFY TTL d GROUP BY toMonday(d) SET d = min(d)"))
+                .hasMessageStartingWith("SET of key column d in a TTL can be used as soon as");
         Expression asMutation = SqlParser.parseExpression("k IN (SELECT k FROM system.not_invented_yet)");
         assertThatThrownBy(() -> a.service.requireLevelOf(List.of(asMutation), List.of()))
                 .hasMessageContaining("old (");
