@@ -34,6 +34,7 @@ import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.TimeOfDayType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -297,7 +298,8 @@ final class Memberships {
             return tuple != null && type.isNullable() ? ColumnShapes.withMask(tuple, null) : tuple;
         }
         if (NumberRules.isAnyNumber(from)
-                && (plain instanceof NumberType || plain.isWholeNumber() || plain == IpType.IPV4)) {
+                && (plain instanceof NumberType || plain.isWholeNumber() || plain == IpType.IPV4
+                        || plain instanceof TimeOfDayType)) {
             // 300 is no UInt8, and 1.5 no integer: compared by value, they equal none.
             Column there = Columns.full(Casts.of(from, plain, analyzer.context().serverZone()).apply(value));
             Bound equal = binder.calls()
