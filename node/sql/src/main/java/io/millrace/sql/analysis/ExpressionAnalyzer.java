@@ -87,7 +87,8 @@ public final class ExpressionAnalyzer {
     public Bound bind(Expression expression) {
         Bound bound = scope.withoutAggregates("in an expression without a query", () -> binder.bind(expression));
         if (!scope.unfoldings().isEmpty()) {
-            throw new UserException(ErrorCode.ILLEGAL_COLUMN,
+            // ClickHouse's codes for a value of an INSERT, and for a key.
+            throw new UserException(slots.isEmpty() ? ErrorCode.BAD_ARGUMENTS : ErrorCode.ILLEGAL_COLUMN,
                     "arrayJoin makes several rows, which only a query can have: " + QueryLine.of(expression));
         }
         return bound;
