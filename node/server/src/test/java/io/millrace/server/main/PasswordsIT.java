@@ -111,6 +111,9 @@ final class PasswordsIT {
     void aReloadChangesAUsersPasswordAtEveryDoor() throws Exception {
         assertThat(ask("user=reader&password=hush-reader", "SELECT 1").body()).isEqualTo("1\n");
         assertThat(admin("tables", "--user", "reader", "--password", "hush-reader")).isZero();
+        assertThat(admin("tables", "--database", "nowhere", "--user", "reader", "--password", "hush-reader"))
+                .isEqualTo(1);
+        assertThat(said).contains("Database nowhere does not exist");
         assertThat(admin("pause", "default.t", "--user", "reader", "--password", "hush-reader")).isEqualTo(1);
         assertThat(said).contains("readonly");
 
