@@ -6,6 +6,7 @@ import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.analysis.binding.DictionaryCalls;
+import io.millrace.sql.analysis.binding.ExpressionSubquery;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.function.FunctionDefinition;
@@ -16,6 +17,7 @@ import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.BareCalls;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
@@ -48,6 +50,9 @@ record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tab
             .with(QuerySettings.OFFSET, "0")
             .with(QuerySettings.MAX_RESULT_ROWS, "0")
             .with(QuerySettings.MAX_RESULT_BYTES, "0")
+            .with(QuerySettings.READ_OVERFLOW_MODE, "throw")
+            .with(QuerySettings.READ_OVERFLOW_MODE_LEAF, "throw")
+            .with(QuerySettings.TIMEOUT_OVERFLOW_MODE_LEAF, "throw")
             .with(QuerySettings.MAX_ROWS_IN_DISTINCT, "0")
             .with(QuerySettings.MAX_BYTES_IN_DISTINCT, "0")
             .with(QuerySettings.ADDITIONAL_TABLE_FILTERS, "");
@@ -156,10 +161,7 @@ record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tab
     private Block run(String select, Expression of) {
         Query query = ((Expression.Subquery) SqlParser.parseExpression("(" + select + " " + SqlText.format(of) + ")"))
                 .query();
-        // A set that was cut short would make NOT IN delete too much.
-        try (SelectResult result = SelectExecutor.execute(query,
-                context.withSettings(WHOLE_RESULT),
-                tables)) {
+        try (SelectResult result = execute(query, of)) {
             List<Field> fields = IntStream.range(0, result.schema().size())
                     .mapToObj(i -> new Field("c" + i, result.schema().field(i).type()))
                     .toList();
@@ -182,5 +184,26 @@ record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tab
             }
             return Columns.concat(blocks);
         }
+    }
+
+    private SelectResult execute(Query query, Expression of) {
+        try {
+            // A set that was cut short would make NOT IN delete too much.
+            return SelectExecutor.execute(query, context.withSettings(WHOLE_RESULT), tables);
+        } catch (UserException e) {
+            if (e.code() == ErrorCode.UNKNOWN_IDENTIFIER && isCorrelated(of)) {
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                        "A correlated subquery is not supported in a mutation: "
+                                + SqlText.format(of) + ". Use IN with a subquery that does not read the changed row",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    private boolean isCorrelated(Expression of) {
+        Expression value = of instanceof Expression.Subquery ? Expression.FunctionCall.of("exists", of) : of;
+        Query overTable = SmallRows.select(List.of(value), FromItem.Table.of(table.name()), null);
+        return ExpressionSubquery.isCorrelatedIn(() -> SelectExecutor.describe(overTable, context, tables));
     }
 }
