@@ -140,6 +140,11 @@ record DictionaryQuery(DictionaryDefinition meaning) implements DictionarySource
         }
 
         @Override
+        public List<String> databaseNames() {
+            return others.databaseNames();
+        }
+
+        @Override
         public void requireOneShard(String what) {
             others.requireOneShard(what);
         }
