@@ -30,7 +30,7 @@ public final class CatalogMachine {
             case DdlStatement.CreateTable s ->
                 create(catalog, s, s.ifNotExists(), s.mode() != DdlStatement.CreateMode.CREATE);
             case DdlStatement.CreateView s -> create(catalog, s, s.ifNotExists(), s.orReplace());
-            case DdlStatement.CreateMaterializedView s -> create(catalog, s, s.ifNotExists(), false);
+            case DdlStatement.CreateMaterializedView s -> create(catalog, s, s.ifNotExists(), s.orReplace());
             case DdlStatement.Drop s -> drop(catalog, s);
             case DdlStatement.Detach s -> detach(catalog, s);
             case DdlStatement.Attach s -> attach(catalog, s);
@@ -116,6 +116,15 @@ public final class CatalogMachine {
             }
             next = next.without(main.name());
             effects.add(new Effect.Dropped(existing.get()));
+            // Not for other statements: earlier releases keep that table, and all nodes must decide alike.
+            Optional<TableEntry> inner = existing.get()
+                    .innerTable()
+                    .flatMap(catalog::entry)
+                    .filter(_ -> statement instanceof DdlStatement.CreateMaterializedView);
+            if (inner.isPresent()) {
+                next = next.without(inner.get().name());
+                effects.add(new Effect.Dropped(inner.get()));
+            }
         }
         for (TableEntry created : entries) {
             TableEntry entry = KeeperMapDefinition.linked(created, catalog);
@@ -220,6 +229,9 @@ public final class CatalogMachine {
         Catalog next = catalog;
         List<Effect> effects = new ArrayList<>();
         for (DdlStatement.RenamePair pair : s.pairs()) {
+            if (pair.ifExists() && next.attached(pair.from()).isEmpty()) {
+                continue;
+            }
             TableEntry table = next.require(pair.from());
             next.requireDatabase(Objects.requireNonNull(pair.to().database()));
             Optional<TableEntry> occupied = next.entry(pair.to());

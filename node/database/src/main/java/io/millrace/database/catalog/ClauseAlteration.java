@@ -148,7 +148,8 @@ final class ClauseAlteration {
     private static TableEntry changedView(TableEntry table, DdlStatement.CreateMaterializedView m,
             @Nullable RefreshClause refresh, Query query) {
         return new TableEntry(
-                new DdlStatement.CreateMaterializedView(m.ifNotExists(), m.name(), m.uuid(), m.cluster(), m.target(),
+                new DdlStatement.CreateMaterializedView(m.orReplace(), m.ifNotExists(), m.name(), m.uuid(), m.cluster(),
+                        m.target(),
                         m.definition(), m.storage(), m.populate(), refresh, query, m.comment()),
                 table.kind(), table.columns(),
                 table.nextColumnId(), table.schemaVersion() + 1, table.isDetached());

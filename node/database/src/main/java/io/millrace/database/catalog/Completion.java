@@ -62,7 +62,10 @@ public final class Completion {
             case DdlStatement.Attach s -> new DdlStatement.Attach(s.kind(), s.ifNotExists(), full(s.name()), null);
             case DdlStatement.Truncate s -> new DdlStatement.Truncate(s.ifExists(), full(s.name()), null, s.sync());
             case DdlStatement.Rename s -> new DdlStatement.Rename(
-                    s.pairs().stream().map(p -> new DdlStatement.RenamePair(full(p.from()), full(p.to()))).toList(),
+                    s.pairs()
+                            .stream()
+                            .map(p -> new DdlStatement.RenamePair(p.ifExists(), full(p.from()), full(p.to())))
+                            .toList(),
                     null);
             case DdlStatement.Undrop s -> new DdlStatement.Undrop(full(s.name()), s.uuid(), null);
             case DdlStatement.Exchange s -> new DdlStatement.Exchange(full(s.left()), full(s.right()), null);
@@ -129,8 +132,13 @@ public final class Completion {
         switch (s.as()) {
             case null -> {
             }
+            case DdlStatement.CreateSource.OfTable other when s.storage().engine() != null && s.definition().isEmpty()
+                    && hasOnlyAnswers(full(other.name())) ->
+                definition = new DdlStatement.TableElements(
+                        types.ofQuery(selectAll(FromItem.Table.of(full(other.name())))),
+                        List.of(), List.of());
             case DdlStatement.CreateSource.OfTable other -> {
-                TableEntry source = catalog.require(full(other.name()));
+                TableEntry source = model(full(other.name()));
                 if (definition.isEmpty()) {
                     definition = new DdlStatement.TableElements(
                             source.columns()
@@ -161,6 +169,25 @@ public final class Completion {
         return new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), full(s.name()), uuid(s.uuid()),
                 null,
                 typed(definition), complete(storage), null, comment);
+    }
+
+    private TableEntry model(QualifiedName table) {
+        if ("system".equals(table.database()) && catalog.entry(table).isEmpty()) {
+            throw new UserException(ErrorCode.UNKNOWN_TABLE,
+                    "There is no definition of " + table
+                            + " to copy. To take the columns of a system table, write an ENGINE");
+        }
+        return catalog.require(table);
+    }
+
+    /** A system table, or a view without written columns: only a query tells what columns it has. */
+    private boolean hasOnlyAnswers(QualifiedName table) {
+        return catalog.entry(table).map(entry -> entry.kind().isView() && entry.columns().isEmpty()).orElse(true);
+    }
+
+    private static Query selectAll(FromItem from) {
+        return new Query.Select(List.of(), false, List.of(new Expression.Asterisk(List.of(), List.of())), from, null,
+                null, null, null, List.of(), null, null, null, List.of());
     }
 
     private static boolean has(DdlStatement.@Nullable Engine engine, TableKind.Feature feature, boolean ifCopied) {
@@ -203,9 +230,7 @@ public final class Completion {
             throw new UserException(ErrorCode.SYNTAX_ERROR,
                     "Syntax error: a table AS " + function.name() + "() has no ENGINE and no keys of its own");
         }
-        Query rows = new Query.Select(List.of(), false, List.of(new Expression.Asterisk(List.of(), List.of())),
-                new FromItem.Function(function, null), null, null, null, null, List.of(), null, null, null,
-                List.of());
+        Query rows = selectAll(new FromItem.Function(function, null));
         return new DdlStatement.CreateView(s.mode() != DdlStatement.CreateMode.CREATE, s.ifNotExists(), full(s.name()),
                 uuid(s.uuid()), null, typed(s.definition()), qualified(rows), s.comment());
     }
@@ -217,7 +242,8 @@ public final class Completion {
         if (target == null && definition.isEmpty()) {
             definition = new DdlStatement.TableElements(types.ofQuery(query), List.of(), List.of());
         }
-        return new DdlStatement.CreateMaterializedView(s.ifNotExists(), full(s.name()), uuid(s.uuid()), null, target,
+        return new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), full(s.name()), uuid(s.uuid()),
+                null, target,
                 typed(definition), target == null ? complete(s.storage()) : s.storage(), s.populate(),
                 s.refresh() == null ? null : s.refresh().inDatabase(database), query, s.comment());
     }

@@ -47,7 +47,8 @@ public final class TableArguments {
                         s.cluster(), s.definition(), storage, as, s.comment());
             }
             case DdlStatement.CreateMaterializedView s ->
-                new DdlStatement.CreateMaterializedView(s.ifNotExists(), s.name(), s.uuid(), s.cluster(), s.target(),
+                new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
+                        s.target(),
                         s.definition(), qualify(s.storage(), database), s.populate(), s.refresh(), s.query(),
                         s.comment());
             default -> statement;

@@ -50,7 +50,8 @@ final class TableEdits {
             case DdlStatement.CreateView s -> new DdlStatement.CreateView(s.orReplace(), s.ifNotExists(), s.name(),
                     s.uuid(), s.cluster(), elements, s.query(), comment);
             case DdlStatement.CreateMaterializedView s ->
-                new DdlStatement.CreateMaterializedView(s.ifNotExists(), s.name(), s.uuid(), s.cluster(), s.target(),
+                new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
+                        s.target(),
                         elements, s.storage(), s.populate(), s.refresh(), s.query(), comment);
             default -> throw new IllegalStateException("not a table: " + table.create());
         };

@@ -49,7 +49,7 @@ final class TableEntries {
                     "Materialized view " + s.name() + " reads from no table, so no insert could ever run it");
         }
         if (s.target() != null) {
-            return List.of(entry(s, TableKind.MATERIALIZED_VIEW, s.definition()));
+            return List.of(view(s, s.target()));
         }
         if (s.storage().engine() == null) {
             throw new UserException(ErrorCode.INCORRECT_QUERY,
@@ -61,11 +61,14 @@ final class TableEntries {
                 UUID.nameUUIDFromBytes(("inner/" + s.uuid()).getBytes(StandardCharsets.UTF_8)), null, s.definition(),
                 s.storage(),
                 null, null));
-        return List.of(table,
-                entry(new DdlStatement.CreateMaterializedView(s.ifNotExists(), s.name(), s.uuid(), s.cluster(), inner,
-                        s.definition(), DdlStatement.Storage.NONE, false, s.refresh(), s.query(), s.comment()),
-                        TableKind.MATERIALIZED_VIEW,
-                        s.definition()));
+        return List.of(table, view(s, inner));
+    }
+
+    /** Without OR REPLACE, so that the stored definition is one that earlier releases read. */
+    private static TableEntry view(DdlStatement.CreateMaterializedView s, QualifiedName target) {
+        return entry(new DdlStatement.CreateMaterializedView(false, s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
+                target, s.definition(), DdlStatement.Storage.NONE, false, s.refresh(), s.query(), s.comment()),
+                TableKind.MATERIALIZED_VIEW, s.definition());
     }
 
     /** The hidden table of a materialized view created with an engine. */
@@ -141,7 +144,7 @@ final class TableEntries {
                 new DdlStatement.CreateView(s.orReplace(), s.ifNotExists(), to, s.uuid(), s.cluster(),
                         s.definition(), s.query(), s.comment());
             case DdlStatement.CreateMaterializedView s ->
-                new DdlStatement.CreateMaterializedView(s.ifNotExists(), to, s.uuid(),
+                new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), to, s.uuid(),
                         s.cluster(), s.target(), s.definition(), s.storage(), s.populate(), s.refresh(), s.query(),
                         s.comment());
             default -> throw new IllegalStateException("not a table: " + t.create());

@@ -92,6 +92,9 @@ final class PreviousRelease {
 
     private Stream<String> lacksIn(Record node, Object tree) {
         return switch (node) {
+            case DdlStatement.CreateMaterializedView view when view.orReplace() ->
+                Stream.of("CREATE OR REPLACE MATERIALIZED VIEW");
+            case DdlStatement.RenamePair pair when pair.ifExists() -> Stream.of("RENAME with IF EXISTS");
             case DdlStatement _,AlterAction _ -> statement(node.getClass().getSimpleName());
             case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
             case DdlStatement.IndexDefinition index -> unlisted("index type", index.typeName());

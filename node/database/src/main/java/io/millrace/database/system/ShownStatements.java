@@ -122,7 +122,7 @@ public final class ShownStatements {
                         s.comment());
             case DdlStatement.CreateMaterializedView s -> {
                 Optional<TableEntry> inner = table.innerTable().flatMap(catalog::entry);
-                yield new DdlStatement.CreateMaterializedView(false, s.name(), null, null,
+                yield new DdlStatement.CreateMaterializedView(false, false, s.name(), null, null,
                         inner.isPresent() ? null : s.target(), viewElements(table),
                         inner.map(t -> storage(t.storage(), t.kind())).orElse(DdlStatement.Storage.NONE), false,
                         table.refresh().map(refresh -> refresh.withEmptyStart(false)).orElse(null), s.query(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.database.catalog.CatalogStep.Effect;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
@@ -47,6 +48,17 @@ final class CatalogMachineTest {
         assertRefused(catalog, TABLE, ErrorCode.TABLE_ALREADY_EXISTS, "Table default.t already exists");
         assertRefused(Catalogs.after(catalog, "DETACH TABLE t"), TABLE, ErrorCode.TABLE_ALREADY_EXISTS,
                 "already exists (detached)");
+    }
+
+    @Test
+    void aMaterializedViewIsReplacedInOneStepAndStoredWithoutOrReplace() {
+        Catalog catalog = Catalogs.after(TABLE, VIEW);
+        TableEntry old = Catalogs.table(catalog, "v");
+        CatalogStep step = Catalogs.step(catalog, "CREATE OR REPLACE MATERIALIZED VIEW v TO u AS SELECT a FROM t");
+        TableEntry view = Catalogs.table(step.next(), "v");
+        assertThat(step.effects()).containsExactly(new Effect.Dropped(old),
+                new Effect.Dropped(catalog.require(old.innerTable().orElseThrow())), new Effect.Appeared(view));
+        assertThat(SqlText.format(view.create())).startsWith("CREATE MATERIALIZED VIEW default.v");
     }
 
     @Test

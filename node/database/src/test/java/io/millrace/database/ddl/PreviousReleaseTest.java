@@ -46,6 +46,8 @@ final class PreviousReleaseTest {
             ALTER TABLE t MODIFY COLUMN a ENUM('x')                                          | the type ENUM
             CREATE VIEW v AS SELECT 'a'::Nullable(NATIONAL CHAR)                             | NATIONAL CHAR
             CREATE VIEW v AS SELECT CAST('a', 'CHAR LARGE OBJECT')                           | LARGE OBJECT
+            CREATE OR REPLACE MATERIALIZED VIEW v TO t AS SELECT a FROM s                    | OR REPLACE
+            RENAME TABLE a TO b, IF EXISTS c TO d                                            | IF EXISTS
             ALTER NAMED COLLECTION c SET kafka_sasl_mechanism = 'AWS_MSK_IAM'                | AWS_MSK_IAM
             CREATE VIEW v AS SELECT o.last_restamped != '' AS a FROM system.kafka_outboxes o | last_restamped
             ALTER TABLE t MODIFY SETTING format_schema = 'edition = ''2023''; message M {}'  | edition

@@ -111,6 +111,27 @@ final class KafkaPipelinesIT {
     }
 
     @Test
+    void eachMessageGoesThroughOneViewWhileThatIsReplaced() throws Exception {
+        broker.createTopic("replaced", 1);
+        run("CREATE TABLE q (a UInt32, b UInt32) ENGINE = Kafka(local, kafka_topic_list = 'replaced')",
+                "CREATE TABLE t (n UInt32, version UInt8) ORDER BY n");
+        for (int round = 0; round < 4; round++) {
+            // Each view needs a column that the one before it did not read.
+            run("CREATE OR REPLACE MATERIALIZED VIEW v TO t AS SELECT " + (round % 2 == 0 ? "a" : "b") + " AS n, "
+                    + round
+                    + " AS version FROM q");
+            send("replaced",
+                    IntStream.range(round * 50, round * 50 + 50)
+                            .mapToObj(n -> "\t" + n + "," + n)
+                            .toArray(String[]::new));
+            if (round == 0) {
+                await("SELECT count() > 0 FROM t", "1");
+            }
+        }
+        await("SELECT count(), uniqExact(n), min(version), max(version) FROM t", "200\t200\t0\t3");
+    }
+
+    @Test
     void aViewWritesEachRowOfItsSourceToKafkaOnce() throws Exception {
         broker.createTopic("outbound", 2);
         String engine = " ENGINE = Kafka('" + broker.bootstrap() + "', 'outbound', 'outbound', 'TSV')";

@@ -89,7 +89,7 @@ namePart: identifier | parameter;
 
 anyName: anyIdentifier | parameter;
 
-renamePair: qualifiedName TO qualifiedName;
+renamePair: ifExists? qualifiedName TO qualifiedName;
 
 deduplicate: DEDUPLICATE CLEANUP? (BY expressionList)?;
 
@@ -126,8 +126,8 @@ createView: CREATE (OR REPLACE)? VIEW ifNotExists? qualifiedName uuidClause? onC
         AS selectUnion (COMMENT STRING)?;
 
 createMaterializedView
-    : CREATE MATERIALIZED VIEW ifNotExists? qualifiedName uuidClause? onCluster? refresh? (TO qualifiedName)? tableElements?
-        (storageClause | POPULATE | EMPTY | definer)* AS selectUnion (COMMENT STRING)?
+    : CREATE (OR REPLACE MATERIALIZED VIEW | MATERIALIZED VIEW ifNotExists?) qualifiedName uuidClause? onCluster? refresh?
+        (TO qualifiedName)? tableElements? (storageClause | POPULATE | EMPTY | definer)* AS selectUnion (COMMENT STRING)?
     ;
 
 createDictionary

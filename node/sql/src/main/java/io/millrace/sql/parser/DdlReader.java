@@ -124,7 +124,8 @@ final class DdlReader {
                     tree.name(truncate.qualifiedName()), cluster(truncate.onCluster()), truncate.syncClause() != null);
             case RenameContext rename -> new DdlStatement.Rename(rename.renamePair()
                     .stream()
-                    .map(pair -> new RenamePair(tree.name(pair.qualifiedName(0)), tree.name(pair.qualifiedName(1))))
+                    .map(pair -> new RenamePair(pair.ifExists() != null, tree.name(pair.qualifiedName(0)),
+                            tree.name(pair.qualifiedName(1))))
                     .toList(), cluster(rename.onCluster()));
             case UndropContext undrop -> new DdlStatement.Undrop(tree.name(undrop.qualifiedName()),
                     uuid(undrop.uuidClause()), cluster(undrop.onCluster()));
@@ -228,7 +229,7 @@ final class DdlReader {
                     "A materialized view has either TO or an ENGINE of its own: view="
                             + tree.name(context.qualifiedName(0)) + " target=" + target);
         }
-        return new DdlStatement.CreateMaterializedView(context.ifNotExists() != null,
+        return new DdlStatement.CreateMaterializedView(context.REPLACE() != null, context.ifNotExists() != null,
                 tree.name(context.qualifiedName(0)), uuid(context.uuidClause()), cluster(context.onCluster()), target,
                 definitions.elements(context.tableElements()), storage, populate, refresh,
                 tree.queries().union(context.selectUnion()),

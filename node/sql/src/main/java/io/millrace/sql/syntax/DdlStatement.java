@@ -56,7 +56,7 @@ public sealed interface DdlStatement extends Statement {
      *
      * @param definition empty if no columns are written
      */
-    record CreateMaterializedView(boolean ifNotExists, QualifiedName name, @Nullable UUID uuid,
+    record CreateMaterializedView(boolean orReplace, boolean ifNotExists, QualifiedName name, @Nullable UUID uuid,
             @Nullable String cluster, @Nullable QualifiedName target, TableElements definition, Storage storage,
             boolean populate, @Nullable RefreshClause refresh, Query query,
             @Nullable String comment) implements DdlStatement {}
@@ -118,7 +118,7 @@ public sealed interface DdlStatement extends Statement {
         }
     }
 
-    record RenamePair(QualifiedName from, QualifiedName to) {}
+    record RenamePair(boolean ifExists, QualifiedName from, QualifiedName to) {}
 
     /** @param uuid null: the table of this name that was dropped last */
     record Undrop(QualifiedName name, @Nullable UUID uuid, @Nullable String cluster) implements DdlStatement {}

@@ -93,7 +93,10 @@ final class DdlText {
             case DdlStatement.Rename rename -> {
                 out.text("RENAME TABLE ");
                 out.joined(rename.pairs(),
-                        pair -> out.text(SqlText.name(pair.from())).text(" TO ").text(SqlText.name(pair.to())));
+                        pair -> out.text(pair.ifExists() ? "IF EXISTS " : "")
+                                .text(SqlText.name(pair.from()))
+                                .text(" TO ")
+                                .text(SqlText.name(pair.to())));
                 out.onCluster(rename.cluster());
             }
             case DdlStatement.Undrop undrop -> {
@@ -200,7 +203,7 @@ final class DdlText {
     }
 
     private void createMaterializedView(DdlStatement.CreateMaterializedView create) {
-        out.text("CREATE MATERIALIZED VIEW ");
+        out.text(create.orReplace() ? "CREATE OR REPLACE MATERIALIZED VIEW " : "CREATE MATERIALIZED VIEW ");
         head(create.ifNotExists(), create.name(), create.uuid(), create.cluster());
         if (create.refresh() != null) {
             create.refresh().write(out.line(), queries);

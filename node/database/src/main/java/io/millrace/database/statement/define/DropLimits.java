@@ -28,6 +28,8 @@ public record DropLimits(LiveTables tables, SettingValues settings) {
                 drop.names().stream().flatMap(name -> catalog.attached(name.inDatabase(database)).stream());
             case DdlStatement.CreateTable create when create.mode() != DdlStatement.CreateMode.CREATE ->
                 catalog.attached(create.name().inDatabase(database)).stream();
+            case DdlStatement.CreateMaterializedView create when create.orReplace() ->
+                catalog.attached(create.name().inDatabase(database)).stream();
             default -> Stream.empty();
         };
         dropped.forEach(table -> checkTable(table.innerTable().flatMap(catalog::attached).orElse(table)));

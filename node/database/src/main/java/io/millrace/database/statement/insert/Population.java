@@ -48,10 +48,11 @@ public record Population(CatalogHolder catalog, LiveTables tables, StatementTask
         }
         QualifiedName name = s.name().inDatabase(context.currentDatabase());
         UUID uuid = Objects.requireNonNullElseGet(s.uuid(), UUID::randomUUID);
-        DdlStatement create = new DdlStatement.CreateMaterializedView(s.ifNotExists(), name, uuid, s.cluster(), null,
+        DdlStatement create = new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), name, uuid,
+                s.cluster(), null,
                 s.definition(), s.storage(),
                 false, null, s.query(), s.comment());
-        if (catalog.catalog().entry(name).isPresent()) {
+        if (!s.orReplace() && catalog.catalog().entry(name).isPresent()) {
             return ddl.run(create, call);
         }
         ViewSources.of(NameQualifier.qualify(s.query(), context.currentDatabase(), Set.of()))

@@ -19,7 +19,9 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Reads as its target. Insert plans run its query, and send rows that are inserted into it to the target. */
 record MaterializedViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolver) implements TableEngine {
@@ -31,6 +33,10 @@ record MaterializedViewEngine(TableEntry entry, ServerDefaults server, TableReso
 
     @Override
     public void check(Catalog after, boolean isNew) {
+        if (isNew && Stream.of(entry.target(), ViewSources.of(entry)).anyMatch(Optional.of(entry.name())::equals)) {
+            throw new UserException(ErrorCode.INFINITE_LOOP,
+                    "Materialized view " + entry.name() + " cannot be its own source or target");
+        }
         if (entry.refresh().isPresent()) {
             return; // no table triggers it
         }
