@@ -5,6 +5,7 @@ import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionBinder;
 import io.millrace.sql.function.FunctionDefinition;
@@ -37,8 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Function calls: those that are syntax in disguise, aggregate functions, functions with lambdas, and plain ones. */
 public final class CallBinder {
-    private static final Set<String> LAZY = Set.of("if", "multiIf", "and", "or", "coalesce", "ifNull");
-
     /** Aggregate functions that return one of their values, with its declared type. */
     private static final Set<String> CHOOSING = Set.of("min", "max", "any", "anyLast", "argMin", "argMax");
 
@@ -125,7 +124,7 @@ public final class CallBinder {
         if (definition == null) {
             throw unknownFunction(call.name());
         }
-        boolean lazy = LAZY.contains(definition.name());
+        boolean lazy = Evaluator.isLazy(definition.name());
         lazyDepth += lazy ? 1 : 0;
         List<Bound> arguments;
         try {
