@@ -210,8 +210,8 @@ public final class QuerySettings {
             "function_json_value_return_type_allow_complex", false, "JSON_VALUE also gives objects and arrays.");
     public static final SettingKey<Boolean> PRINT_PRETTY_TYPE_NAMES = bool("print_pretty_type_names", true,
             "Show each element of a named tuple type on its own line.");
-    public static final SettingKey<Boolean> USE_LEGACY_TO_TIME = bool("use_legacy_to_time", false,
-            "toTime means toTimeWithFixedDate, and not the conversion to Time.");
+    public static final SettingKey<Boolean> USE_LEGACY_TO_TIME = bool("use_legacy_to_time", true,
+            "toTime of a date or DateTime means toTimeWithFixedDate, and not the conversion to Time.");
     public static final SettingKey<Boolean> USE_VARIANT_AS_COMMON_TYPE = bool("use_variant_as_common_type", true,
             "Values without a common type make a Variant in if, multiIf, coalesce, array and map.");
     public static final SettingKey<Boolean> VARIANT_THROW_ON_TYPE_MISMATCH = bool("variant_throw_on_type_mismatch",

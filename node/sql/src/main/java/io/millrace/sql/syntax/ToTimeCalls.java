@@ -4,7 +4,7 @@ import java.util.Objects;
 
 /**
  * {@code toTime} has two meanings. In stored definitions it moves a DateTime to 1970-01-02, and keys and views of earlier releases rely
- * on that. In a statement that a client sends, it converts to the type Time, so there it gets another name before it is run or stored.
+ * on that. With {@code use_legacy_to_time = 0} it converts to the type Time, so it then gets another name before it is run or stored.
  */
 public final class ToTimeCalls {
     public static final String CONVERSION = "_toTime";

@@ -46,9 +46,10 @@ public final class TimeOfDayFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration r) {
         r.add(ToTimeCalls.CONVERSION, (a, c) -> toTime(a, c), Trait.MAY_THROW);
-        r.overload(ToTimeCalls.CONVERSION, TimeOfDayFunctions::isNullableText,
-                (a, c) -> orNull("toTime", a, time("toTime", a), c));
-        // Expressions in the data of an INSERT are not renamed.
+        for (String name : List.of(ToTimeCalls.CONVERSION, "toTime")) {
+            r.overload(name, TimeOfDayFunctions::isNullableText, (a, c) -> orNull("toTime", a, time("toTime", a), c));
+        }
+        // The old meaning is only for dates and times.
         r.overload("toTime", a -> a.size() == 1 && !TimeType.isTime(plain(a, 0)), (a, c) -> toTime(a, c),
                 Trait.MAY_THROW);
         r.add("toTime64", (a, c) -> {
