@@ -139,7 +139,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>@{argLine} ${test.jvmArgs} ${simulation.jvmArgs}</argLine>
-          <!-- CellsIT is the longest and so comes first. -->
+          <!-- The long ones come first in this order, and short ones fill both cores at the end. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <millrace.tests.archive>${millrace.tests.archive}</millrace.tests.archive>

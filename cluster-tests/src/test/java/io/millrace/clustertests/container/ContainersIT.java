@@ -3,9 +3,9 @@ package io.millrace.clustertests.container;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.millrace.clustertests.manual.Script;
 import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.sql.SqlClient;
-import io.millrace.clustertests.tutorial.Script;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.millrace.clustertests.tutorial;
+package io.millrace.clustertests.manual;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.millrace.clustertests.tutorial;
+package io.millrace.clustertests.manual;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

@@ -1,4 +1,4 @@
-package io.millrace.clustertests.tutorial;
+package io.millrace.clustertests.manual;
 
 import io.millrace.clustertests.oracle.Topics;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.millrace.clustertests.tutorial;
+package io.millrace.clustertests.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

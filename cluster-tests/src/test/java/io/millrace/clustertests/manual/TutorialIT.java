@@ -1,4 +1,4 @@
-package io.millrace.clustertests.tutorial;
+package io.millrace.clustertests.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -197,7 +197,7 @@ class TutorialIT {
     }
 
     @ParameterizedTest
-    @MethodSource("io.millrace.clustertests.tutorial.StartPage#names")
+    @MethodSource("io.millrace.clustertests.manual.StartPage#names")
     @Timeout(900)
     void startPageOfTheManualGivesTheResultsThatItShows(String page) throws Exception {
         new StartPage(cluster, page).follow();
