@@ -106,8 +106,10 @@
     <excludedGroups>slow</excludedGroups>
     <!-- Integration tests often wait, so three classes run at a time. -->
     <it.forks>3</it.forks>
-    <!-- Tests are too short to gain from the optimizing compiler. Without it, a second class can use the second core. -->
-    <test.shortRunArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.shortRunArgs>
+    <!-- Tests are too short to gain from the optimizing compiler. Without it, a second class can use the second core.
+         Much of the rest is page faults, which huge pages save where Linux has them, and the verification of classes. The cluster tests
+         still verify those of the distribution. -->
+    <test.shortRunArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.shortRunArgs>
     <test.forks>2</test.forks>
     <!-- Whether the processes of cluster tests share an archive of their classes. A single test does not gain from it. -->
     <millrace.tests.archive>true</millrace.tests.archive>
@@ -714,7 +716,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- Error Prone needs the -J flags below, so javac runs in its own process. It ends too soon to gain from the optimizing JIT,
-               and would spend a tenth of its time on growing a heap that starts at 8 MB. -->
+               and would spend a tenth of its time on growing a heap that starts at 8 MB. For the last five flags, see test.shortRunArgs. -->
           <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -755,6 +757,11 @@
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-Xms768m</arg>
+                <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+                <arg>-J-XX:+UseTransparentHugePages</arg>
+                <arg>-J-Xlog:pagesize=off</arg>
+                <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
+                <arg>-J-XX:-BytecodeVerificationRemote</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -782,6 +789,11 @@
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-Xms768m</arg>
+                <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+                <arg>-J-XX:+UseTransparentHugePages</arg>
+                <arg>-J-Xlog:pagesize=off</arg>
+                <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
+                <arg>-J-XX:-BytecodeVerificationRemote</arg>
               </compilerArgs>
             </configuration>
           </execution>

@@ -12,6 +12,11 @@
   <artifactId>millrace-deploy</artifactId>
   <name>Millrace: distribution and local cluster</name>
 
+  <properties>
+    <!-- Each of these tests waits for one process at a time. -->
+    <it.forks>4</it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

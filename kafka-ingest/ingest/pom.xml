@@ -13,6 +13,11 @@
   <artifactId>millrace-ingest</artifactId>
   <name>Millrace: ingest</name>
 
+  <properties>
+    <!-- These tests mostly wait for timeouts of Kafka. -->
+    <it.forks>5</it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -25,7 +25,10 @@ final class ClassArchive {
 
     private ClassArchive() {}
 
-    /** The JVM's options for the processes of a distribution. The first call after a change of its jars makes the archive. */
+    /**
+     * The JVM's options for the processes of a distribution. The first call after a change of its jars makes the archive. Other test
+     * processes go without it meanwhile, since making it keeps only one core busy.
+     */
     static synchronized List<String> options(Distribution distribution) throws IOException {
         if (!IS_WANTED) {
             return List.of();
@@ -33,15 +36,15 @@ final class ClassArchive {
         Path directory = Path.of(System.getProperty("basedir", ""), "target", "class-archive").toAbsolutePath();
         Path archive = directory.resolve(distribution.fingerprint() + ".jsa");
         try (FileChannel file = FileChannel.open(directory.resolveSibling("class-archive.lock"),
-                StandardOpenOption.CREATE, StandardOpenOption.WRITE); FileLock _ = file.lock()) {
-            if (!Files.exists(archive)) {
+                StandardOpenOption.CREATE, StandardOpenOption.WRITE); FileLock lock = file.tryLock()) {
+            if (lock != null && !Files.exists(archive)) {
                 make(distribution, archive);
             }
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while making " + archive, stop);
         }
-        return List.of("-XX:SharedArchiveFile=" + archive);
+        return Files.exists(archive) ? List.of("-XX:SharedArchiveFile=" + archive) : List.of();
     }
 
     private static void make(Distribution distribution, Path archive) throws IOException, InterruptedException {

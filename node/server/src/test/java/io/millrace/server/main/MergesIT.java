@@ -3,7 +3,9 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
+import io.millrace.coordination.time.Ticker;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Merges on two whole nodes. */
 final class MergesIT {
     private static final int INSERTS = 150;
+    /** Readers without a pause would leave the inserts and merges little of two cores. */
+    private static final Duration READ_PAUSE = Duration.ofMillis(20);
 
     @TempDir
     private static Path dir;
@@ -56,6 +60,7 @@ final class MergesIT {
             assertThat(rows).as("each row once").hasSameSizeAs(distinct);
             assertThat(seen.stream().filter(id -> !distinct.contains(id))).as("rows missing from %s", rows).isEmpty();
             seen = distinct;
+            Ticker.SYSTEM.sleep(READ_PAUSE);
         }
         return seen;
     }
