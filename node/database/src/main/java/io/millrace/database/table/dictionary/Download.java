@@ -135,12 +135,17 @@ record Download(AllowedHosts hosts, Download.Limits limits, Ticker ticker) {
     private InputStream body(HttpURLConnection connection, URI url, Deadline deadline) throws IOException {
         String encoding = Objects.requireNonNullElse(connection.getContentEncoding(),
                 url.getRawPath().endsWith(".gz") ? "gzip" : "identity");
-        InputStream sent = new Bounded(connection.getInputStream(), connection.getContentLengthLong(), deadline);
+        return unpacked(connection.getInputStream(), connection.getContentLengthLong(), encoding, deadline);
+    }
+
+    /** @param promisedBytes -1 if unknown */
+    InputStream unpacked(InputStream body, long promisedBytes, String encoding, Deadline deadline) throws IOException {
+        InputStream sent = new Bounded(body, promisedBytes, deadline);
         return switch (encoding.toLowerCase(Locale.ROOT)) {
             case "identity" -> sent;
             case "gzip" -> new Bounded(new GZIPInputStream(sent), -1, deadline);
             default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "Content-Encoding " + encoding + " of " + shown(url) + " is not supported, only gzip");
+                    "Content-Encoding " + encoding + " is not supported, only gzip");
         };
     }
 
@@ -154,7 +159,6 @@ record Download(AllowedHosts hosts, Download.Limits limits, Ticker ticker) {
     /** Bytes within the limits. A body that is cut off must not pass for a short dictionary. */
     private final class Bounded extends InputStream {
         private final InputStream in;
-        /** -1 if unknown. */
         private final long promisedBytes;
         private final Deadline deadline;
         private long readBytes;
