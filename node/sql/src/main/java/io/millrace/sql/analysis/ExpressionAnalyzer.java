@@ -54,8 +54,10 @@ public final class ExpressionAnalyzer {
     private final ExpressionBinder binder;
     private final List<Bound.Slot> slots = new ArrayList<>();
 
+    /** One for keys, indexes and the like, which read nothing but the row. */
     public ExpressionAnalyzer(Schema schema, QueryContext context) {
         this(schema, context, NO_TABLES);
+        analyzer.noteKeys();
     }
 
     /** One whose expressions may look into the dictionaries of the context. */

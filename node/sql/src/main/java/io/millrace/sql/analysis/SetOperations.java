@@ -1,5 +1,6 @@
 package io.millrace.sql.analysis;
 
+import io.millrace.sql.analysis.binding.MixedSigns;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.QueryLine;
@@ -127,10 +128,21 @@ record SetOperations(Analyzer analyzer, Query.Union union) {
         List<Bound.Slot> slots = new ArrayList<>();
         for (int c = 0; c < names.size(); c++) {
             int at = c;
-            DataType type = Supertype.of(queries.stream().map(q -> q.outputs().get(at).type()).toList());
+            DataType type = Supertype.of(MixedSigns.aligned(queries.stream().map(q -> output(q, at)).toList(), analyzer)
+                    .stream()
+                    .map(Bound::type)
+                    .toList());
             slots.add(analyzer.newSlot(type, names.get(c)));
         }
         return new Layout(slots);
+    }
+
+    /** The constant that a query selects as a column, or else the column's slot. */
+    private static Bound output(PlannedQuery query, int column) {
+        Bound.Slot slot = query.outputs().get(column);
+        return query.node() instanceof ProjectNode project
+                && project.expressions().get(project.layout().slots().indexOf(slot)) instanceof Bound.Constant constant
+                && constant.type().equals(slot.type()) ? constant : slot;
     }
 
     PlanNode converted(PlannedQuery query, Layout layout) {

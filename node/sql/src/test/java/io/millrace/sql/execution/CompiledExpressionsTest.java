@@ -44,6 +44,13 @@ class CompiledExpressionsTest {
     }
 
     @Test
+    void keysOfBothSignsKeepTheTypeThatStoredPartsHave() {
+        assertThat(compile("least(toInt64(id), 6000000001)", "greatest(id, -1)", "if(id = 0, -1, 6000000001)").fields())
+                .extracting(f -> f.type().text())
+                .containsOnly("Decimal(20, 0)");
+    }
+
+    @Test
     void needsOnlyTheColumnsThatAreRead() {
         Block narrow = new Block(new Schema(List.of(BLOCK.schema().field(1))), List.of(BLOCK.column(1)), 2);
         assertThat(compile("id + 1").apply(narrow).getFirst().rowCount()).isEqualTo(2);

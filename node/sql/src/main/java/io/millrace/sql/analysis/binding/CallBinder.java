@@ -198,6 +198,11 @@ public final class CallBinder {
     }
 
     public Bound call(FunctionDefinition definition, List<Bound> arguments) {
+        List<Bound> aligned = MixedSigns.arguments(definition.name(), arguments, analyzer);
+        return MixedSigns.result(definition.name(), aligned, resolve(definition, aligned), analyzer);
+    }
+
+    private Bound resolve(FunctionDefinition definition, List<Bound> arguments) {
         if (TupleComparison.isOne(definition.name(), arguments)) {
             return new TupleComparison(this).bind(definition.name(), arguments.get(0), arguments.get(1));
         }

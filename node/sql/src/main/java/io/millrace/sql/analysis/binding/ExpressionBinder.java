@@ -154,7 +154,7 @@ public final class ExpressionBinder {
     }
 
     Bound array(List<Expression> elements, boolean mayMixTypes) {
-        List<Bound> values = bindAll(elements);
+        List<Bound> values = MixedSigns.aligned(bindAll(elements), analyzer);
         List<DataType> types = values.stream().map(Bound::type).toList();
         DataType element = mayMixTypes ? CastSettings.commonOrVariant(types, analyzer.context()) : Supertype.of(types);
         if (values.stream().allMatch(v -> v instanceof Bound.Constant)) {

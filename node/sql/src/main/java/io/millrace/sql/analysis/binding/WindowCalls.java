@@ -154,7 +154,13 @@ public final class WindowCalls {
         if (written.size() == 3 && call.name().equalsIgnoreCase("nonNegativeDerivative")) {
             return List.of(binder.bind(written.get(0)), binder.bind(written.get(1)), seconds(written.get(2)));
         }
-        return binder.bindAll(written);
+        List<Bound> bound = binder.bindAll(written);
+        if (bound.size() == 3 && WindowFunctions.has(call.name())) {
+            // The default of lag and lead has to fit the type of the values.
+            Bound fallback = MixedSigns.aligned(List.of(bound.get(0), bound.get(2)), scope.analyzer()).getLast();
+            return List.of(bound.get(0), bound.get(1), fallback);
+        }
+        return bound;
     }
 
     private Bound seconds(Expression written) {

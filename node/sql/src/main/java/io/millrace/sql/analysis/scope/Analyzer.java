@@ -43,6 +43,7 @@ public final class Analyzer {
     private final QueryContext context;
     private final TableResolver resolver;
     private final Planner planner;
+    private boolean isForKeys;
     private final AnalysisLimits limits;
     private final IdentityHashMap<LookupTable, KeyedRows> lookups = new IdentityHashMap<>();
     /** Threads share a compiled mutation, which may look into dictionaries. */
@@ -268,5 +269,14 @@ public final class Analyzer {
             out[i] = parts.get(i).isEmpty() ? type.newBuilder(0).build() : Columns.concat(type, parts.get(i));
         }
         return out;
+    }
+
+    public void noteKeys() {
+        isForKeys = true;
+    }
+
+    /** Whether stored parts depend on the types of what is bound. */
+    public boolean isForKeys() {
+        return isForKeys;
     }
 }
