@@ -33,6 +33,10 @@ final class QuantileLevels {
         return levels;
     }
 
+    boolean isArray() {
+        return isArray;
+    }
+
     DataType resultType(DataType each) {
         return isArray ? new ArrayType(each) : each;
     }

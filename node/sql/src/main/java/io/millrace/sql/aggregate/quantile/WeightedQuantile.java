@@ -11,6 +11,7 @@ import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.RowComparator;
+import io.millrace.values.type.number.NumberRules;
 import java.util.function.IntPredicate;
 
 /** Values that count as often as their weights say. All distinct values are kept. */
@@ -79,7 +80,9 @@ final class WeightedQuantile extends Accumulator {
                 total += (double) weights.of(entry);
             }
             for (double level : levels.all()) {
-                if (sorted.length == 0) {
+                if (sorted.length == 0 && NumberRules.isFloating(type) && !levels.isArray()) {
+                    QuantileNumbers.appendResult(Double.NaN, out);
+                } else if (sorted.length == 0) {
                     out.appendDefault();
                 } else {
                     out.appendFrom(values, reaching(sorted, Math.ceil(total * level)));
