@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * An aggregate function's name with what it is given, and the checks of that.
@@ -45,18 +46,38 @@ public record AggregateUse(String name, List<String> parameters, List<DataType> 
 
     /** A function whose states fit only the same name, parameters and argument types. */
     public AggregateFunction function(DataType result, Supplier<Accumulator> accumulator) {
-        return new AggregateFunction(result, layout(), accumulator);
+        return showing(result, result, accumulator);
     }
 
-    public String layout() {
+    /**
+     * A state holds a DateTime64 as ticks, so its precision matters where the result shows the time. Where times are only compared or
+     * counted, it does not, and stored views rely on that.
+     *
+     * @param shown the type of the values that reach the result
+     */
+    public AggregateFunction showing(DataType shown, DataType result, Supplier<Accumulator> accumulator) {
+        return new AggregateFunction(result, layout() + precisions(shown).toList(), accumulator);
+    }
+
+    /** A function whose states hold those of {@code nested}, or its arguments. */
+    public AggregateFunction around(AggregateFunction nested, DataType result, Supplier<Accumulator> accumulator) {
+        return new AggregateFunction(result, function(result, accumulator).layout() + nested.layout(), accumulator);
+    }
+
+    private String layout() {
         return name + parameters + types.stream().map(t -> inLayout(t).text()).toList();
     }
 
-    /** Without what leaves a value and its bytes as they are: a zone, a precision within one width, the names in a tuple. */
+    private static Stream<Integer> precisions(DataType type) {
+        return type instanceof DateTime64Type time ? Stream.of(time.precision())
+                : type.innerTypes().stream().flatMap(AggregateUse::precisions);
+    }
+
+    /** Without what leaves the bytes of a value as they are: a zone, a precision within one width, the names in a tuple. */
     private static DataType inLayout(DataType type) {
         return switch (type) {
             case DateTimeType t -> new DateTimeType(null);
-            case DateTime64Type t -> new DateTime64Type(t.scale(), null);
+            case DateTime64Type t -> new DateTime64Type(0, null);
             case BoolType t -> NumberType.UINT8;
             case DecimalType t -> new DecimalType(switch (t.widthBytes()) {
                 case 4 -> 9;

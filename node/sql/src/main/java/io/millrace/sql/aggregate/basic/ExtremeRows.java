@@ -49,7 +49,7 @@ public final class ExtremeRows extends Accumulator {
             throw use.illegal(key);
         }
         ValueChoice choice = takesGreatest ? ValueChoice.GREATEST : ValueChoice.LEAST;
-        return use.function(nested.declaredType(), () -> new ExtremeRows(nested, key, choice));
+        return use.around(nested, nested.declaredType(), () -> new ExtremeRows(nested, key, choice));
     }
 
     @Override

@@ -91,7 +91,7 @@ public final class SummaryAggregates {
         use.requireParameters(0, 2);
         String separator = use.parameters().isEmpty() ? "" : use.stringParameter(0);
         long most = use.positiveParameter(1, Long.MAX_VALUE);
-        return use.function(StringType.STRING,
+        return use.showing(type, StringType.STRING,
                 () -> new DerivedAccumulator(List.of(new ValueList(type, most)), true, (results, n) -> {
                     ArrayColumn lists = (ArrayColumn) results[0];
                     ValueText text = new ValueText(type, FormatSettings.defaults(ZoneOffset.UTC));

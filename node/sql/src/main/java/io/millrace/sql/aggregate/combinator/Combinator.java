@@ -63,7 +63,7 @@ public enum Combinator {
             case DISTINCT -> {
                 use.requireArguments(1, Integer.MAX_VALUE);
                 AggregateFunction nested = functions.bind(inner);
-                yield use.function(nested.declaredType(), () -> new OverDistinct(nested, use.types()));
+                yield use.around(nested, nested.declaredType(), () -> new OverDistinct(nested, use.types()));
             }
             case ARRAY ->
                 SameStates.fedBy(functions.bind(inner.withTypes(use.elementTypes())), Combinator::addElements);
@@ -74,14 +74,15 @@ public enum Combinator {
             }
             case FOR_EACH -> {
                 AggregateFunction nested = functions.bind(inner.withTypes(use.elementTypes()));
-                yield use.function(new ArrayType(nested.declaredType()), () -> new ByPosition(nested.newAccumulator()));
+                yield use.around(nested, new ArrayType(nested.declaredType()),
+                        () -> new ByPosition(nested.newAccumulator()));
             }
             case MAP -> {
                 if (!(use.onlyType() instanceof MapType map)) {
                     throw use.illegal(use.onlyType());
                 }
                 AggregateFunction nested = functions.bind(inner.withTypes(List.of(map.value())));
-                yield use.function(new MapType(map.key(), nested.type()),
+                yield use.around(nested, new MapType(map.key(), nested.type()),
                         () -> new ByMapKey(nested.newAccumulator(), map.key()));
             }
             case RESAMPLE -> resampled(use, functions);
@@ -137,7 +138,7 @@ public enum Combinator {
         }
         ByInterval.Intervals intervals = new ByInterval.Intervals(use.integerParameter(own),
                 use.integerParameter(own + 1), use.integerParameter(own + 2));
-        return use.function(new ArrayType(nested.declaredType()),
+        return use.around(nested, new ArrayType(nested.declaredType()),
                 () -> new ByInterval(nested.newAccumulator(), intervals, TypeTraits.isSigned(key)));
     }
 
