@@ -12,6 +12,7 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,8 +22,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Lets the functions that write a time as text take their zone from a column. They run once for each zone of a block. Other functions
- * need a constant, as in ClickHouse.
+ * Lets some functions take their zone from a column. They run once for each zone of a block. A type has one zone, so a result has the
+ * type that it has without that argument. Other functions need a constant, as in ClickHouse.
  */
 public final class ZonesOfRows implements FunctionFamily {
     /** The zone is the last of so many arguments. */
@@ -31,15 +32,30 @@ public final class ZonesOfRows implements FunctionFamily {
 
     @Override
     public void register(FunctionRegistry.Registration r) {
-        ARGUMENT_COUNTS.forEach((name, count) -> r.overload(name, a -> a.size() == count && !a.getLast().isConstant(),
-                (a, c) -> resolve(name, a, c), Trait.MAY_THROW));
+        ARGUMENT_COUNTS.forEach((name, count) -> overload(r, name, count));
+        // ClickHouse refuses a column in these, but tables and views of level 6 may have one.
+        overload(r, "dateName", 3);
+        overload(r, "toTime", 2);
+        for (String part : List.of("Second", "Millisecond", "Microsecond", "Nanosecond")) {
+            overload(r, "toStartOf" + part, 2);
+        }
+        for (TimeUnit unit : TimeUnit.values()) {
+            overload(r, "add" + unit.title() + "s", 3);
+            overload(r, "subtract" + unit.title() + "s", 3);
+        }
+    }
+
+    private static void overload(FunctionRegistry.Registration r, String name, int count) {
+        r.overload(name, a -> a.size() == count && !a.getLast().isConstant(), (a, c) -> resolve(name, a, c),
+                Trait.MAY_THROW);
     }
 
     private static Resolved resolve(String name, List<Argument> a, FunctionContext c) {
         Signatures.string(name, a, a.size() - 1);
         inZone(name, a, "UTC", c); // wrong arguments are refused without any row, too
-        return new Resolved(StringType.STRING, (columns, n) -> {
-            List<Column> texts = new ArrayList<>();
+        DataType type = FunctionBinder.bind(name, a.subList(0, a.size() - 1), c).type();
+        return new Resolved(type, (columns, n) -> {
+            List<Column> results = new ArrayList<>();
             int[] places = new int[n];
             int place = 0;
             for (Map.Entry<String, IntStream.Builder> zone : rowsByZone(columns[a.size() - 1], n).entrySet()) {
@@ -47,13 +63,13 @@ public final class ZonesOfRows implements FunctionFamily {
                 Column[] some = Arrays.stream(columns)
                         .map(each -> each.gather(rows, rows.length))
                         .toArray(Column[]::new);
-                texts.add(Columns.full(inZone(name, a, zone.getKey(), c).kernel().apply(some, rows.length)));
+                results.add(Columns.full(inZone(name, a, zone.getKey(), c).kernel().apply(some, rows.length)));
                 for (int row : rows) {
                     places[row] = place++;
                 }
             }
-            return n == 0 ? StringType.STRING.newBuilder(0).build()
-                    : Columns.concat(StringType.STRING, texts).gather(places, n);
+            return n == 0 ? type.newBuilder(0).build()
+                    : Columns.concat(type, results).gather(places, n);
         });
     }
 
