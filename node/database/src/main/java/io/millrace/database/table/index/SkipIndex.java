@@ -13,6 +13,7 @@ import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.part.ByteWriter;
@@ -36,7 +37,10 @@ import java.util.function.Supplier;
 /** One skip index of one version of a table. Immutable; any thread. */
 public final class SkipIndex implements IndexRecipe {
 
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
+    /** Version 2 corrected the results of many functions. Indexes that call only these keep their summaries of version 1. */
+    private static final Set<String> AS_IN_VERSION_1 = Set.of("lower", "upper", "length", "mapKeys", "mapValues",
+            "arrayElement", "tupleElement", "tuple", "multiply");
     static final int UNKNOWN = 0;
     private static final int KNOWN = 1;
 
@@ -113,11 +117,19 @@ public final class SkipIndex implements IndexRecipe {
 
     private String signatureOf(List<Expression> written, TableLayout layout) {
         List<String> lines = new ArrayList<>(
-                List.of(VERSION + " " + SqlText.format(definition.type()) + " " + granularity()));
+                List.of(versionOf(written) + " " + SqlText.format(definition.type()) + " " + granularity()));
         written.forEach(expression -> lines.add(SqlText.format(withColumnIds(expression, layout))));
         columns.forEach(column -> lines.add(column.id() + " " + column.sinceVersion() + " " + column.type().text()));
         lines.add(surroundings);
         return String.join("\n", lines);
+    }
+
+    private static int versionOf(List<Expression> written) {
+        boolean mayDiffer = written.stream()
+                .flatMap(ExpressionTraits::parts)
+                .anyMatch(part -> part instanceof Expression.FunctionCall call ? !AS_IN_VERSION_1.contains(call.name())
+                        : !(part instanceof Expression.Identifier || part instanceof Literal));
+        return mayDiffer ? VERSION : 1;
     }
 
     /** So that summaries stay in use after a column is renamed. Where a name remains, a rename only retires them. */

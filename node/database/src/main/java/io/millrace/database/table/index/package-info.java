@@ -16,7 +16,8 @@
  * bloom_filter, ngrambf_v1, tokenbf_v1
  *               for each expression: hashCount(1), sized bits
  * </pre>
- * The signature begins with the version of this layout and of the hashes. Raise it also when a function changes its results.
+ * The signature begins with the version of this layout and of the hashes. Raise it also when a function changes its results; indexes that
+ * cannot be affected keep the earlier one.
  *
  * <h2>Guarantees</h2>
  * A probe says no only if no row of the summary can pass. A part without the signature is read in full, so an index that was defined

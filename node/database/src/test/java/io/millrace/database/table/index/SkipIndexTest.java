@@ -65,6 +65,23 @@ final class SkipIndexTest {
         }
     }
 
+    /** Up to level 6 all signatures began with 1, and these expressions had other values. */
+    @Test
+    void summariesOfCorrectedFunctionsAreRetired() {
+        TableEntry table = Catalogs.table(Catalogs.after("""
+                CREATE TABLE t (t DateTime('Asia/Tokyo'), s String, m Map(String, String), a String ALIAS extract(s, '^(.)'),
+                    INDEX plain t TYPE minmax, INDEX keys mapKeys(m) TYPE bloom_filter, INDEX element lower(m['k']) TYPE set(0),
+                    INDEX zoned toDate(t::DateTime) TYPE minmax, INDEX raw lower(JSONExtractRaw(s, 'k')) TYPE set(0),
+                    INDEX aliased a TYPE set(0))
+                ENGINE = MergeTree ORDER BY tuple()"""), "t");
+        TableLayout layout = SkipIndex.addAll(table,
+                MergeTreeDefinition.of(table, new Macros(Map.of("shard", "1", "replica", "n1"))).layout(),
+                TableFixture.CONTEXTS);
+        assertThat(layout.indexes()).filteredOn(index -> index.signature().startsWith("1 "))
+                .extracting(IndexRecipe::name)
+                .containsExactly("plain", "keys", "element");
+    }
+
     @Test
     void inAnotherTimeZoneOnlyIndexesOfPlainColumnsAreValid() {
         QueryContext tokyo = QueryContext.builder(Principal.NODE).serverZone(ZoneId.of("Asia/Tokyo")).build();
