@@ -93,7 +93,7 @@ final class MergeTreeEngine implements TableEngine {
         TableDefinition definition = describe();
         meaning.variant().check(compileKeys().keyColumns(), isNew);
         Definitions.checkColumns(definition, server);
-        new AddedColumns(entry, meaning.layout(), server.contexts()); // as every node will make them
+        new AddedColumns(entry, meaning.layout(), server.contexts()).check();
         if (isNew) {
             // The same row must have the same key and partition, always and everywhere.
             meaning.partitionKey().forEach(key -> requireDeterministic(key, "Partition key"));

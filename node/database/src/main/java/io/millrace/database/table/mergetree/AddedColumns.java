@@ -52,6 +52,7 @@ public final class AddedColumns {
     /** One row each. */
     private final Map<String, Column> constants = new HashMap<>();
     private final Map<String, Supplier<CompiledExpressions>> computed = new HashMap<>();
+    private final List<UserException> failures = new ArrayList<>();
 
     public AddedColumns(TableEntry entry, TableLayout layout, Supplier<QueryContext> contexts) {
         this.table = entry.name().toString();
@@ -65,12 +66,32 @@ public final class AddedColumns {
                 continue;
             }
             if (!DictionaryUses.areIn(expression)) {
-                compile(column, expression, contexts);
+                compileOrDefer(column, expression, contexts);
             } else if (!readsEphemeral(entry, expression)) {
                 // Not now: the table must open even if the dictionary is not open yet, or is detached.
                 computed.put(column.name(), () -> CompiledExpressions.compileWithDictionaries(List.of(expression),
                         List.of(column.type()), layout.schema(), contexts));
             }
+        }
+    }
+
+    /** @throws UserException for a default that always fails */
+    public void check() {
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
+    }
+
+    /** An earlier release may have stored what fails today. The table opens, and only reads of parts without the column fail. */
+    private void compileOrDefer(CatalogColumn column, Expression expression, Supplier<QueryContext> contexts) {
+        try {
+            compile(column, expression, contexts);
+        } catch (UserException e) {
+            failures.add(e);
+            computed.put(column.name(), () -> {
+                throw new UserException(e.code(),
+                        e.getMessage() + ": in the default of column " + column.name() + " of " + table, e);
+            });
         }
     }
 

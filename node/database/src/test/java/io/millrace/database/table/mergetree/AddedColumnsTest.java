@@ -1,0 +1,30 @@
+package io.millrace.database.table.mergetree;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.database.catalog.Catalogs;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.insert.TableFixture;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class AddedColumnsTest {
+    /** Level 6 ignored the zone, and so stored this table. */
+    @Test
+    void aDefaultThatNoLongerCompilesFailsStatementsButNotTheTable() {
+        TableEntry table = Catalogs.table(Catalogs.after("""
+                CREATE TABLE t (t DateTime, due DateTime DEFAULT addDays(t, 1, 'Atlantis'))
+                ENGINE = MergeTree ORDER BY t"""), "t");
+
+        AddedColumns added = new AddedColumns(table,
+                MergeTreeDefinition.of(table, new Macros(Map.of("shard", "1", "replica", "n1"))).layout(),
+                TableFixture.CONTEXTS);
+
+        assertThat(added.withRequired(List.of("due"), List.of())).containsExactly("due");
+        assertThatThrownBy(added::check).isInstanceOf(UserException.class).hasMessageContaining("Atlantis");
+    }
+}
