@@ -11,6 +11,8 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -26,8 +28,10 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -91,27 +95,44 @@ public final class CompiledView {
     }
 
     /**
-     * One row with the columns of the result that have the same value in all rows. None if the query reads other tables or has run a
-     * subquery.
+     * One row with the columns of the result that have the same value in all rows. Only its literals if the query reads other tables
+     * or has run a subquery.
      *
      * @param known the same of the source
      * @throws UserException what the query would throw for every row
      */
     public Block constants(Block known) {
+        if (looksAside) {
+            return literals();
+        }
+        PlannedQuery planned = plan(contexts.get(), new BlockInFlight(source, emptyBlock(source)));
+        KnownValues values = KnownValues.after(planned.node(), known);
         List<Field> fields = new ArrayList<>();
         List<Column> columns = new ArrayList<>();
-        if (!looksAside) {
-            PlannedQuery planned = plan(contexts.get(), new BlockInFlight(source, emptyBlock(source)));
-            KnownValues values = KnownValues.after(planned.node(), known);
-            for (int i = 0; i < schema.size(); i++) {
-                Optional<Column> value = values.valueOf(planned.outputs().get(i));
-                if (value.isPresent()) {
-                    fields.add(schema.field(i));
-                    columns.add(value.get());
-                }
+        for (int i = 0; i < schema.size(); i++) {
+            Optional<Column> value = values.valueOf(planned.outputs().get(i));
+            if (value.isPresent()) {
+                fields.add(schema.field(i));
+                columns.add(value.get());
             }
         }
         return new Block(new Schema(fields), columns, 1);
+    }
+
+    /** A plan does not tell them from the results of subqueries, so they are taken from the text. */
+    private Block literals() {
+        Map<String, Expression> written = new LinkedHashMap<>();
+        if (query instanceof Query.Select select) {
+            for (Expression column : select.columns()) {
+                if (column instanceof Expression.Aliased(Literal literal, String name)) {
+                    written.put(name, literal);
+                }
+            }
+        }
+        Block oneRow = new Block(new Schema(List.of()), List.of(), 1);
+        List<Field> fields = written.keySet().stream().map(name -> schema.field(schema.indexOf(name))).toList();
+        return new Block(new Schema(fields), CompiledExpressions.compile(List.copyOf(written.values()),
+                fields.stream().map(Field::type).toList(), oneRow.schema(), contexts).apply(oneRow), 1);
     }
 
     /** Does work in which each view tells, as it goes, how many bytes its result takes. {@code growth} may throw to stop it. */

@@ -6,6 +6,8 @@ import io.millrace.sql.expression.Parts;
 import io.millrace.sql.expression.SlotValues;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.LimitByNode;
+import io.millrace.sql.plan.LimitNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
@@ -58,8 +60,8 @@ final class KnownValues {
                 yield inputs.getFirst().into(groups.layout().slots(), groups.keys());
             }
             case FilterNode filter -> inputs.getFirst().behind(filter.condition());
-            case SettingsNode _,SortNode _ -> inputs.getFirst();
-            default -> new KnownValues(); // it may add rows with other values, or leave none
+            case SettingsNode _,SortNode _,LimitNode _,LimitByNode _ -> inputs.getFirst();
+            default -> new KnownValues(); // it may add rows with other values, or leave none because of a known one
         };
     }
 
