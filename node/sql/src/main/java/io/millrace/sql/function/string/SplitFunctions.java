@@ -50,7 +50,9 @@ public final class SplitFunctions implements FunctionFamily {
         r.add("splitByString", List.of("splitByCharUTF8"),
                 (a, c) -> split("splitByString", a, Signatures.constantString(
                         "splitByString", a, 0)));
-        r.add("substringIndex", List.of("SUBSTRING_INDEX"), (a, c) -> upToDelimiter(a), Trait.ANY_CASE);
+        r.add("substringIndex", List.of("SUBSTRING_INDEX"), (a, c) -> upToDelimiter("substringIndex", a, false),
+                Trait.ANY_CASE);
+        r.add("substringIndexUTF8", (a, c) -> upToDelimiter("substringIndexUTF8", a, true));
         r.add("splitByRegexp", (a, c) -> splitByRegexp(a));
         r.add("splitByWhitespace",
                 (a, c) -> byPattern("splitByWhitespace", a, Pattern.compile("[^ \\t\\n\\x0B\\f\\r]+")));
@@ -67,14 +69,15 @@ public final class SplitFunctions implements FunctionFamily {
     }
 
     /** What stands before the n-th delimiter, or for a negative n after the n-th from the end. */
-    private static Resolved upToDelimiter(List<Argument> a) {
-        Signatures.count("substringIndex", a, 3);
-        Signatures.string("substringIndex", a, 0);
-        String delimiter = SearchFunctions.latin1(Signatures.constantString("substringIndex", a, 1));
-        Signatures.integer("substringIndex", a, 2);
-        if (delimiter.length() != 1) {
+    private static Resolved upToDelimiter(String name, List<Argument> a, boolean isUtf8) {
+        Signatures.count(name, a, 3);
+        Signatures.string(name, a, 0);
+        String written = Signatures.constantString(name, a, 1);
+        String delimiter = SearchFunctions.latin1(written);
+        Signatures.integer(name, a, 2);
+        if ((isUtf8 ? written.codePointCount(0, written.length()) : delimiter.length()) != 1) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "Second argument to substringIndex must be a single character, not '" + a.get(1).string() + "'");
+                    "Second argument to " + name + " must be a single character, not '" + a.get(1).string() + "'");
         }
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
@@ -92,7 +95,8 @@ public final class SplitFunctions implements FunctionFamily {
                     }
                 }
                 if (count != 0) {
-                    SearchFunctions.put(out, count > 0 ? text.substring(0, at) : text.substring(at + 1));
+                    SearchFunctions.put(out,
+                            count > 0 ? text.substring(0, at) : text.substring(at + delimiter.length()));
                 }
             });
         });
