@@ -42,6 +42,8 @@ final class AltersIT {
                 second.run(
                         "CREATE TABLE s (latest AggregateFunction(sumArgMax, UInt8, UInt8)) ENGINE = AggregatingMergeTree ORDER BY ()",
                         "INSERT INTO s SELECT sumArgMaxState(3, 2)", "INSERT INTO s SELECT sumArgMaxState(50, 1)");
+                second.run("CREATE TABLE laps (began Time, took Time64(3)) ENGINE = MergeTree ORDER BY began",
+                        "INSERT INTO laps VALUES ('14:05:30', '00:01:02.5')");
                 first.run("RENAME TABLE t TO u", "DROP TABLE u");
                 combineRows(first, second);
             }
@@ -55,6 +57,9 @@ final class AltersIT {
                 assertThat(restarted.ask("SELECT finalizeAggregation(latest) FROM s"))
                         .as("states after a restart and a merge")
                         .isEqualTo("7");
+                restarted.run("INSERT INTO laps VALUES ('07:45:00', '100:00:00')", "OPTIMIZE TABLE laps FINAL");
+                assertThat(restarted.ask("SELECT * FROM laps")).as("times of day after a restart and a merge")
+                        .isEqualTo("07:45:00\t100:00:00.000\n14:05:30\t00:01:02.500");
                 first.run("DROP TABLE t",
                         "CREATE TABLE t (k UInt8, v UInt8) ENGINE = ReplicatedReplacingMergeTree('/t/t', '{replica}') ORDER BY k",
                         "INSERT INTO t VALUES (1, 1)");
