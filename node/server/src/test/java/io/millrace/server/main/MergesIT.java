@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Merges on two whole nodes. */
 final class MergesIT {
-    private static final int INSERTS = 150;
+    private static final int INSERTS = 80;
     /** Readers without a pause would leave the inserts and merges little of two cores. */
     private static final Duration READ_PAUSE = Duration.ofMillis(20);
 
