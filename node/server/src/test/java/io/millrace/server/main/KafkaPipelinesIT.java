@@ -101,9 +101,12 @@ final class KafkaPipelinesIT {
                 "ALTER TABLE q RESET SETTING date_time_overflow_behavior", // as an earlier release stored it
                 "CREATE TABLE t (d Date, error String) ORDER BY tuple()",
                 "CREATE MATERIALIZED VIEW v TO t AS SELECT d, _error AS error FROM q");
+        String metric = "SELECT sum(value) FROM system.events WHERE event = 'millrace_kafka_dates_changed_total'";
+        long before = Long.parseLong(answer(metric));
         send("births", "\t1931-07-02", "\t2023-02-29", "\t9999-12-31", "\t2001-02-03");
         await("SELECT d FROM t WHERE error = '' ORDER BY d", "1970-01-01\n2001-02-03\n2023-03-01\n2149-06-06");
         assertThat(answer("SELECT num_dates_changed" + consumer)).isEqualTo("2");
+        assertThat(Long.parseLong(answer(metric))).isEqualTo(before + 2);
 
         run("ALTER TABLE q MODIFY SETTING date_time_overflow_behavior = 'throw'");
         send("births", "\t1931-07-03");
