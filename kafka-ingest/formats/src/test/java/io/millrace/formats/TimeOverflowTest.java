@@ -178,6 +178,16 @@ final class TimeOverflowTest {
         assertThat(changed.count()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"2023-02-30 10:00:00", "2023-13-01T10:00:00.5Z", "31 Apr 2023"})
+    void aTimeOnADayThatDoesNotExistSaysSo(String text) {
+        for (String type : List.of("DateTime", "Nullable(DateTime64(3))")) {
+            assertThatThrownBy(() -> read("JSONEachRow", type, utf8("{\"x\":\"" + text + "\"}"), STRICT))
+                    .hasMessageContaining(text + " does not exist")
+                    .isInstanceOfSatisfying(UserException.class, e -> assertThat(e.code().number()).isEqualTo(41));
+        }
+    }
+
     @Test
     void aNullableColumnLosesNoDate() {
         for (String text : List.of("2023-02-29 10:00:00", "1950-01-01 00:00:00")) {

@@ -95,7 +95,7 @@ public final class BestEffort {
                 break;
             }
         }
-        seconds = parts.finish(at);
+        seconds = parts.finish(b, p, at);
         return at;
     }
 

@@ -57,8 +57,8 @@ final class TimeParts {
         hasTime = true;
     }
 
-    /** Fills in what is missing and returns Unix seconds. {@code at} is the place that an error names. */
-    long finish(int at) {
+    /** Fills in what is missing and returns Unix seconds. The text, from {@code from} to {@code at}, is for errors. */
+    long finish(byte[] b, int from, int at) {
         hasWholeDate = year != 0 && month != 0 && day != 0;
         if (year == 0 && month == 0 && day == 0 && !hasTime) {
             throw failure("neither Date nor Time was parsed successfully", at);
@@ -75,7 +75,7 @@ final class TimeParts {
             year = today / 10_000 - (month * 100 + day > today % 10_000 ? 1 : 0);
         }
         if (!CivilDate.exists(year, month, day)) {
-            throw failure("unexpected date: " + year + "-" + month + "-" + day, at);
+            throw failure("the date in " + TimeGuard.shown(b, from, at) + " does not exist", at);
         }
         if (halfOfDay == 0 && hour == 12) {
             hour = 0;
