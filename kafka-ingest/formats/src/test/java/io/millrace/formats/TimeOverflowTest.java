@@ -3,6 +3,9 @@ package io.millrace.formats;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.formats.input.RowDecoder;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ChangedTimes;
 import io.millrace.values.text.FormatSettings;
@@ -186,6 +189,16 @@ final class TimeOverflowTest {
                     .hasMessageContaining(text + " does not exist")
                     .isInstanceOfSatisfying(UserException.class, e -> assertThat(e.code().number()).isEqualTo(41));
         }
+    }
+
+    @Test
+    void aBrokenMessageDoesNotLetTheNextDateThrough() {
+        BlockBuilder to = new BlockBuilder(Golden.schema("x Date"), 2);
+        RowDecoder decoder = InputFormats.decoder("JSONEachRow", to.schema(), STRICT);
+        byte[] broken = utf8("{\"x\":\"1931-07-021\"}");
+        byte[] early = utf8("{\"x\":\"1931-07-02\"}");
+        assertThatThrownBy(() -> decoder.decode(broken, 0, broken.length, to)).isInstanceOf(UserException.class);
+        assertThatThrownBy(() -> decoder.decode(early, 0, early.length, to)).hasMessageContaining("out of range");
     }
 
     @Test

@@ -18,7 +18,7 @@ final class DateReader extends ValueReader {
     private final boolean wide;
     private final TimeGuard guard;
     private int days;
-    /** Whether the guard was told of the last text. */
+    /** Whether the last text is one for the guard. It is not remembered, so that each repetition is reported too. */
     private boolean isChanged;
     private long lastText;
     private short lastTail;
@@ -94,21 +94,20 @@ final class DateReader extends ValueReader {
         days = CivilDate.daysOrInvalid(year, month, day);
         boolean exists = CivilDate.exists(year, month, day);
         if (!exists || !guard.range().holds(days)) {
+            isChanged = !exists || !TimeGuard.isPlaceholder(year);
             // With more digits behind it, it is no date at all: the caller says so.
-            if (!digits(b, q, end, 1)) {
-                report(b, start, q, exists, year);
+            if (isChanged && !digits(b, q, end, 1)) {
+                report(b, start, q, exists);
             }
             days = (int) guard.range().nearest(days);
         }
         return q;
     }
 
-    private void report(byte[] b, int from, int endExclusive, boolean exists, int year) {
+    private void report(byte[] b, int from, int endExclusive, boolean exists) {
         if (!exists) {
-            isChanged = true;
             guard.doesNotExist(b, from, endExclusive);
-        } else if (!TimeGuard.isPlaceholder(year)) {
-            isChanged = true;
+        } else {
             guard.outOfRange(() -> TimeGuard.shown(b, from, endExclusive), endExclusive);
         }
     }
