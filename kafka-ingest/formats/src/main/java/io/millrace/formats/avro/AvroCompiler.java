@@ -8,6 +8,8 @@ import io.millrace.values.input.TypedInput;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.JsonType;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.tuple.TupleType;
@@ -65,6 +67,10 @@ final class AvroCompiler {
         TypedInput to = slot.input();
         if (to.type() instanceof VariantType && from.kind != Kind.UNION) {
             return from.kind == Kind.NULL ? _ -> to.putNull() : AvroVariants.step(from, slot, this, columns);
+        }
+        if (slot.plainType() instanceof SchemalessType type && from.kind != Kind.UNION && from.kind != Kind.NULL
+                && !(type instanceof JsonType && (from.kind == Kind.STRING || from.kind == Kind.BYTES))) {
+            throw slot.mismatch(from);
         }
         if (from.inner.isEmpty() && from.kind != Kind.NULL && from.kind != Kind.RECORD
                 && !slot.plainType().innerTypes().isEmpty()) {

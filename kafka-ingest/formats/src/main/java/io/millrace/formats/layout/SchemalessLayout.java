@@ -71,8 +71,9 @@ public final class SchemalessLayout {
         }
         Predicate<DataType> isTaken = switch (family.group(1).toLowerCase(Locale.ROOT)) {
             case "parquet", "arrow" -> type -> isInput || type instanceof JsonType;
-            case "orc" -> _ -> isInput;
-            case "avro" -> type -> isInput && type instanceof VariantType;
+            // The last three refuse a column only when the data has a value that it cannot take.
+            case "orc", "avro", "protobuf", "bson" -> _ -> isInput;
+            case "msgpack" -> type -> isInput && type instanceof JsonType;
             default -> _ -> false;
         };
         for (Field field : schema.fields()) {

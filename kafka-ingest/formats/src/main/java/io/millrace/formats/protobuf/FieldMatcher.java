@@ -13,6 +13,8 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.dynamic.MixedType;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.time.DateTime64Type;
@@ -264,7 +266,8 @@ final class FieldMatcher {
         Shape shape = type.shape();
         boolean isNumber = shape instanceof Shape.OfInteger || shape instanceof Shape.OfWideInteger
                 || shape instanceof Shape.OfFloat;
-        if (field.kind().isMessage() || !field.kind().isBytes() && !isNumber && !slot.isText()) {
+        if (field.kind().isMessage() || type instanceof MixedType
+                || !field.kind().isBytes() && !isNumber && !slot.isText()) {
             throw incompatible(slot, field, "");
         }
         return new FieldMatch.Scalar(field, slot,
@@ -301,7 +304,9 @@ final class FieldMatcher {
     }
 
     private static UserException incompatible(ColumnSlot slot, ProtoField field, String advice) {
-        return new UserException(ErrorCode.DATA_TYPE_INCOMPATIBLE_WITH_PROTOBUF_FIELD,
+        return new UserException(
+                slot.plain() instanceof SchemalessType ? ErrorCode.ILLEGAL_COLUMN
+                        : ErrorCode.DATA_TYPE_INCOMPATIBLE_WITH_PROTOBUF_FIELD,
                 "The column " + slot + " does not fit the field " + field + advice);
     }
 }

@@ -9,6 +9,7 @@ import io.millrace.values.text.TextEscapes;
 import io.millrace.values.text.ValueReader;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.number.NumberType;
@@ -133,6 +134,10 @@ public final class BsonRows extends TaggedRows {
     }
 
     private void value(BsonType kind, StoredType type, TypedInput to) {
+        if (type.isSchemaless && kind != BsonType.NULL && kind != BsonType.UNDEFINED
+                && !(type.plain instanceof JsonType && (kind == BsonType.STRING || kind == BsonType.BINARY))) {
+            throw type.cannotHold("a BSON " + kind);
+        }
         switch (kind) {
             case NULL, UNDEFINED -> to.putNull();
             case BOOLEAN -> to.putBoolean(number(1) != 0);

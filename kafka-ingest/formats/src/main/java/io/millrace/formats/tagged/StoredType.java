@@ -15,6 +15,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.DateTime64Type;
@@ -31,10 +32,10 @@ import java.util.stream.IntStream;
 public final class StoredType {
     final DataType plain;
     final Shape shape;
+    final boolean isSchemaless;
     final StoredType[] inner;
     final ValueWriter writer;
     /** Of a tuple's elements. */
-
     final byte[][] utf8Names;
     private final byte[] scratch = new byte[32];
     private final boolean wraps;
@@ -44,6 +45,7 @@ public final class StoredType {
         this.columnName = columnName;
         this.plain = TypeTraits.plain(type);
         this.shape = plain.shape();
+        this.isSchemaless = plain instanceof SchemalessType;
         this.inner = plain.innerTypes()
                 .stream()
                 .map(each -> new StoredType(columnName, each, settings))

@@ -161,6 +161,8 @@ final class SchemalessFormatsTest {
     void formatsWithFixedTypesNameTheColumn() {
         for (String format : List.of("Avro", "Protobuf", "MsgPack", "BSONEachRow")) {
             assertThatThrownBy(() -> write(objects("{}"), format)).hasMessageContainingAll(format, "column x");
+        }
+        for (String format : List.of("MsgPack", "CapnProto")) {
             assertThatThrownBy(() -> read("Array(Dynamic)", format, new byte[0])).hasMessageContainingAll(format,
                     "column x");
         }

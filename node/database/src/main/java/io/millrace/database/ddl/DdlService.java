@@ -125,7 +125,7 @@ public final class DdlService {
         }
         boolean isCorrelated = ExpressionSubquery.isCorrelatedIn(() -> host.check(catalog, step));
         int formatLevel = isCorrelated ? requireLevelFor("a correlated subquery")
-                : ColumnarKafkaTables.lackedIn(step, host.collections())
+                : SchemalessKafkaTables.lackedIn(step, host.collections())
                         .map(this::requireLevelFor)
                         .orElseGet(() -> requireLevel(List.of(complete, alteredKeys(step))));
         StatementTerms terms = StatementTerms.of(catalog, complete, step, Instant.now());

@@ -17,6 +17,7 @@ import io.millrace.values.text.TimeOverflow;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.ValueText;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.TimeGuard;
 import io.millrace.values.type.time.TimeType;
@@ -187,7 +188,8 @@ public final class TypedInput {
             text.parse(bytes, from, from + length, values);
             endValue();
         } catch (UserException e) {
-            if (!type.isNullable() || isRefusedTime(bytes, from, length) || !castsToNull(bytes, from, length)) {
+            if (!type.isNullable() || text.type() instanceof JsonType || isRefusedTime(bytes, from, length)
+                    || !castsToNull(bytes, from, length)) {
                 throw badText(e, bytes, from, length);
             }
             column.appendDefault();

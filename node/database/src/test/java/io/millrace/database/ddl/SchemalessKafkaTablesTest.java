@@ -10,13 +10,19 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ColumnarKafkaTablesTest {
+final class SchemalessKafkaTablesTest {
     /** A statement that is let through waits in vain for the old node, which is only a znode. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             CREATE TABLE u (a Array(JSON)) ENGINE = Kafka('b', 't', 'g', 'Parquet')        | in the format Parquet can be used as soon
             CREATE TABLE u (a Variant(Int8)) ENGINE = Kafka(c, kafka_format = ArrowStream) | in the format ArrowStream can be used as soon
             ALTER TABLE t ADD COLUMN d Dynamic                                             | in the format ORC can be used as soon
+            CREATE TABLE u (a JSON) ENGINE = Kafka('b', 't', 'g', 'AvroConfluent')         | in the format AvroConfluent can be used as soon
+            CREATE TABLE u (a Variant(Array(JSON))) ENGINE = Kafka('b', 't', 'g', 'Avro')  | in the format Avro can be used as soon
+            CREATE TABLE u (a Variant(Int8)) ENGINE = Kafka('b', 't', 'g', 'Avro')         | old did not report
+            CREATE TABLE u (a Variant(Int8)) ENGINE = Kafka('b', 't', 'g', 'BSONEachRow')  | in the format BSONEachRow can be used as soon
+            CREATE TABLE u (a JSON) ENGINE = Kafka('b', 't', 'g', 'ProtobufSingle')        | in the format ProtobufSingle can be used as soon
+            CREATE TABLE u (a JSON) ENGINE = Kafka('b', 't', 'g', 'MsgPack')               | in the format MsgPack can be used as soon
             ALTER TABLE t ADD COLUMN s String                                              | old did not report
             CREATE TABLE u (a JSON) ENGINE = Kafka('b', 'orc', 'g', 'JSONEachRow')         | old did not report
             """)
