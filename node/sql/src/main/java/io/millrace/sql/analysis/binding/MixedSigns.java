@@ -2,13 +2,20 @@ package io.millrace.sql.analysis.binding;
 
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.function.Argument;
+import io.millrace.values.column.Column;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberType;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Lets a choice between a UInt64 and a signed integer behave as an integer. Their common type is a
@@ -18,15 +25,22 @@ public final class MixedSigns {
     /** All their arguments but the conditions get one type. */
     private static final Set<String> CHOICES = Set.of("if", "multiIf", "coalesce", "ifNull", "firstNonDefault", "least",
             "greatest", "clamp", "array", "range");
+    /** Their arguments get one type too, or the elements of those that are arrays. */
+    private static final Set<String> JOINING = Set.of("arrayPushBack", "arrayPushFront", "arrayConcat", "arrayUnion",
+            "arraySymmetricDifference", "roundDown");
 
     private MixedSigns() {}
 
-    /** Beside a signed integer, each constant UInt64 that fits becomes an Int64. */
+    /** Beside a signed integer, each constant UInt64 that fits becomes an Int64. The same holds in arrays. */
     public static List<Bound> aligned(List<Bound> values, Analyzer analyzer) {
         if (analyzer.isForKeys() || values.stream().noneMatch(value -> isSigned(value.type()))) {
             return values;
         }
-        return values.stream().map(value -> fitsInt64(value) ? analyzer.cast(value, NumberType.INT64) : value).toList();
+        return values.stream()
+                .map(value -> value instanceof Bound.Constant constant && fitsInt64(constant.type(), constant.value())
+                        ? analyzer.cast(value, signed(value.type()))
+                        : value)
+                .toList();
     }
 
     static List<Bound> arguments(String function, List<Bound> arguments, Analyzer analyzer) {
@@ -34,7 +48,25 @@ public final class MixedSigns {
                 && arguments.stream().allMatch(value -> isMixed(value) || !isDecimal(value))) {
             return arguments.stream().map(value -> isMixed(value) ? asFloat(value, analyzer) : value).toList();
         }
-        return CHOICES.contains(function) ? aligned(arguments, analyzer) : arguments;
+        return switch (function) {
+            case "map" -> alignedAt(at -> at % 2 == 0, alignedAt(at -> at % 2 == 1, arguments, analyzer), analyzer);
+            case "transform" -> alignedAt(at -> at == 2 || at == (arguments.size() == 4 ? 3 : 0), arguments, analyzer);
+            case "arrayResize", "arrayShiftLeft", "arrayShiftRight", "neighbor" ->
+                alignedAt(at -> at != 1, arguments, analyzer);
+            default ->
+                CHOICES.contains(function) || JOINING.contains(function) ? aligned(arguments, analyzer) : arguments;
+        };
+    }
+
+    private static List<Bound> alignedAt(IntPredicate isPlace, List<Bound> arguments, Analyzer analyzer) {
+        Iterator<Bound> aligned = aligned(
+                IntStream.range(0, arguments.size()).filter(isPlace).mapToObj(arguments::get).toList(), analyzer)
+                .iterator();
+        List<Bound> all = new ArrayList<>();
+        for (int at = 0; at < arguments.size(); at++) {
+            all.add(isPlace.test(at) ? aligned.next() : arguments.get(at));
+        }
+        return List.copyOf(all);
     }
 
     /** Whether it is a Decimal only because it chooses among integers. */
@@ -63,11 +95,22 @@ public final class MixedSigns {
     }
 
     private static boolean isSigned(DataType type) {
-        return TypeTraits.plain(type) instanceof NumberType number && number.isSigned() && !number.isFloating();
+        return type instanceof ArrayType array ? isSigned(array.element())
+                : TypeTraits.plain(type) instanceof NumberType number && number.isSigned() && !number.isFloating();
     }
 
-    private static boolean fitsInt64(Bound value) {
-        return value instanceof Bound.Constant constant && constant.type() == NumberType.UINT64
-                && new Argument(constant.type(), constant.value()).integer() >= 0;
+    private static boolean fitsInt64(DataType type, Column values) {
+        if (type instanceof ArrayType array) {
+            return fitsInt64(array.element(), ColumnShapes.compact(values).elements());
+        }
+        if (TypeTraits.withoutNullable(type) != NumberType.UINT64) {
+            return false;
+        }
+        LongInput numbers = LongInput.of(ColumnShapes.withoutNulls(values), NumberType.UINT64);
+        return IntStream.range(0, values.rowCount()).allMatch(row -> values.isNull(row) || numbers.at(row) >= 0);
+    }
+
+    private static DataType signed(DataType type) {
+        return type == NumberType.UINT64 ? NumberType.INT64 : type.mapInnerTypes(MixedSigns::signed);
     }
 }

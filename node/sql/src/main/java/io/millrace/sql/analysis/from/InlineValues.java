@@ -1,6 +1,7 @@
 package io.millrace.sql.analysis.from;
 
 import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.analysis.binding.MixedSigns;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Structure;
@@ -60,12 +61,13 @@ final class InlineValues {
         return new Constants("values", new Block(new Schema(fields), columns(fields, rows), rows.size()));
     }
 
-    private static List<Field> inferred(List<List<Bound>> rows) {
+    private List<Field> inferred(List<List<Bound>> rows) {
         List<Field> fields = new ArrayList<>();
         int width = rows.getFirst().size();
         for (int c = 0; c < width; c++) {
             int at = c;
-            List<DataType> types = rows.stream().filter(r -> r.size() == width).map(r -> r.get(at).type()).toList();
+            List<Bound> values = rows.stream().filter(r -> r.size() == width).map(r -> r.get(at)).toList();
+            List<DataType> types = MixedSigns.aligned(values, analyzer).stream().map(Bound::type).toList();
             fields.add(new Field("c" + (c + 1), Supertype.of(types)));
         }
         return fields;
