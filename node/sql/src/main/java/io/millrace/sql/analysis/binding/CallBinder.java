@@ -29,6 +29,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
@@ -88,6 +89,9 @@ public final class CallBinder {
             case "formatRow", "formatRowNoNewline" -> {
                 return RowFormatting.bind(call, binder);
             }
+            case "caseWithExpression" -> {
+                return caseWithExpression(call);
+            }
             case "arrayFold" -> {
                 return arrays.fold(call);
             }
@@ -124,15 +128,33 @@ public final class CallBinder {
         if (definition == null) {
             throw unknownFunction(call.name());
         }
-        boolean lazy = Evaluator.isLazy(definition.name());
+        return call(definition, bindArguments(definition.name(), call.arguments()));
+    }
+
+    private List<Bound> bindArguments(String function, List<Expression> arguments) {
+        boolean lazy = Evaluator.isLazy(function);
         lazyDepth += lazy ? 1 : 0;
-        List<Bound> arguments;
         try {
-            arguments = binder.bindAll(call.arguments());
+            return binder.bindAll(arguments);
         } finally {
             lazyDepth -= lazy ? 1 : 0;
         }
-        return call(definition, arguments);
+    }
+
+    /** As in ClickHouse, a FixedString loses its padding when it becomes a String here. A multiIf of two values would keep it. */
+    private Bound caseWithExpression(FunctionCall call) {
+        List<Bound> branches = bindArguments("multiIf", CallRewriter.caseBranches(call.arguments()));
+        Bound choice = call("multiIf", branches);
+        if (TypeTraits.plain(choice.type()) != StringType.STRING
+                || branches.stream().noneMatch(CallBinder::isFixedString)) {
+            return choice;
+        }
+        return call("multiIf",
+                branches.stream().map(each -> isFixedString(each) ? call("toString", List.of(each)) : each).toList());
+    }
+
+    private static boolean isFixedString(Bound value) {
+        return TypeTraits.plain(value.type()) instanceof FixedStringType;
     }
 
     /** The interval an expression is, looked up through aliases; null when it is none. */

@@ -26,7 +26,6 @@ final class CallRewriter {
             Function<Expression, @Nullable List<Expression>> tuples) {
         List<Expression> a = call.arguments();
         return switch (call.name()) {
-            case "caseWithExpression" -> caseWithExpression(a);
             case "plus", "minus" -> a.size() == 2 ? interval(call, intervals, tuples) : null;
             case "tumble", "tumbleStart", "tumbleEnd" -> tumble(call, intervals);
             case "groupConcat", "group_concat", "GROUP_CONCAT", "string_agg", "STRING_AGG" ->
@@ -68,14 +67,15 @@ final class CallRewriter {
         return FunctionCall.of("mapApply", new Expression.Lambda(List.of("k", "v"), entry), map);
     }
 
-    private static Expression caseWithExpression(List<Expression> a) {
+    /** The arguments of the multiIf that {@code CASE x WHEN} means. */
+    static List<Expression> caseBranches(List<Expression> a) {
         List<Expression> out = new ArrayList<>();
         for (int i = 1; i + 1 < a.size(); i += 2) {
             out.add(matches(a.getFirst().withoutAlias(), a.get(i)));
             out.add(a.get(i + 1));
         }
         out.add(a.size() % 2 == 0 ? a.getLast() : Literal.NullLiteral.NULL);
-        return FunctionCall.of("multiIf", out);
+        return out;
     }
 
     /** As in ClickHouse, NULL matches NULL. Not by isNotDistinctFrom, which needs a common type and lets NaN match. */
