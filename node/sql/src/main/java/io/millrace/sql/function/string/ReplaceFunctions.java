@@ -11,13 +11,17 @@ import io.millrace.values.column.ByteText;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Replacing in strings: texts, regular expressions and single bytes. */
 public final class ReplaceFunctions implements FunctionFamily {
     private static final int NO_GROUP = -1;
+    private static final int MAX_KEPT_PATTERNS = 256;
 
     /** Of a replacement: a text, and the group that follows it. */
     private static final class Piece {
@@ -27,6 +31,35 @@ public final class ReplaceFunctions implements FunctionFamily {
         Piece(StringBuilder text, int group) {
             this.text = ByteText.encode(text.toString());
             this.group = group;
+        }
+    }
+
+    /** Replaces the first or all matches of a pattern. An empty pattern replaces nothing. Immutable. */
+    private static final class Substitution {
+        private final RegularExpression pattern;
+        private final long most;
+
+        Substitution(String regexp, boolean all) {
+            this.pattern = new RegularExpression(regexp);
+            this.most = regexp.isEmpty() ? 0 : all ? Long.MAX_VALUE : 1;
+        }
+
+        List<Piece> piecesOf(String replacement) {
+            return most == 0 ? List.of() : pieces(replacement, pattern.groupCount());
+        }
+
+        void apply(List<Piece> replacement, byte[] text, int from, int end, ByteSink out) {
+            RegularExpression.Search search = pattern.in(text, from, end);
+            for (long done = 0; done < most && search.find(); done++) {
+                out.put(search.takeBefore());
+                for (Piece piece : replacement) {
+                    out.put(piece.text);
+                    if (piece.group != NO_GROUP) {
+                        out.put(search.group(piece.group));
+                    }
+                }
+            }
+            out.put(search.rest());
         }
     }
 
@@ -71,23 +104,34 @@ public final class ReplaceFunctions implements FunctionFamily {
 
     private static Resolved replaceRegexp(String name, List<Argument> a, boolean all) {
         Signatures.count(name, a, 3);
-        Signatures.string(name, a, 0);
-        RegularExpression pattern = RegularExpression.of(name, a, 1);
-        List<Piece> replacement = pieces(Signatures.constantString(name, a, 2), pattern.groupCount());
-        long most = a.get(1).string().isEmpty() ? 0 : all ? Long.MAX_VALUE : 1;
-        return Kernels.mapString(name, a.subList(0, 1), (b, from, end, out) -> {
-            RegularExpression.Search search = pattern.in(b, from, end);
-            for (long done = 0; done < most && search.find(); done++) {
-                out.put(search.takeBefore());
-                for (Piece piece : replacement) {
-                    out.put(piece.text);
-                    if (piece.group != NO_GROUP) {
-                        out.put(search.group(piece.group));
-                    }
+        for (int i = 0; i < 3; i++) {
+            Signatures.string(name, a, i);
+        }
+        if (a.get(1).isConstant() && a.get(2).isConstant()) {
+            Substitution substitution = new Substitution(Signatures.constantString(name, a, 1), all);
+            List<Piece> replacement = substitution.piecesOf(Signatures.constantString(name, a, 2));
+            return Kernels.mapString(name, a.subList(0, 1),
+                    (b, from, end, out) -> substitution.apply(replacement, b, from, end, out));
+        }
+        return new Resolved(StringType.STRING, (columns, n) -> {
+            StringInput text = StringInput.of(columns[0]);
+            StringInput patterns = StringInput.of(columns[1]);
+            StringInput with = StringInput.of(columns[2]);
+            Map<String, Substitution> compiled = new HashMap<>();
+            return Kernels.strings(n, (row, out) -> {
+                if (compiled.size() > MAX_KEPT_PATTERNS) {
+                    compiled.clear();
                 }
-            }
-            out.put(search.rest());
+                Substitution substitution = compiled.computeIfAbsent(textAt(patterns, row),
+                        regexp -> new Substitution(regexp, all));
+                substitution.apply(substitution.piecesOf(textAt(with, row)), text.bytes(), text.start(row),
+                        text.end(row), out);
+            });
         });
+    }
+
+    private static String textAt(StringInput texts, int row) {
+        return ByteText.decode(texts.bytes(), texts.start(row), texts.end(row));
     }
 
     /** {@code \1} is a group and {@code \\} a backslash; everything else stands for itself. */

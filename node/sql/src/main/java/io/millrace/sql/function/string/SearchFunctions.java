@@ -16,7 +16,9 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.LongInput;
+import io.millrace.values.type.NullableType;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
@@ -75,13 +77,31 @@ public final class SearchFunctions implements FunctionFamily {
         any(r, "multiMatchAny", true);
         r.add("hasToken", (a, c) -> token("hasToken", a, false));
         r.add("hasTokenCaseInsensitive", (a, c) -> token("hasTokenCaseInsensitive", a, true));
+        r.add("hasTokenOrNull", (a, c) -> tokenOrNull("hasTokenOrNull", a, false));
+        r.add("hasTokenCaseInsensitiveOrNull", (a, c) -> tokenOrNull("hasTokenCaseInsensitiveOrNull", a, true));
+    }
+
+    /** NULL if what is looked for is no token. */
+    private static Resolved tokenOrNull(String name, List<Argument> a, boolean fold) {
+        Signatures.count(name, a, 2);
+        Signatures.string(name, a, 0);
+        NullableType type = new NullableType(Kernels.UINT8);
+        if (!isToken(latin1(Signatures.constantString(name, a, 1)))) {
+            return new Resolved(type, (columns, n) -> Columns.defaults(type, n));
+        }
+        Resolved found = token(name, a, fold);
+        return new Resolved(type, (columns, n) -> ColumnShapes.withMask(found.kernel().apply(columns, n), null));
+    }
+
+    private static boolean isToken(String latin1) {
+        return latin1.matches("[A-Za-z0-9\\x80-\\xFF]*");
     }
 
     private static Resolved token(String name, List<Argument> a, boolean fold) {
         Signatures.count(name, a, 2);
         Signatures.string(name, a, 0);
         String token = latin1(Signatures.constantString(name, a, 1));
-        if (!token.matches("[A-Za-z0-9\\x80-\\xFF]*")) {
+        if (!isToken(token)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Needle must not contain whitespace or separator characters");
         }

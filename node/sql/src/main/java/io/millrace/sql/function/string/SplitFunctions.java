@@ -142,23 +142,29 @@ public final class SplitFunctions implements FunctionFamily {
     }
 
     private static Resolved splitByRegexp(List<Argument> a) {
-        Signatures.count("splitByRegexp", a, 2);
+        Signatures.count("splitByRegexp", a, 2, 3);
         Signatures.string("splitByRegexp", a, 1);
         String regexp = Signatures.constantString("splitByRegexp", a, 0);
         if (regexp.isEmpty()) {
             return split("splitByRegexp", a, "");
         }
         RegularExpression pattern = new RegularExpression(regexp);
+        long limit = a.size() == 3 ? Signatures.constantInteger("splitByRegexp", a, 2) : 0;
+        long most = limit <= 0 ? Long.MAX_VALUE : limit;
         return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
             StringInput in = StringInput.of(columns[1]);
             return arrays(n, (row, add) -> {
                 RegularExpression.Search search = pattern.in(in, row);
-                while (search.find()) {
+                long made = 0;
+                while (made < most && search.find()) {
                     if (!search.isEmpty()) {
                         add.accept(search.takeBefore());
+                        made++;
                     }
                 }
-                add.accept(search.rest());
+                if (made < most) {
+                    add.accept(search.rest());
+                }
             });
         });
     }
