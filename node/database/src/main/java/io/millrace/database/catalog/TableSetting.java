@@ -28,6 +28,8 @@ public enum TableSetting {
             "A background merge of a whole, old partition of a ReplacingMergeTree removes deleted rows."),
     MAX_BYTES_TO_MERGE_AT_MAX_SPACE_IN_POOL("UInt64", String.valueOf(MergeSettings.DEFAULT.maxResultBytes()),
             "Largest background merge; 0 turns them off."),
+    MAX_PARTITIONS_TO_READ("Int64", "-1",
+            "Table partitions a query may read, unless it has this setting itself; 0 or less is no limit."),
     MAX_PARTS_TO_MERGE_AT_ONCE("UInt64", String.valueOf(MergeSettings.DEFAULT.maxSourceCount()),
             "Most sources of a background merge; 0 is no limit."),
     MERGE_WITH_RECOMPRESSION_TTL_TIMEOUT("Int64", "14400", "Seconds between two recompressions of a table partition."),

@@ -33,11 +33,13 @@ import org.jspecify.annotations.Nullable;
  * @param isDeduplicating whether INSERT drops blocks that it has seen
  * @param allowsNullableKey whether the sorting key may be NULL
  * @param descending for each element of the sorting key, whether it is one with DESC
+ * @param maxPartitionsToRead for queries without a limit of their own; 0 or less is no limit
  */
 public record MergeTreeDefinition(TablePath path, String replica, List<Expression> sortingKey,
         List<Expression> primaryKey,
         List<Expression> partitionKey, TableLayout layout, boolean isDeduplicating, boolean allowsNullableKey,
-        List<Boolean> descending, VariantDefinition variant, Optional<Expression> samplingKey) {
+        List<Boolean> descending, VariantDefinition variant, Optional<Expression> samplingKey,
+        long maxPartitionsToRead) {
     public MergeTreeDefinition {
         sortingKey = List.copyOf(sortingKey);
         primaryKey = List.copyOf(primaryKey);
@@ -66,12 +68,18 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
         return new MergeTreeDefinition(pathOf(table, macros), replica, sorting, keys.primary(), keys.partition(),
                 layout, isDeduplicating(table, isReplicated),
                 TableSetting.ALLOW_NULLABLE_KEY.isOnIn(table),
-                descending(table, sorting.size()), variant, Optional.ofNullable(table.storage().sampleBy()));
+                descending(table, sorting.size()), variant, Optional.ofNullable(table.storage().sampleBy()),
+                maxPartitionsToRead(table));
+    }
+
+    private static long maxPartitionsToRead(TableEntry table) {
+        String text = TableSetting.MAX_PARTITIONS_TO_READ.textIn(table);
+        return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
     }
 
     public MergeTreeDefinition withLayout(TableLayout other) {
         return new MergeTreeDefinition(path, replica, sortingKey, primaryKey, partitionKey, other, isDeduplicating,
-                allowsNullableKey, descending, variant, samplingKey);
+                allowsNullableKey, descending, variant, samplingKey, maxPartitionsToRead);
     }
 
     /** The table's log in ZooKeeper, if it can be told: also of a table whose definition is wrong otherwise. */

@@ -151,7 +151,11 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
                 .stream()
                 .filter(c -> predicate.columns().contains(c.name()) && isUsable.test(c.name()))
                 .toList();
-        return new RangePruner(predicate, looked);
+        // With FINAL, a row of a part that is not wanted may replace a row of one that is.
+        List<String> virtual = ScannedColumns.VIRTUAL.stream()
+                .filter(name -> !request.isFinal() && predicate.columns().contains(name) && layout.column(name) == null)
+                .toList();
+        return new RangePruner(predicate, looked, virtual);
     }
 
     /** Owned by the query's thread. */

@@ -16,11 +16,13 @@ import java.util.Map;
 final class RangePruner implements GranulePruner {
     private final ScanPredicate predicate;
     private final List<TableColumn> columns;
+    private final List<String> virtual;
     private final Map<PartId, BitSet> matching = new HashMap<>();
 
-    RangePruner(ScanPredicate predicate, List<TableColumn> columns) {
+    RangePruner(ScanPredicate predicate, List<TableColumn> columns, List<String> virtual) {
         this.predicate = predicate;
         this.columns = columns;
+        this.virtual = virtual;
     }
 
     @Override
@@ -30,10 +32,11 @@ final class RangePruner implements GranulePruner {
 
     @Override
     public boolean mayMatch(VisiblePart part, int granule) {
-        return matching.computeIfAbsent(part.partId(), _ -> judge(part.manifest())).get(granule);
+        return matching.computeIfAbsent(part.partId(), _ -> judge(part)).get(granule);
     }
 
-    private BitSet judge(PartManifest part) {
+    private BitSet judge(VisiblePart visible) {
+        PartManifest part = visible.manifest();
         Map<String, ScanPredicate.Ranges> ranges = new HashMap<>();
         for (TableColumn column : columns) {
             Column least = column.boundsIn(part, false);
@@ -41,6 +44,10 @@ final class RangePruner implements GranulePruner {
             if (least != null && greatest != null) {
                 ranges.put(column.name(), new ScanPredicate.Ranges(least, greatest));
             }
+        }
+        for (String name : virtual) {
+            Column same = ScannedColumns.virtual(name, visible.fact(), part.granuleCount());
+            ranges.put(name, new ScanPredicate.Ranges(same, same));
         }
         return predicate.mayMatch(ranges, part.granuleCount());
     }

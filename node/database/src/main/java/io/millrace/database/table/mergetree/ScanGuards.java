@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Refuses a scan that the query's settings find too wide, before it reads a row. */
+/** Refuses a scan that the settings of the query or the table find too wide, before it reads a row. */
 record ScanGuards(MergeTreeSource table, QueryContext context) {
     /** @throws UserException INDEX_NOT_USED (277), unless there are no parts */
     void requireKeys(ScanRequest request, List<VisiblePart> parts) {
@@ -47,7 +47,9 @@ record ScanGuards(MergeTreeSource table, QueryContext context) {
 
     /** @param read asked only if there is a limit */
     void checkPartitions(Supplier<Stream<VisiblePart>> read) {
-        long most = context.guards().get(QuerySettings.MAX_PARTITIONS_TO_READ);
+        long most = context.principal().isNode() || context.guards().isSet(QuerySettings.MAX_PARTITIONS_TO_READ)
+                ? context.guards().get(QuerySettings.MAX_PARTITIONS_TO_READ)
+                : table.meaning().maxPartitionsToRead();
         long count = most <= 0 ? 0 : read.get().map(part -> part.fact().tablePartition()).distinct().count();
         if (most > 0 && count > most) {
             throw new UserException(ErrorCode.TOO_MANY_PARTITIONS,

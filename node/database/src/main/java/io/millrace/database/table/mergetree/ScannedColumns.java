@@ -14,12 +14,12 @@ import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The columns of a scan: stored ones, and the virtual columns {@code _part} and {@code _partition_id}. Immutable. */
 final class ScannedColumns {
     private static final DataType TEXT = new LowCardinalityType(StringType.STRING);
     private static final String PART = "_part";
+    static final List<String> VIRTUAL = List.of(PART, "_partition_id");
 
     private final List<String> stored;
     private final Schema schema;
@@ -34,7 +34,7 @@ final class ScannedColumns {
 
     /** Only for scans: a materialized view gets its rows before they are in a part. */
     static TableDefinition withVirtual(TableDefinition table) {
-        List<Field> virtual = Stream.of(PART, "_partition_id")
+        List<Field> virtual = VIRTUAL.stream()
                 .filter(name -> table.column(name).isEmpty())
                 .map(name -> new Field(name, TEXT))
                 .toList();
@@ -59,13 +59,13 @@ final class ScannedColumns {
         for (Field field : schema.fields()) {
             String name = field.name();
             columns.add(stored.contains(name) ? rows.column(name)
-                    : repeated(name.equals(PART) ? part.name() : part.tablePartition(), rows.rowCount()));
+                    : virtual(name, part, rows.rowCount()));
         }
         return new Block(schema, columns, rows.rowCount());
     }
 
-    private static Column repeated(String text, int rowCount) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    static Column virtual(String name, PartFact part, int rowCount) {
+        byte[] bytes = (name.equals(PART) ? part.name() : part.tablePartition()).getBytes(StandardCharsets.UTF_8);
         DictionaryColumnBuilder value = (DictionaryColumnBuilder) TEXT.newBuilder(1);
         value.append(bytes, 0, bytes.length);
         return value.build().gather(new int[rowCount], rowCount);

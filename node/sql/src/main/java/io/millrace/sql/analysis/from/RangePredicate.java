@@ -15,11 +15,17 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.time.TimeType;
+import java.time.DayOfWeek;
+import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.temporal.TemporalAdjuster;
+import java.time.temporal.TemporalAdjusters;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -33,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a filter says about ranges of columns. A comparison with a constant is looked at where a function of one column that
- * never decreases stands on the other side; everything else may match.
+ * never decreases within the range stands on the other side; everything else may match.
  */
 final class RangePredicate implements ScanPredicate {
     /**
@@ -49,6 +55,13 @@ final class RangePredicate implements ScanPredicate {
             "toStartOfTenMinutes", "toStartOfFifteenMinutes", "toStartOfInterval", "toRelativeDayNum",
             "toRelativeMonthNum",
             "toRelativeYearNum", "dateTrunc", "toStartOfSecond");
+    /** Functions of a date that begin anew with each year, month or week, and how to find the first day of that period. */
+    private static final Map<String, TemporalAdjuster> PERIODIC = Map.of(
+            "toQuarter", TemporalAdjusters.firstDayOfYear(),
+            "toMonth", TemporalAdjusters.firstDayOfYear(),
+            "toDayOfYear", TemporalAdjusters.firstDayOfYear(),
+            "toDayOfMonth", TemporalAdjusters.firstDayOfMonth(),
+            "toDayOfWeek", TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY));
     private static final int MAX_MEMBERS = 1000;
 
     /** One part of the filter. */
@@ -145,6 +158,9 @@ final class RangePredicate implements ScanPredicate {
             // The least and greatest packed bytes say nothing about Dynamic and JSON values.
             return names.containsKey(s.id()) && !SchemalessType.isIn(s.type()) ? s : null;
         }
+        if (value instanceof Bound.Call call && periodOf(call) != null) {
+            return monotone(call.arguments().getFirst(), names);
+        }
         if (!(value instanceof Bound.Call call) || !NEVER_DECREASING.contains(call.function().name())) {
             return null;
         }
@@ -159,6 +175,14 @@ final class RangePredicate implements ScanPredicate {
         }
         // Text is not in the order of what it says.
         return only != null && TimeType.isTime(TypeTraits.plain(only.type())) ? monotone(only, names) : null;
+    }
+
+    /** Null unless it is a periodic function of a Date column. */
+    private static @Nullable TemporalAdjuster periodOf(Bound value) {
+        return value instanceof Bound.Call call && call.arguments().size() == 1
+                && call.arguments().getFirst() instanceof Bound.Slot slot && slot.type() == DateType.DATE
+                        ? PERIODIC.get(call.function().name())
+                        : null;
     }
 
     private static void collectRequired(Bound filter, Map<Integer, String> names, Map<String, Column> out,
@@ -274,6 +298,13 @@ final class RangePredicate implements ScanPredicate {
 
     /** Where the value is least and greatest; empty if that is not known. */
     private static Optional<Column> ends(Bound.Slot slot, Bound value, Column range) {
+        TemporalAdjuster period = periodOf(value);
+        if (period != null) {
+            LongInput days = LongInput.of(range, DateType.DATE);
+            return LocalDate.ofEpochDay(days.at(0)).with(period).equals(LocalDate.ofEpochDay(days.at(1)).with(period))
+                    ? Optional.of(range)
+                    : Optional.empty();
+        }
         return value instanceof Bound.Slot
                 ? Optional.of(range)
                 : ClockChanges.widened(slot.type(), range).filter(ends -> isAscending(slot, value, ends));
