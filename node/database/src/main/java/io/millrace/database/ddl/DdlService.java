@@ -126,6 +126,7 @@ public final class DdlService {
         boolean isCorrelated = ExpressionSubquery.isCorrelatedIn(() -> host.check(catalog, step));
         int formatLevel = isCorrelated ? requireLevelFor("a correlated subquery")
                 : SchemalessKafkaTables.lackedIn(step, host.collections())
+                        .or(() -> RetypedStates.lackedIn(step))
                         .map(this::requireLevelFor)
                         .orElseGet(() -> requireLevel(List.of(complete, alteredKeys(step))));
         StatementTerms terms = StatementTerms.of(catalog, complete, step, Instant.now());

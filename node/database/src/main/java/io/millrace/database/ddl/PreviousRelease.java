@@ -95,6 +95,8 @@ final class PreviousRelease {
             case DdlStatement.CreateMaterializedView view when view.orReplace() ->
                 Stream.of("CREATE OR REPLACE MATERIALIZED VIEW");
             case DdlStatement.RenamePair pair when pair.ifExists() -> Stream.of("RENAME with IF EXISTS");
+            case DdlStatement.Storage storage -> tableSettings(storage.settings());
+            case AlterAction.ModifySetting modify -> tableSettings(modify.settings());
             case DdlStatement _,AlterAction _ -> statement(node.getClass().getSimpleName());
             case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
             case DdlStatement.IndexDefinition index -> unlisted("index type", index.typeName());
@@ -110,7 +112,7 @@ final class PreviousRelease {
                 Stream.of("a dictionary in a column or a constraint");
             case DictionaryClauses dictionary -> dictionary(dictionary);
             case TypeName type -> Stream.concat(words(type.name()), spellings(type.toString()));
-            case Expression.FunctionCall call -> Stream.concat(call(call), timeArguments(call));
+            case Expression.FunctionCall call -> Stream.concat(call(call), newArguments(call));
             // The expressions of a table are stored with the brackets.
             case Expression.Identifier name when BareCalls.callOf(name).isPresent()
                     && SyntaxTrees.any(tree, Query.class::isInstance) ->
@@ -149,6 +151,14 @@ final class PreviousRelease {
             default -> unlisted("setting", name)
                     .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));
         };
+    }
+
+    /** Those that the previous release accepts in a query, but not in a table. */
+    private static Stream<String> tableSettings(List<Setting> settings) {
+        return settings.stream()
+                .filter(setting -> setting.name().equals("max_partitions_to_read") && setting.value() != null
+                        && !Settings.text(setting).equals("-1"))
+                .map(setting -> "the table setting " + setting.name());
     }
 
     private static boolean isInKey(String column, Object tree) {
@@ -212,19 +222,24 @@ final class PreviousRelease {
                                 : Stream.empty());
     }
 
-    private static Stream<String> timeArguments(Expression.FunctionCall call) {
+    private static Stream<String> newArguments(Expression.FunctionCall call) {
         List<Expression> arguments = call.arguments().stream().map(Expression::withoutAlias).toList();
-        if (arguments.size() < 2) {
+        if (arguments.isEmpty()) {
             return Stream.empty();
         }
         String name = call.name();
         boolean isNew = switch (name) {
-            case "toString" -> arguments.getLast() instanceof Expression.Identifier;
+            case "toTime" -> arguments.size() == 1 && arguments.getFirst() instanceof Literal literal
+                    && !(literal instanceof Literal.NullLiteral);
+            case "splitByRegexp" -> arguments.size() == 3;
+            case "replaceRegexpOne", "replaceRegexpAll", "REGEXP_REPLACE", "regexp_replace" ->
+                arguments.stream().skip(1).anyMatch(Expression.Identifier.class::isInstance);
+            case "toString" -> arguments.size() > 1 && arguments.getLast() instanceof Expression.Identifier;
             case "formatDateTimeInJodaSyntax", "fromUnixTimestampInJodaSyntax" ->
                 arguments.size() == 3 && arguments.getLast() instanceof Expression.Identifier;
             case "dateName" -> arguments.getFirst() instanceof Literal.StringLiteral part
                     && part.value().matches("hour|minute|second");
-            default -> switch (arguments.get(1)) {
+            default -> arguments.size() > 1 && switch (arguments.get(1)) {
                 case Literal.StringLiteral pattern -> name.matches("(?i)parseDateTime(64)?InJodaSyntax.*")
                         && pattern.value().replaceAll("'[^']*'", "").matches("(?si).*z.*");
                 case Literal.IntegerLiteral _ -> name.matches("(?i)parseDateTime(32)?BestEffort.*");

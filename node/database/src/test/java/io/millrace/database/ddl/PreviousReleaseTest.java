@@ -60,6 +60,13 @@ final class PreviousReleaseTest {
             CREATE VIEW v AS SELECT parseDateTimeInJodaSyntax(a, 'yyyy Z') FROM t            | arguments of parse
             CREATE VIEW v AS SELECT parseDateTimeBestEffort(a, 3) FROM t                     | arguments of parse
             CREATE VIEW v AS SELECT dateName('hour', a) FROM t                               | arguments of dateName
+            CREATE VIEW v AS SELECT toTime('10:00:00')                                       | arguments of toTime
+            CREATE TABLE t (a UInt32 DEFAULT toTime(3600)) ENGINE = Log                      | arguments of toTime
+            CREATE VIEW v AS SELECT splitByRegexp(',', a, 2) FROM t                          | arguments of splitBy
+            CREATE VIEW v AS SELECT replaceRegexpAll(a, 'x', b) FROM t                       | arguments of replace
+            CREATE VIEW v AS SELECT hasTokenOrNull(a, 'x') FROM t                            | hasTokenOrNull
+            CREATE TABLE t (a UInt8) ORDER BY a SETTINGS max_partitions_to_read = 2          | max_partitions_to_read
+            ALTER TABLE t MODIFY SETTING max_partitions_to_read = 0                          | max_partitions_to_read
             CREATE VIEW v AS SELECT num_dates_changed FROM system.kafka_consumers            | num_dates_changed
             CREATE TABLE t (a UInt8) ENGINE = SharedMergeTree ORDER BY a                     | SharedMergeTree
             CREATE TABLE t (a UInt8) ENGINE = CoalescingMergeTree ORDER BY a                 | CoalescingMergeTree
@@ -81,6 +88,8 @@ final class PreviousReleaseTest {
     @ValueSource(strings = {"CREATE VIEW v AS WITH (x -> x) AS mine SELECT mine(1), 'AWS_MSK_IAM' AS last_restamped",
         "CREATE VIEW v AS SELECT toString(a, 'UTC'), parseDateTimeInJodaSyntax(b, 'yyyy''Z'' H'), argMax(a, b) FROM t",
         "CREATE VIEW v AS SELECT * FROM db.with_parameters(a = 1), system.kafka_outboxes",
+        "CREATE VIEW v AS SELECT toString(a), replaceRegexpOne(a, 'x', '') FROM t SETTINGS max_partitions_to_read = 2",
+        "ALTER TABLE t MODIFY SETTING max_partitions_to_read = -1",
         "CREATE TABLE t (d Date, n UInt8) ORDER BY d TTL d GROUP BY d SET n = sum(n)",
         "CREATE VIEW v AS SELECT toTime(time), JSONExtract(a, 'time', 'Tuple(time DateTime)'), a::Tuple(time UInt8)",
         "CREATE TABLE t (a DOUBLE PRECISION CODEC(Gorilla, ZSTD(3)), e Enum('x'), b JSON(max_dynamic_paths = 1)) ENGINE = Log",
