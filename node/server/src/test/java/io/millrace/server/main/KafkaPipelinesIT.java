@@ -116,7 +116,7 @@ final class KafkaPipelinesIT {
     @Test
     void eachMessageGoesThroughOneViewWhileThatIsReplaced() throws Exception {
         broker.createTopic("replaced", 1);
-        run("CREATE TABLE q (a UInt32, b UInt32) ENGINE = Kafka(local, kafka_topic_list = 'replaced')",
+        run("CREATE TABLE q (a UInt32, b UInt32) ENGINE = Kafka(local, kafka_topic_list = 'replaced', kafka_format = 'CSV')",
                 "CREATE TABLE t (n UInt32, version UInt8) ORDER BY n");
         for (int round = 0; round < 4; round++) {
             // Each view needs a column that the one before it did not read.
