@@ -172,11 +172,12 @@ public final class SplitFunctions implements FunctionFamily {
     private static Resolved byPattern(String name, List<Argument> a, Pattern word) {
         Signatures.count(name, a, 1, 2);
         Signatures.string(name, a, 0);
+        long most = a.size() == 2 ? Signatures.constantInteger(name, a, 1) : 0;
         return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             return arrays(n, (row, add) -> {
                 Matcher m = WatchedText.matcher(word, in.latin1(row));
-                while (m.find()) {
+                for (long made = 0; (most <= 0 || made < most) && m.find(); made++) {
                     add.accept(m.group().getBytes(StandardCharsets.ISO_8859_1));
                 }
             });
