@@ -2,6 +2,7 @@ package io.millrace.ingest.produce;
 
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.formats.layout.SchemalessLayout;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
@@ -122,6 +123,23 @@ public final class KafkaTableProducer implements AutoCloseable {
     }
 
     private String topic() {
+        return onlyTopic(settings);
+    }
+
+    /**
+     * Needs no broker and no schema of the format.
+     *
+     * @throws UserException why a table with these settings and columns could write no row at all
+     */
+    public static void checkWritable(KafkaTableSettings settings, Schema schema) {
+        var _ = onlyTopic(settings);
+        if (!OutputFormats.isKnown(settings.format())) {
+            throw new UserException(ErrorCode.UNKNOWN_FORMAT, "The format " + settings.format() + " cannot be written");
+        }
+        SchemalessLayout.checkFormat(settings.format(), schema, false);
+    }
+
+    private static String onlyTopic(KafkaTableSettings settings) {
         if (settings.topics().size() != 1 || TopicPattern.isPattern(settings.topics().getFirst())) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Can't write to Kafka table with multiple topics!");
         }

@@ -18,6 +18,7 @@ import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.consume.Tuning;
+import io.millrace.ingest.produce.KafkaTableProducer;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.settings.QuerySettings;
@@ -149,18 +150,26 @@ public final class KafkaEngine implements TableEngine {
 
     @Override
     public void open(@Nullable TableEngine previous) {
-        Schema columns = new Schema(describe().columns()
-                .stream()
-                .filter(c -> c.kind() == ColumnDefinition.Kind.PLAIN)
-                .map(c -> new Field(c.name(), c.declaredType()))
-                .toList());
-        access = new KafkaAccess(entry, settings(), columns, services.kafka(), services.server().formats(),
+        access = new KafkaAccess(entry, settings(), messageColumns(), services.kafka(), services.server().formats(),
                 services.storage().context());
         if (previous instanceof KafkaEngine before) {
             takeOutboxOf(before);
         } else {
             outbox = new Outbox(entry.uuid(), access(), services.storage());
         }
+    }
+
+    private Schema messageColumns() {
+        return new Schema(describe().columns()
+                .stream()
+                .filter(c -> c.kind() == ColumnDefinition.Kind.PLAIN)
+                .map(c -> new Field(c.name(), c.declaredType()))
+                .toList());
+    }
+
+    @Override
+    public void checkConstants(Block known) {
+        KafkaTableProducer.checkWritable(settings(), messageColumns());
     }
 
     public Outbox outbox() {
