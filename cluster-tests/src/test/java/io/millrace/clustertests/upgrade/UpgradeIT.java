@@ -38,9 +38,17 @@ class UpgradeIT {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(5);
     private static final boolean IS_RETIRED = Boolean.getBoolean("upgrade.retired");
-    /** What the previous release lacks. The table has no view, so it connects to nothing. */
-    private static final String NEW_FEATURE = "CREATE TABLE msk (a UInt8) ENGINE = Kafka('127.0.0.1:1', 't', 'g', 'CSV')"
-            + " SETTINGS kafka_sasl_mechanism = 'AWS_MSK_IAM'";
+    /** What the previous release lacks. The Kafka table has no view, so it connects to nothing. */
+    private static final List<String> NEW_FEATURES = List.of(
+            "CREATE TABLE msk (a UInt8) ENGINE = Kafka('127.0.0.1:1', 't', 'g', 'CSV') SETTINGS kafka_sasl_mechanism = 'AWS_MSK_IAM'",
+            "CREATE TABLE coalescing (a UInt8, b Nullable(UInt8)) ENGINE = CoalescingMergeTree ORDER BY a",
+            "CREATE TABLE cloud (a UInt8) ENGINE = SharedMergeTree ORDER BY a",
+            "CREATE TABLE several (sequence UInt64) ENGINE = Merge(currentDatabase(), '^stored$')",
+            "CREATE TABLE clock (a Time, b Time64(3)) ENGINE = MergeTree ORDER BY a",
+            "CREATE TABLE bitmaps (a AggregateFunction(groupBitmap, UInt32)) ENGINE = AggregatingMergeTree ORDER BY ()",
+            "CREATE TABLE latest (a AggregateFunction(sumArgMax, UInt8, UInt8)) ENGINE = AggregatingMergeTree ORDER BY ()",
+            "CREATE DICTIONARY direct (sequence UInt64, body String) PRIMARY KEY sequence SOURCE(CLICKHOUSE(TABLE 'stored')) LAYOUT(DIRECT())",
+            "CREATE VIEW correlated AS SELECT number FROM numbers(3) WHERE EXISTS (SELECT 1 FROM stored WHERE sequence = number)");
     /** So many that the upgraded node is the executor of some. */
     private static final int OLD_PARTITIONS = 12;
     /** Enough for a merge to be due at once. */
@@ -101,12 +109,20 @@ class UpgradeIT {
         }
     }
 
-    private void demandNewFeatureRefused(String olderNode) {
-        SqlException refusal = catchThrowableOfType(SqlException.class,
-                () -> run(cluster.nodes().getFirst(), NEW_FEATURE));
-        assertThat(refusal).hasMessageContaining(olderNode);
-        assertThat(refusal.code()).isEqualTo(344);
-        System.out.println("upgrade: refused: " + refusal.getMessage());
+    private void demandNewFeaturesRefused(String olderNode) {
+        for (String statement : NEW_FEATURES) {
+            SqlException refusal = catchThrowableOfType(SqlException.class,
+                    () -> run(cluster.nodes().getFirst(), statement));
+            assertThat(refusal).as(statement).hasMessageContaining(olderNode);
+            assertThat(refusal.code()).isEqualTo(344);
+            System.out.println("upgrade: refused: " + refusal.getMessage());
+        }
+    }
+
+    private void useNewFeatures() throws Exception {
+        for (String statement : NEW_FEATURES) {
+            run(cluster.nodes().getFirst(), statement);
+        }
     }
 
     private void awaitRows(String query, List<List<String>> rows) throws Exception {
@@ -171,7 +187,7 @@ class UpgradeIT {
     private void upgradeNodeByNode(RecordingProducer producer, ProducerRecordBook book) throws Exception {
         restart(0, newer, "is upgraded");
         makeTables("mixed");
-        demandNewFeatureRefused("format level 6");
+        demandNewFeaturesRefused("format level 6");
         useFeatures();
         awaitFeatures();
         send(producer, book, 0.3);
@@ -181,9 +197,9 @@ class UpgradeIT {
         send(producer, book, 0.5);
         restart(0, newer, "is upgraded again");
         stop(1);
-        demandNewFeatureRefused("(stopped, format level 6)");
+        demandNewFeaturesRefused("(stopped, format level 6)");
         restart(1, newer, "is upgraded");
-        run(cluster.nodes().getFirst(), NEW_FEATURE);
+        useNewFeatures();
     }
 
     private void upgradeWithAllStopped(RecordingProducer producer, ProducerRecordBook book) throws Exception {
@@ -196,7 +212,7 @@ class UpgradeIT {
         restart(0, newer, "is upgraded, and alone");
         useFeatures();
         Node first = cluster.nodes().getFirst();
-        run(first, NEW_FEATURE);
+        useNewFeatures();
         long sentCount = book.count();
         Await.until(first + " ingests alone", DRAIN_TIMEOUT,
                 () -> first.sql().number("SELECT count() FROM stored") >= sentCount);
