@@ -26,7 +26,7 @@ final class FilterOperator implements Operator {
             if (batch == null) {
                 return null;
             }
-            Batch kept = filter(batch);
+            Batch kept = filter(node, batch);
             if (kept.rowCount() > 0) {
                 return kept;
             }
@@ -38,7 +38,7 @@ final class FilterOperator implements Operator {
         source.close();
     }
 
-    private Batch filter(Batch batch) {
+    static Batch filter(FilterNode node, Batch batch) {
         Column column = new Evaluator(batch).evaluate(node.condition());
         if (column instanceof ConstColumn) {
             boolean holds = LogicFunctions.truths(column.slice(0, 1), node.condition().type(), 1)[0] == 1;

@@ -22,9 +22,10 @@ final class ProjectOperator implements Operator {
     @Override
     public @Nullable Batch next() {
         Batch batch = source.next();
-        if (batch == null) {
-            return null;
-        }
+        return batch == null ? null : project(node, batch);
+    }
+
+    static Batch project(ProjectNode node, Batch batch) {
         Evaluator evaluator = new Evaluator(batch);
         List<Column> out = new ArrayList<>(node.expressions().size());
         for (Bound expression : node.expressions()) {

@@ -32,6 +32,11 @@ public final class ReadLimits {
         this.maxEstimatedNs = guards.get(QuerySettings.MAX_ESTIMATED_EXECUTION_TIME).toNanos();
     }
 
+    /** Whether the rows or bytes that may be read are limited. */
+    public boolean limitsSize() {
+        return size.isSet() || leafSize.isSet();
+    }
+
     /**
      * @return false when the query shall go on with the rows that it has
      * @throws UserException when it shall fail

@@ -111,6 +111,11 @@ public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflo
                 Overflow.valueOf(settings.get(kind.mode).toUpperCase(Locale.ROOT)), ofProfile);
     }
 
+    /** Whether any size is too much. */
+    public boolean isSet() {
+        return maxRows > 0 || maxBytes > 0 || (ofProfile != null && ofProfile.isSet());
+    }
+
     /** As {@link #allows}, for what scans have read. A subquery with SETTINGS counts for itself, but the profile limits the sum. */
     boolean allowsReadOf(QueryContext context) {
         boolean isAllowed = allowsOwn(context.readRows(), context.readBytes());

@@ -1,0 +1,43 @@
+package io.millrace.sql.operator;
+
+import io.millrace.sql.expression.Batch;
+import io.millrace.values.column.Column;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Ranges of the batches of an operator, which the query's thread pulls. */
+final class PulledRanges implements RowRanges {
+    private final Operator source;
+    private boolean isAtEnd;
+
+    /** Takes ownership of the operator. */
+    PulledRanges(Operator source) {
+        this.source = source;
+    }
+
+    @Override
+    public @Nullable Range next() {
+        List<Batch> batches = new ArrayList<>();
+        long rowCount = 0;
+        long sizeBytes = 0;
+        while (!isAtEnd && rowCount < FULL_ROWS && sizeBytes < FULL_BYTES) {
+            Batch batch = source.next();
+            if (batch == null) {
+                isAtEnd = true;
+            } else {
+                batches.add(batch);
+                rowCount += batch.rowCount();
+                for (Column column : batch.columns()) {
+                    sizeBytes += column.sizeBytes();
+                }
+            }
+        }
+        return batches.isEmpty() ? null : batches::forEach;
+    }
+
+    @Override
+    public void close() {
+        source.close();
+    }
+}

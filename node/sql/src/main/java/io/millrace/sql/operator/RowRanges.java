@@ -1,0 +1,88 @@
+package io.millrace.sql.operator;
+
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.plan.ProjectNode;
+import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.table.ReadLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of a plan as tasks for any thread. The data alone decides where a range ends. A scan is read inside the tasks; other
+ * operators are pulled by {@link #next}. Filters and projections above either run inside the tasks. Owned by the thread that runs the
+ * query.
+ */
+interface RowRanges extends AutoCloseable {
+    /** A range ends with the batch that brings it to this many rows, before filters. */
+    int FULL_ROWS = 65_536;
+    /** Or to this many bytes. */
+    long FULL_BYTES = 4 << 20;
+
+    /** Consecutive rows, perhaps none. Pure: any thread may compute them, and do so again. */
+    interface Range extends Supplier<List<Batch>> {
+        /** Makes one batch after the other, each with at least one row. */
+        void forEach(Consumer<Batch> action);
+
+        @Override
+        default List<Batch> get() {
+            List<Batch> batches = new ArrayList<>();
+            forEach(batches::add);
+            return batches;
+        }
+    }
+
+    /** The caller closes them. */
+    static RowRanges open(PlanNode plan, Run run) {
+        // A limit on what is read ends a scan at an exact granule, which only a reader that goes in order can find.
+        GranuleSteps steps = new ReadLimits(run.context()).limitsSize() ? null
+                : GranuleSteps.open(plan, run.context()).orElse(null);
+        if (steps != null) {
+            return new GranuleRanges(steps, plan.layout(), run.context());
+        }
+        return switch (plan) {
+            case FilterNode node when !node.condition().isVolatile() ->
+                open(node.input(), run).map(batch -> FilterOperator.filter(node, batch));
+            case ProjectNode node when node.expressions().stream().noneMatch(Bound::isVolatile) ->
+                open(node.input(), run).map(batch -> ProjectOperator.project(node, batch));
+            case SettingsNode node -> open(node.input(), run.withSettings(node.settings()));
+            default -> new PulledRanges(Operator.open(plan, run));
+        };
+    }
+
+    /** Null at the end. */
+    @Nullable
+    Range next();
+
+    /** To be called when no range is being computed any more. */
+    @Override
+    void close();
+
+    /** These ranges with a pure step after them. Closing the result closes these. */
+    default RowRanges map(UnaryOperator<Batch> step) {
+        RowRanges source = this;
+        return new RowRanges() {
+            @Override
+            public @Nullable Range next() {
+                Range range = source.next();
+                return range == null ? null : action -> range.forEach(batch -> {
+                    Batch result = step.apply(batch);
+                    if (result.rowCount() > 0) {
+                        action.accept(result);
+                    }
+                });
+            }
+
+            @Override
+            public void close() {
+                source.close();
+            }
+        };
+    }
+}
