@@ -7,6 +7,9 @@ import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
@@ -22,6 +25,27 @@ public abstract class Accumulator {
 
     /** {@link #add}, with the groups reserved. */
     protected abstract void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount);
+
+    /** {@link #addToGroup}, with the group reserved. */
+    protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
+        int[] groups = new int[Allowance.arrayLength(rowCount, Integer.BYTES)];
+        if (group != 0) {
+            Arrays.fill(groups, group);
+        }
+        addRows(arguments, groups, rowCount, group + 1);
+    }
+
+    /** An argument in a form that {@link #addRows} takes: unless this is overridden, neither a constant nor with dictionaries. */
+    protected Column prepared(Column argument) {
+        return ColumnShapes.withoutDictionary(Columns.full(argument));
+    }
+
+    /** {@link #mergeAll}, with the groups reserved. */
+    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count) {
+        for (int i = 0; i < count; i++) {
+            merge(groups[i], other, otherGroups[i]);
+        }
+    }
 
     /** Merges a state of another accumulator of the same function into {@code group}. Both groups are reserved. */
     public abstract void merge(int group, Accumulator other, int otherGroup);
@@ -61,13 +85,36 @@ public abstract class Accumulator {
     /**
      * Feeds rows.
      *
-     * @param arguments full columns (never constant, never dictionaries) of the types it was made for
+     * @param arguments columns of the types it was made for, in any form: constants and dictionaries are spelled out only if need be
      * @param groups the group of each row
      * @param groupCount groups there are so far: every group number is less
      */
     public final void add(Column[] arguments, int[] groups, int rowCount, int groupCount) {
         reserve(groupCount);
-        addRows(arguments, groups, rowCount, groupCount);
+        addRows(allPrepared(arguments), groups, rowCount, groupCount);
+    }
+
+    /** As {@link #add} for rows that are all of one group, with the same result. */
+    public final void addToGroup(Column[] arguments, int group, int rowCount) {
+        reserve(group + 1);
+        addRowsToGroup(allPrepared(arguments), group, rowCount);
+    }
+
+    private Column[] allPrepared(Column[] arguments) {
+        Column[] columns = new Column[arguments.length];
+        for (int i = 0; i < columns.length; i++) {
+            columns[i] = prepared(arguments[i]);
+        }
+        return columns;
+    }
+
+    /**
+     * Merges the state {@code otherGroups[i]} of another accumulator of the same function into {@code groups[i]}, for each {@code i} below
+     * {@code count} in turn. It only reads {@code other}, whose groups must be reserved: several threads may merge from it at once.
+     */
+    public final void mergeAll(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
+        reserve(groupCount);
+        mergeGroups(other, otherGroups, groups, count);
     }
 
     /** Merges each row of a column of states into its group. */

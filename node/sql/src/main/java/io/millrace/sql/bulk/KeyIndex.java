@@ -12,6 +12,7 @@ import java.util.List;
  * numbers are. Owned by one thread.
  */
 public final class KeyIndex {
+    private final List<DataType> types;
     private final ValueIndex[] columns;
     private final LongTable[] pairs;
     private final int[][] codes; // per column, per key
@@ -19,6 +20,7 @@ public final class KeyIndex {
     private int size;
 
     public KeyIndex(List<DataType> types) {
+        this.types = types;
         columns = types.stream().map(ValueIndex::new).toArray(ValueIndex[]::new);
         pairs = new LongTable[Math.max(0, columns.length - 1)];
         for (int i = 0; i < pairs.length; i++) {
@@ -52,6 +54,21 @@ public final class KeyIndex {
     /** @return the key's number per row, -1 where it is not there; fresh */
     public int[] find(Column[] values, int rowCount) {
         return numbers(values, rowCount, false);
+    }
+
+    /** As {@link #add(Column[], int)}, for a caller that has the rows' {@link KeyHashes}. */
+    public int[] add(Column[] values, long[] hashes, int rowCount) {
+        return numbers(values, rowCount, true);
+    }
+
+    /** As {@link #find(Column[], int)}, for a caller that has the rows' {@link KeyHashes}. */
+    public int[] find(Column[] values, long[] hashes, int rowCount) {
+        return numbers(values, rowCount, false);
+    }
+
+    /** The {@link KeyHashes} of the keys, by number; fresh. Keys of bytes are not hashed again. Only after the last {@code add}. */
+    public long[] hashes() {
+        return KeyHashes.of(types, keys(), size());
     }
 
     private int[] numbers(Column[] values, int rowCount, boolean add) {

@@ -1,5 +1,6 @@
 package io.millrace.sql.bulk;
 
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
@@ -64,7 +65,9 @@ public final class TextKey {
                 }
             }
             case DictionaryColumn c -> {
-                bits(c.isNull(row) ? 1 : 0, 1);
+                if (c.isNullable()) {
+                    bits(c.isNull(row) ? 1 : 0, 1);
+                }
                 if (!c.isNull(row)) {
                     put(c.dictionary(), c.codeAt(row));
                 }
@@ -93,8 +96,8 @@ public final class TextKey {
     }
 
     private void ensure(int more) {
-        if (length + more > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(length + more, bytes.length * 2));
+        if (more > bytes.length - length) {
+            bytes = Arrays.copyOf(bytes, Allowance.grownLength(bytes.length, (long) length + more, 1));
         }
     }
 }
