@@ -1,11 +1,13 @@
 package io.millrace.sql.analysis;
 
+import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.plan.LimitNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.rule.ExpressionFactory;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.settings.Settings;
@@ -16,15 +18,21 @@ import io.millrace.sql.table.TableResolver;
 import org.jspecify.annotations.Nullable;
 
 /** Where the analysis of a query starts. Stateless. */
-public final class QueryPlanner {
+public final class QueryPlanner implements Analyzer.Planner {
     private QueryPlanner() {}
 
     /** For one query with all its subqueries. */
     public static Analyzer analyzer(QueryContext context, TableResolver resolver) {
-        return new Analyzer(context, resolver, QueryPlanner::plan);
+        return new Analyzer(context, resolver, new QueryPlanner());
     }
 
-    private static PlannedQuery plan(Analyzer analyzer, Query query, @Nullable SelectScope outer) {
+    @Override
+    public ExpressionFactory expressions(Analyzer analyzer) {
+        return new ExpressionBinder(new SelectScope(analyzer, null, null)).calls();
+    }
+
+    @Override
+    public PlannedQuery plan(Analyzer analyzer, Query query, @Nullable SelectScope outer) {
         return switch (query) {
             case Query.Select select -> select(analyzer, select, outer);
             case Query.Union union -> analyzer.withSettings(finalFilters(analyzer, union),

@@ -101,9 +101,10 @@ final class WithTable {
         SettingValues settings = analyzer.clauseSettings();
         return rows -> {
             long heldBefore = analyzer.heldBytes();
-            PlannedQuery step = analyzer.withSettings(settings, () -> step(members, first, rows));
-            return new RecursionNode.Step(members.converted(step, first.node().layout()),
-                    analyzer.handOverSince(heldBefore));
+            PlanNode step = analyzer.withSettings(settings,
+                    () -> analyzer.optimize(members.converted(step(members, first, rows), first.node().layout()))
+                            .plan());
+            return new RecursionNode.Step(step, analyzer.handOverSince(heldBefore));
         };
     }
 

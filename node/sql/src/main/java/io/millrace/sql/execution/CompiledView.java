@@ -1,6 +1,7 @@
 package io.millrace.sql.execution;
 
 import io.millrace.sql.analysis.QueryPlanner;
+import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
@@ -64,7 +65,7 @@ public final class CompiledView {
         this.contexts = contexts;
         BlockInFlight empty = new BlockInFlight(source, emptyBlock(source));
         Set<String> others = new HashSet<>();
-        PlannedQuery planned = plan(contexts.get(), empty, others::add);
+        PlannedQuery planned = analyzer(contexts.get(), empty, others::add).planMaterializedView(query);
         this.looksAside = !others.isEmpty() || !empty.read().isEmpty();
         this.schema = ResultColumns.ofTable(planned).schema();
         Set<String> names = new LinkedHashSet<>(empty.read());
@@ -150,11 +151,14 @@ public final class CompiledView {
             return new Block(schema, columns, block.rowCount());
         }
         QueryContext context = contexts.get();
-        PlannedQuery planned = plan(context, new BlockInFlight(source, block));
+        Analyzer analyzer = analyzer(context, new BlockInFlight(source, block), _ -> {});
+        PlannedQuery planned = analyzer.planMaterializedView(query);
+        // Rules pay where tables are read. A view of its block alone is planned too often for them.
+        PlanNode node = looksAside ? analyzer.optimize(planned.node()).plan() : planned.node();
         ResultColumns result = ResultColumns.ofTable(planned);
         List<Block> blocks = new ArrayList<>();
         long sizeBytes = 0;
-        try (Operator operator = Operator.open(planned.node(), new Run(context))) {
+        try (Operator operator = Operator.open(node, new Run(context))) {
             Batch batch;
             while ((batch = operator.next()) != null) {
                 blocks.add(result.block(batch));
@@ -221,11 +225,11 @@ public final class CompiledView {
     }
 
     private PlannedQuery plan(QueryContext context, BlockInFlight block) {
-        return plan(context, block, _ -> {});
+        return analyzer(context, block, _ -> {}).planMaterializedView(query);
     }
 
     /** @param others gets the name of each other table that is opened */
-    private PlannedQuery plan(QueryContext context, BlockInFlight block, Consumer<String> others) {
+    private Analyzer analyzer(QueryContext context, BlockInFlight block, Consumer<String> others) {
         return QueryPlanner.analyzer(context, new TableResolver() {
             @Override
             public Optional<TableSource> table(String database, String name) {
@@ -250,7 +254,7 @@ public final class CompiledView {
             public List<String> similarTables(String database, String name) {
                 return resolver.similarTables(database, name);
             }
-        }).planMaterializedView(query);
+        });
     }
 
     private static Block emptyBlock(TableDefinition source) {

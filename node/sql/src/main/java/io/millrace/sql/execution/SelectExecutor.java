@@ -1,6 +1,7 @@
 package io.millrace.sql.execution;
 
 import io.millrace.sql.analysis.QueryPlanner;
+import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.operator.Run;
 import io.millrace.sql.syntax.Query;
@@ -19,10 +20,10 @@ public final class SelectExecutor {
      */
     public static SelectResult execute(Query query, QueryContext context, TableResolver resolver) {
         return context.allowance().during(() -> {
-            PlannedQuery planned = QueryPlanner.analyzer(context, resolver).plan(query);
-            Run run = new Run(context);
-            return new SelectResult(planned.names(), ResultColumns.ofAnswer(planned), run,
-                    planned.node());
+            Analyzer analyzer = QueryPlanner.analyzer(context, resolver);
+            PlannedQuery planned = analyzer.plan(query);
+            return new SelectResult(planned.names(), ResultColumns.ofAnswer(planned), new Run(context),
+                    analyzer.optimize(planned.node()).plan());
         });
     }
 

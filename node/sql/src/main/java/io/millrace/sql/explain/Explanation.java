@@ -2,9 +2,12 @@ package io.millrace.sql.explain;
 
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.sql.analysis.QueryPlanner;
+import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.rule.Rule;
+import io.millrace.sql.rule.Rules;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
@@ -39,7 +42,7 @@ import java.util.stream.Collectors;
 /** Answers one EXPLAIN. The query is planned but not run; its scalar and IN subqueries do run. */
 public final class Explanation {
     private static final Set<String> UNSUPPORTED_OPTIONS = Set.of("json", "graph", "compact", "pretty", "sorting",
-            "projections", "optimize",
+            "projections",
             "distributed", "input_headers", "column_structure", "keep_logical_steps", "run_query_tree_passes");
 
     private final Query query;
@@ -66,8 +69,10 @@ public final class Explanation {
     private Block answer(Statement.Explain explain) {
         options.putAll(switch (explain.kind()) {
             case SYNTAX -> Map.of("oneline", false);
-            case PLAN, ESTIMATE -> Map.of("header", false, "description", true, "actions", true, "indexes", false);
-            case PIPELINE, AST -> Map.of("header", false);
+            case PLAN, ESTIMATE ->
+                Map.of("header", false, "description", true, "actions", true, "indexes", false, "optimize", true);
+            case PIPELINE -> Map.of("header", false, "optimize", true);
+            case AST -> Map.of("header", false);
         });
         Settings.texts(explain.settings()).forEach(this::set);
         return switch (explain.kind()) {
@@ -115,11 +120,16 @@ public final class Explanation {
         }
     }
 
+    private Rules.Outcome plan() {
+        Analyzer analyzer = QueryPlanner.analyzer(context, tables);
+        PlanNode plain = analyzer.plan(query).node();
+        return isOn("optimize") ? analyzer.optimize(plain) : new Rules.Outcome(plain, List.of());
+    }
+
     /** Each node comes before its inputs. */
-    private List<Place> places() {
+    private List<Place> places(PlanNode plan) {
         List<Place> places = new ArrayList<>();
-        Deque<Place> open = new ArrayDeque<>(
-                List.of(new Place(QueryPlanner.analyzer(context, tables).plan(query).node(), 0, context)));
+        Deque<Place> open = new ArrayDeque<>(List.of(new Place(plan, 0, context)));
         while (!open.isEmpty()) {
             Place place = open.pop();
             places.add(place);
@@ -132,7 +142,8 @@ public final class Explanation {
     }
 
     private Block steps(boolean showsMemory) {
-        List<Place> places = places();
+        Rules.Outcome outcome = plan();
+        List<Place> places = places(outcome.plan());
         BoundText expressions = new BoundText(places.stream().map(Place::node).toList(), context.serverZone());
         for (Place place : places) {
             StepText step = StepText.of(place.node(), expressions);
@@ -152,6 +163,9 @@ public final class Explanation {
             if (isOn("indexes")) {
                 place.estimate().ifPresent(estimate -> indexes(place.depth(), estimate));
             }
+        }
+        if (isOn("description") && !outcome.fired().isEmpty()) {
+            line(0, "Rules: " + outcome.fired().stream().map(Rule::name).collect(Collectors.joining(", ")));
         }
         return text();
     }
@@ -181,7 +195,7 @@ public final class Explanation {
 
     private Block estimate() {
         Map<List<String>, ScanEstimate.Amount> amounts = new LinkedHashMap<>();
-        for (Place place : places()) {
+        for (Place place : places(plan().plan())) {
             if (place.node() instanceof ScanNode scan) {
                 TableDefinition table = scan.table().definition();
                 place.estimate()

@@ -3,6 +3,7 @@ package io.millrace.sql.plan;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A step of a query. Immutable; may be run any number of times. */
@@ -23,5 +24,48 @@ public sealed interface PlanNode
     /** What the node itself evaluates. */
     default List<Bound> expressions() {
         return List.of();
+    }
+
+    /**
+     * The same step over other inputs; this node if they are the very same. A layout that begins with the inputs' slots follows them.
+     *
+     * @param others have the slots that the step reads
+     */
+    @SuppressWarnings("ReferenceEquality") // equals would walk all that is below
+    default PlanNode withInputs(List<PlanNode> others) {
+        List<PlanNode> present = inputs();
+        if (IntStream.range(0, present.size()).allMatch(i -> present.get(i) == others.get(i))) {
+            return this;
+        }
+        PlanNode first = others.getFirst();
+        return switch (this) {
+            case AggregateNode n -> new AggregateNode(first, n.keys(), n.calls(), n.layout(), n.oneGroup());
+            case ArrayJoinNode n -> new ArrayJoinNode(first, n.arrays(), layoutOver(others), n.keepEmpty());
+            case FillNode n -> new FillNode(first, n.prefix(), n.keys(), n.axes(), n.interpolations());
+            case FilterNode n -> new FilterNode(first, n.condition());
+            case GroupingNode n -> new GroupingNode((AggregateNode) first, n.sets(), n.groupings(), n.keepsEmptySet(),
+                    n.hasTotals(), n.having(), n.layout());
+            case JoinNode n -> new JoinNode(first, others.getLast(), n.leftKeys(), n.rightKeys(), n.pairCondition(),
+                    n.asof(), n.kind(), layoutOver(others));
+            case LimitByNode n -> new LimitByNode(first, n.keys(), n.limit(), n.offset());
+            case LimitNode n -> new LimitNode(first, n.limit(), n.offset());
+            case PasteNode _ -> new PasteNode(first, others.getLast(), layoutOver(others));
+            case ProjectNode n -> new ProjectNode(first, n.expressions(), n.layout());
+            case RecursionNode n -> new RecursionNode(n.name(), first, others.getLast(), n.planner());
+            case SetFilterNode n -> new SetFilterNode(first, others.getLast(), n.keepsMatched());
+            case SettingsNode n -> new SettingsNode(first, n.settings());
+            case SortNode n -> new SortNode(first, n.keys(), n.limit());
+            case TiesNode n -> new TiesNode(first, n.keys(), n.limit(), n.offset());
+            case UnionNode n -> new UnionNode(others, n.layout());
+            case WindowNode n -> new WindowNode(first, n.partitionBy(), n.orderBy(), n.calls(), layoutOver(others));
+            case OuterRowsNode _,ScanNode _,ValuesNode _ -> this;
+        };
+    }
+
+    /** The slots of other inputs, then those that this step adds to the slots of its own. */
+    private Layout layoutOver(List<PlanNode> others) {
+        int inherited = inputs().stream().mapToInt(input -> input.layout().size()).sum();
+        return new Layout(Stream.concat(others.stream().flatMap(input -> input.layout().slots().stream()),
+                layout().slots().stream().skip(inherited)).toList());
     }
 }

@@ -18,4 +18,9 @@ public sealed interface UnaryNode extends PlanNode
     default List<PlanNode> inputs() {
         return List.of(input());
     }
+
+    /** See {@link #withInputs}. */
+    default PlanNode withInput(PlanNode other) {
+        return withInputs(List.of(other));
+    }
 }

@@ -188,6 +188,42 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> USE_WITH_FILL_BY_SORTING_PREFIX = bool("use_with_fill_by_sorting_prefix",
             true, "WITH FILL fills each value of the ORDER BY keys before it separately.");
 
+    // The rules that rewrite plans
+
+    public static final SettingKey<Boolean> OPTIMIZE_ARITHMETIC_OPERATIONS_IN_AGGREGATE_FUNCTIONS = bool(
+            "optimize_arithmetic_operations_in_aggregate_functions", true,
+            "sum(x + 1) of integers is computed from sum(x) and count(x).");
+    public static final SettingKey<Boolean> OPTIMIZE_GROUP_BY_FUNCTION_KEYS = bool("optimize_group_by_function_keys",
+            true,
+            "Keys of GROUP BY that follow from other keys are computed after grouping.");
+    public static final SettingKey<Boolean> OPTIMIZE_MOVE_TO_PREWHERE = bool("optimize_move_to_prewhere", true,
+            "The conditions of a filter are tried in the order of their cost.");
+    public static final SettingKey<Boolean> OPTIMIZE_TRIVIAL_COUNT_QUERY = bool("optimize_trivial_count_query", true,
+            "count() of a whole table reads no rows.");
+    public static final SettingKey<Boolean> OPTIMIZE_USE_IMPLICIT_PROJECTIONS = bool(
+            "optimize_use_implicit_projections", true,
+            "min and max of a whole table come from the ranges of its granules.");
+    public static final SettingKey<Boolean> QUERY_PLAN_ENABLE_OPTIMIZATIONS = bool("query_plan_enable_optimizations",
+            true,
+            "Rules rewrite the plan of a query; 0 switches all of them off.");
+    public static final SettingKey<Boolean> QUERY_PLAN_EXECUTE_FUNCTIONS_AFTER_SORTING = bool(
+            "query_plan_execute_functions_after_sorting", true,
+            "With ORDER BY and LIMIT, other columns are computed only for the rows that remain.");
+    public static final SettingKey<Boolean> QUERY_PLAN_FILTER_PUSH_DOWN = bool("query_plan_filter_push_down", true,
+            "Filters move into subqueries, views and joins, and reach the indexes of their tables.");
+    public static final SettingKey<Boolean> QUERY_PLAN_MERGE_EXPRESSIONS = bool("query_plan_merge_expressions", true,
+            "Adjacent steps that compute expressions become one.");
+    public static final SettingKey<Boolean> QUERY_PLAN_PUSH_DOWN_LIMIT = bool("query_plan_push_down_limit", true,
+            "LIMIT reaches the sorts and scans of subqueries and views.");
+    public static final SettingKey<Boolean> QUERY_PLAN_REMOVE_UNUSED_COLUMNS = bool("query_plan_remove_unused_columns",
+            true,
+            "Columns of subqueries and views that nothing uses are not read or computed.");
+    /** True also for auto. */
+    public static final SettingKey<Boolean> QUERY_PLAN_JOIN_SWAP_TABLE = declare("query_plan_join_swap_table",
+            new SettingType.Text("BoolAuto"), "auto",
+            "A join holds its left side instead of its right: auto if that is far smaller, 1 wherever it can, 0 never.",
+            text -> !text.equals("0") && !text.equalsIgnoreCase("false"));
+
     // Functions and types
 
     public static final SettingKey<Boolean> ALLOW_DEPRECATED_ERROR_PRONE_WINDOW_FUNCTIONS = bool(

@@ -14,6 +14,7 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.function.tuple.Subcolumn;
+import io.millrace.sql.rule.ExpressionFactory;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.Literal;
@@ -38,7 +39,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Function calls: those that are syntax in disguise, aggregate functions, functions with lambdas, and plain ones. */
-public final class CallBinder {
+public final class CallBinder implements ExpressionFactory {
     /** Aggregate functions that return one of their values, with its declared type. */
     private static final Set<String> CHOOSING = Set.of("min", "max", "any", "anyLast", "argMin", "argMax");
 
@@ -215,6 +216,17 @@ public final class CallBinder {
         return definition.name().equals("JSON_VALUE") ? context.withSettings(analyzer.clauseSettings()) : context;
     }
 
+    @Override
+    public Bound.Slot newSlot(DataType type, String name) {
+        return analyzer.newSlot(type, name);
+    }
+
+    @Override
+    public Bound cast(Bound value, DataType type) {
+        return analyzer.cast(value, type);
+    }
+
+    @Override
     public Bound call(String name, List<Bound> arguments) {
         return call(analyzer.function(name), arguments);
     }

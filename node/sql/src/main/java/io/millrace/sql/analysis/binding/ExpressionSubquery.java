@@ -103,7 +103,8 @@ public final class ExpressionSubquery {
         Bound.Slot number = joined.outerRows().rowNumber();
         PlanNode answers = new ProjectNode(joined.plan(), List.of(number, value),
                 new Layout(List.of(number, analyzer.newSlot(value.type(), name))));
-        SubqueryRuns runs = new SubqueryRuns(answers, joined.outerRows(), isScalar, analyzer.context());
+        SubqueryRuns runs = new SubqueryRuns(analyzer.optimize(answers).plan(), joined.outerRows(), isScalar,
+                analyzer.context());
         analyzer.context().stayOnOneThread();
         if (analyzer.isMaterializedView()) {
             // A view learns from the scans which columns of its source it needs.

@@ -7,6 +7,10 @@ import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Run;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.rule.ExpressionFactory;
+import io.millrace.sql.rule.Rewrite;
+import io.millrace.sql.rule.Rules;
 import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Query;
@@ -60,6 +64,8 @@ public final class Analyzer {
     /** Plans the clauses of a query. Expressions and FROM reach it only through the analyzer, for their subqueries. */
     public interface Planner {
         PlannedQuery plan(Analyzer analyzer, Query query, @Nullable SelectScope outer);
+
+        ExpressionFactory expressions(Analyzer analyzer);
     }
 
     public Analyzer(QueryContext context, TableResolver resolver, Planner planner) {
@@ -76,6 +82,12 @@ public final class Analyzer {
     /** @throws UserException whatever is wrong with the query */
     public PlannedQuery plan(Query query) {
         return plan(query, null);
+    }
+
+    /** Applies the rules to a plan that is about to run. */
+    public Rules.Outcome optimize(PlanNode plan) {
+        return Rules.apply(plan,
+                new Rewrite(clauses.isEmpty() ? context : context.withSettings(clauses), planner.expressions(this)));
     }
 
     /** As {@link #plan}, but FINAL is ignored for a table that has none. Stored views may have it, and must not stop ingestion. */
@@ -243,7 +255,7 @@ public final class Analyzer {
         long rows = 0;
         long bytes = 0;
         SizeLimit limit = SizeLimit.of(SizeLimit.Kind.SET, context);
-        try (Operator operator = Operator.open(query.node(), run)) {
+        try (Operator operator = Operator.open(optimize(query.node()).plan(), run)) {
             Batch batch;
             while ((batch = operator.next()) != null) {
                 rows += batch.rowCount();

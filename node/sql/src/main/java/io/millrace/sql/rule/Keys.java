@@ -1,0 +1,18 @@
+package io.millrace.sql.rule;
+
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.MixedType;
+import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.number.NumberRules;
+
+/** What rules know about the keys of groups, partitions and joins. */
+final class Keys {
+    private Keys() {}
+
+    /** Whether no function can tell two equal keys apart, as division does with the floats 0 and -0. */
+    static boolean isExact(DataType type) {
+        return !TypeTraits.contains(type,
+                part -> NumberRules.isFloating(part) || part instanceof MixedType || SchemalessType.isIn(part));
+    }
+}

@@ -1,0 +1,23 @@
+package io.millrace.sql.rule;
+
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.settings.SettingKey;
+
+/** One way to improve a plan. Stateless. */
+public interface Rule {
+    /** What EXPLAIN calls it. */
+    default String name() {
+        return getClass().getSimpleName();
+    }
+
+    /** The setting that switches it off with 0. */
+    SettingKey<Boolean> setting();
+
+    /**
+     * Called for each node, from the top down; the pass goes on with the inputs of the result. To keep the pass linear, a rule does not
+     * search all that is below each node.
+     *
+     * @return the very same node if there is nothing to do; else one with the same slots in the same order
+     */
+    PlanNode apply(PlanNode node, Rewrite rewrite);
+}
