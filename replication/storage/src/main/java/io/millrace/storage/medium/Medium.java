@@ -106,7 +106,12 @@ public interface Medium extends AutoCloseable {
     Set<PartId> ingested();
 
     /** One value of a part in the database, its checksum compared; null when there is no such pair. */
-    byte @Nullable [] chunk(PartId part, int columnId, int granule);
+    byte @Nullable [] chunk(PartId part, int columnId, int granule, int stream);
+
+    /** The chunk itself, which is stream 0. */
+    default byte @Nullable [] chunk(PartId part, int columnId, int granule) {
+        return chunk(part, columnId, granule, 0);
+    }
 
     /**
      * About how many bytes of its file each of these columns takes. A block that columns share counts for the last of them. All zeros

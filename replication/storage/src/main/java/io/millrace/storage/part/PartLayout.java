@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 public final class PartLayout {
     /** Rows of every granule but the last. */
     public static final int GRANULE_ROWS = 8192;
-    /** {@code partId(16) | columnId(2) | granule(4)}, big-endian. */
+    /** {@code partId(16) | columnId(2) | granule(4)}, big-endian. The key of a stream has two bytes more. */
     public static final int KEY_BYTES = 22;
     /** The column id under which, as granule 0, the manifest stands: after all columns. */
     public static final int MANIFEST_COLUMN_ID = 0xFFFF;
@@ -17,9 +17,14 @@ public final class PartLayout {
     private PartLayout() {}
 
     public static byte[] key(PartId part, int columnId, int granule) {
-        byte[] key = new byte[KEY_BYTES];
-        ByteBuffer.wrap(key).putLong(part.high()).putLong(part.low()).putShort((short) columnId).putInt(granule);
-        return key;
+        return key(part, columnId, granule, 0);
+    }
+
+    /** @param stream 0 for the chunk itself; 1 to 65535 for the streams that follow it */
+    public static byte[] key(PartId part, int columnId, int granule, int stream) {
+        ByteBuffer key = ByteBuffer.allocate(stream == 0 ? KEY_BYTES : KEY_BYTES + 2);
+        key.putLong(part.high()).putLong(part.low()).putShort((short) columnId).putInt(granule);
+        return (stream == 0 ? key : key.putShort((short) stream)).array();
     }
 
     /** The first 16 bytes of every key of the part; no key of the part is below it. */
@@ -31,7 +36,7 @@ public final class PartLayout {
 
     /** Whether two keys of one part are of the same column. */
     public static boolean isSameColumn(byte[] key, byte[] other) {
-        return key.length == KEY_BYTES && other.length == KEY_BYTES && key[16] == other[16] && key[17] == other[17];
+        return key.length >= KEY_BYTES && other.length >= KEY_BYTES && key[16] == other[16] && key[17] == other[17];
     }
 
     public static int columnOf(byte[] key) {

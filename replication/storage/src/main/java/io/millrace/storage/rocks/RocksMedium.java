@@ -332,9 +332,9 @@ public final class RocksMedium implements Medium {
     }
 
     @Override
-    public byte @Nullable [] chunk(PartId part, int columnId, int granule) {
+    public byte @Nullable [] chunk(PartId part, int columnId, int granule, int stream) {
         try {
-            return database.db().get(database.parts(), PartLayout.key(part, columnId, granule));
+            return database.db().get(database.parts(), PartLayout.key(part, columnId, granule, stream));
         } catch (RocksDBException e) {
             Path file = ingested.paths().get(part);
             if (file != null && !Files.exists(file)) {

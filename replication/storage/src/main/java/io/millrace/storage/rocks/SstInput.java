@@ -51,8 +51,8 @@ final class SstInput implements PartInput {
     }
 
     @Override
-    public byte[] chunk(PartId part, int columnId, int granule) {
-        byte[] key = PartLayout.key(part, columnId, granule);
+    public byte[] chunk(PartId part, int columnId, int granule, int stream) {
+        byte[] key = PartLayout.key(part, columnId, granule, stream);
         iterator.seek(key);
         if (!iterator.isValid() || !Arrays.equals(iterator.key(), key)) {
             try {
@@ -62,7 +62,7 @@ final class SstInput implements PartInput {
             }
             throw new CorruptionException(
                     "part file " + path + " has no chunk part=" + part + " column=" + columnId + " granule="
-                            + granule + "; fetch it again");
+                            + granule + " stream=" + stream + "; fetch it again");
         }
         return iterator.value();
     }

@@ -148,9 +148,10 @@ final class SstTable {
         data.reset();
     }
 
-    /** A column whose last blocks did not become smaller is tried less and less often. */
+    /** A column whose last blocks did not become smaller is tried less and less often. Not so streams, which differ from each other. */
     private boolean isWorthTrying(int length) {
-        if (length < MIN_SKIPPED_BYTES || leftToSkip == 0 || codec.transform() != ColumnCodec.Transform.NONE) {
+        if (length < MIN_SKIPPED_BYTES || leftToSkip == 0 || codec.transform() != ColumnCodec.Transform.NONE
+                || lastKey.length > PartLayout.KEY_BYTES) {
             return true;
         }
         leftToSkip--;

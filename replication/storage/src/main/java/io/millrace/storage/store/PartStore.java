@@ -237,19 +237,19 @@ public final class PartStore implements AutoCloseable {
     }
 
     /** @throws CorruptionException when the chunk is missing or damaged */
-    byte[] chunk(PartId part, int columnId, int granule) {
-        byte[] value = read(part, columnId, granule);
+    byte[] chunk(PartId part, int columnId, int granule, int stream) {
+        byte[] value = read(part, columnId, granule, stream);
         if (value == null) {
             throw new CorruptionException("part=" + part + " has no chunk column=" + columnId + " granule=" + granule
-                    + "; fetch the part from another replica");
+                    + " stream=" + stream + "; fetch the part from another replica");
         }
         return value;
     }
 
-    private byte @Nullable [] read(PartId part, int columnId, int granule) {
+    private byte @Nullable [] read(PartId part, int columnId, int granule, int stream) {
         enter();
         try {
-            return medium.chunk(part, columnId, granule);
+            return medium.chunk(part, columnId, granule, stream);
         } finally {
             exit();
         }

@@ -109,7 +109,7 @@ public final class StoredPart {
             throw new RetriableException("part " + partId() + " was removed, or its table was closed");
         }
         try {
-            PartManifest manifest = ManifestCodec.decode(chunk(partId(), PartLayout.MANIFEST_COLUMN_ID, 0));
+            PartManifest manifest = ManifestCodec.decode(chunk(partId(), PartLayout.MANIFEST_COLUMN_ID, 0, 0));
             latest = new WeakReference<>(manifest);
             store.manifests().add(this, manifest);
             return manifest;
@@ -180,17 +180,17 @@ public final class StoredPart {
     /** Reads one summary of a skip index; call it while holding a reference. */
     public byte[] readSummary(IndexDirectory.Listed index, int number) {
         try {
-            return chunk(partId(), index.columnId(), number);
+            return chunk(partId(), index.columnId(), number, 0);
         } catch (CorruptionException e) {
             throw damaged(e);
         }
     }
 
-    private byte[] chunk(PartId part, int columnId, int granule) {
+    private byte[] chunk(PartId part, int columnId, int granule, int stream) {
         if (isDamaged.get()) {
             throw new CorruptionException("part=" + part + " was found damaged before");
         }
-        return store.chunk(part, columnId, granule);
+        return store.chunk(part, columnId, granule, stream);
     }
 
     /** Whether it was found damaged, so that it will be replaced. */

@@ -195,6 +195,25 @@ public abstract class MediumContract {
     }
 
     @Test
+    void streamsAreReadApartFromTheirChunk() {
+        Medium m = open();
+        try (PartOutput output = m.create(A)) {
+            output.put(PartLayout.key(A, 1, 0), bytes("first"), 5);
+            output.put(PartLayout.key(A, 1, 0, 300), bytes("stream"), 6);
+            output.put(PartLayout.key(A, 1, 1), bytes("second"), 6);
+            output.finish();
+        }
+        try (PartInput input = m.openPairs(PartDirectory.TMP, A)) {
+            assertThat(input.chunk(A, 1, 0, 300)).isEqualTo(bytes("stream"));
+        }
+        m.link(List.of(A));
+        m.ingest(List.of(A));
+        assertThat(m.chunk(A, 1, 0)).isEqualTo(bytes("first"));
+        assertThat(m.chunk(A, 1, 0, 300)).isEqualTo(bytes("stream"));
+        assertThat(m.chunk(A, 1, 1, 300)).isNull();
+    }
+
+    @Test
     void ingestedPartsAreReadByPairAndByByte() {
         Medium m = open();
         write(m, A);

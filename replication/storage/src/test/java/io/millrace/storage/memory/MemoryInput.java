@@ -30,11 +30,11 @@ final class MemoryInput implements PartInput {
     }
 
     @Override
-    public byte[] chunk(PartId wanted, int columnId, int granule) {
+    public byte[] chunk(PartId wanted, int columnId, int granule, int stream) {
         synchronized (disk) {
             disk.requireOpen(medium);
             disk.requireReadable("reading part", part);
-            Integer header = wanted.equals(part) ? index.get(PairFormat.slot(columnId, granule)) : null;
+            Integer header = wanted.equals(part) ? index.get(PairFormat.slot(columnId, granule, stream)) : null;
             if (header == null) {
                 throw PairFormat.damaged(part, "no chunk part=" + wanted + " column=" + columnId + " granule="
                         + granule);

@@ -298,7 +298,7 @@ final class MemoryMedium implements Medium {
     }
 
     @Override
-    public byte @Nullable [] chunk(PartId part, int columnId, int granule) {
+    public byte @Nullable [] chunk(PartId part, int columnId, int granule, int stream) {
         synchronized (disk) {
             disk.requireOpen(this);
             disk.requireReadable("reading part", part);
@@ -311,7 +311,7 @@ final class MemoryMedium implements Medium {
                 known = new Pairs(file, file.damages, PairFormat.index(part, file.bytes, file.length));
                 pairs.put(part, known);
             }
-            Integer header = known.index().get(PairFormat.slot(columnId, granule));
+            Integer header = known.index().get(PairFormat.slot(columnId, granule, stream));
             return header == null ? null : PairFormat.value(part, file.bytes, header);
         }
     }

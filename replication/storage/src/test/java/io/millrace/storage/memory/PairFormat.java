@@ -15,7 +15,9 @@ import java.util.zip.CRC32C;
 final class PairFormat {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final int MAGIC = 0x4D4D5046; // "MMPF"
-    static final int HEADER_BYTES = PartLayout.KEY_BYTES + 12;
+    /** Of a stream. The key of a chunk is filled up with zeros. */
+    private static final int KEY_BYTES = PartLayout.KEY_BYTES + 2;
+    static final int HEADER_BYTES = KEY_BYTES + 12;
     static final int END_BYTES = 12;
 
     private PairFormat() {}
@@ -23,9 +25,9 @@ final class PairFormat {
     /** What stands before a value. */
     static byte[] header(byte[] key, byte[] value, int length) {
         byte[] out = Arrays.copyOf(key, HEADER_BYTES);
-        INT.set(out, PartLayout.KEY_BYTES, length);
-        INT.set(out, PartLayout.KEY_BYTES + 4, crc(value, 0, length));
-        INT.set(out, PartLayout.KEY_BYTES + 8, crc(out, 0, PartLayout.KEY_BYTES + 8));
+        INT.set(out, KEY_BYTES, length);
+        INT.set(out, KEY_BYTES + 4, crc(value, 0, length));
+        INT.set(out, KEY_BYTES + 8, crc(out, 0, KEY_BYTES + 8));
         return out;
     }
 
@@ -43,7 +45,7 @@ final class PairFormat {
         return (int) crc.getValue();
     }
 
-    /** A file's pairs: where each header is, by column id and granule. Values are not looked at. */
+    /** A file's pairs: where each header is, by column id, granule and stream. Values are not looked at. */
     static Map<Long, Integer> index(PartId part, byte[] bytes, int length) {
         Map<Long, Integer> index = new HashMap<>();
         int end = length - END_BYTES;
@@ -53,17 +55,18 @@ final class PairFormat {
         byte[] prefix = PartLayout.keyPrefix(part);
         int at = 0;
         while (at < end) {
-            if (end - at < HEADER_BYTES || (int) INT.get(bytes, at + PartLayout.KEY_BYTES + 8) != crc(bytes, at,
-                    PartLayout.KEY_BYTES + 8)) {
+            if (end - at < HEADER_BYTES || (int) INT.get(bytes, at + KEY_BYTES + 8) != crc(bytes, at,
+                    KEY_BYTES + 8)) {
                 throw damaged(part, "header at " + at + " has a wrong checksum");
             }
             if (!Arrays.equals(bytes, at, at + 16, prefix, 0, 16)) {
                 throw damaged(part, "the pair at " + at + " belongs to part " + PartLayout.partOf(Arrays.copyOfRange(
-                        bytes, at, at + PartLayout.KEY_BYTES)));
+                        bytes, at, at + KEY_BYTES)));
             }
             int column = (bytes[at + 16] & 0xFF) << 8 | bytes[at + 17] & 0xFF;
-            index.put(slot(column, (int) INT.get(bytes, at + 18)), at);
-            at += HEADER_BYTES + (int) INT.get(bytes, at + PartLayout.KEY_BYTES);
+            int stream = (bytes[at + 22] & 0xFF) << 8 | bytes[at + 23] & 0xFF;
+            index.put(slot(column, (int) INT.get(bytes, at + 18), stream), at);
+            at += HEADER_BYTES + (int) INT.get(bytes, at + KEY_BYTES);
         }
         if (at != end || index.size() != (int) INT.get(bytes, end)) {
             throw damaged(part, index.size() + " pairs up to " + at + " of " + end);
@@ -71,15 +74,15 @@ final class PairFormat {
         return index;
     }
 
-    static long slot(int columnId, int granule) {
-        return (long) columnId << 32 | granule & 0xFFFFFFFFL;
+    static long slot(int columnId, int granule, int stream) {
+        return (long) stream << 48 | (long) columnId << 32 | granule & 0xFFFFFFFFL;
     }
 
     /** The value behind a header. */
     static byte[] value(PartId part, byte[] bytes, int header) {
-        int length = (int) INT.get(bytes, header + PartLayout.KEY_BYTES);
+        int length = (int) INT.get(bytes, header + KEY_BYTES);
         int from = header + HEADER_BYTES;
-        if ((int) INT.get(bytes, header + PartLayout.KEY_BYTES + 4) != crc(bytes, from, length)) {
+        if ((int) INT.get(bytes, header + KEY_BYTES + 4) != crc(bytes, from, length)) {
             throw damaged(part, "value at " + from + " has a wrong checksum");
         }
         return Arrays.copyOfRange(bytes, from, from + length);

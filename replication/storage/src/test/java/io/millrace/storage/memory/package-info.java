@@ -11,7 +11,7 @@
  * Records in an ordered map. A part file is
  *
  * <pre>
- * pair, repeated:  key(22) length i32 CRC32C(value) CRC32C(key, length, CRC32C(value)) value
+ * pair, repeated:  key(24) length i32 CRC32C(value) CRC32C(key, length, CRC32C(value)) value
  * end:             pair count i32 "MMPF" CRC32C(pair count, "MMPF")
  * </pre>
  *

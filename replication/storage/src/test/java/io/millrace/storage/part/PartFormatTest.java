@@ -48,8 +48,8 @@ class PartFormatTest {
         pairs.put(hex, Arrays.copyOf(value, length));
     }
 
-    private byte[] get(PartId part, int column, int granule) {
-        byte[] found = pairs.get(HexFormat.of().formatHex(PartLayout.key(part, column, granule)));
+    private byte[] get(PartId part, int column, int granule, int stream) {
+        byte[] found = pairs.get(HexFormat.of().formatHex(PartLayout.key(part, column, granule, stream)));
         if (found == null) {
             throw new CorruptionException("no chunk; fetch");
         }
@@ -148,7 +148,7 @@ class PartFormatTest {
             Block block = everyType(rowCount, rowCount);
             PartManifest manifest = write(block, List.of("c7", "c33", "c0"), List.of());
             assertThat(manifest.rowCount()).isEqualTo(rowCount);
-            PartReader reader = new PartReader(ManifestCodec.decode(get(PART, PartLayout.MANIFEST_COLUMN_ID, 0)),
+            PartReader reader = new PartReader(ManifestCodec.decode(get(PART, PartLayout.MANIFEST_COLUMN_ID, 0, 0)),
                     this::get);
             reader.verify();
             int[] order = RowOrder.sort(SortKey.of(block, List.of("c7", "c33", "c0")), rowCount);
@@ -166,7 +166,7 @@ class PartFormatTest {
     @Test
     void aChangedValueIsFoundByVerify() {
         write(everyType(100, 1), List.of("c0"), List.of());
-        PartManifest manifest = ManifestCodec.decode(get(PART, PartLayout.MANIFEST_COLUMN_ID, 0));
+        PartManifest manifest = ManifestCodec.decode(get(PART, PartLayout.MANIFEST_COLUMN_ID, 0, 0));
         String key = HexFormat.of().formatHex(PartLayout.key(PART, 7, 0));
         ByteWriter out = new ByteWriter(16);
         new ChunkEncoder().encode(new LongColumn(new long[100], 0, 100), out);

@@ -308,7 +308,7 @@ class PartStoreIT {
     @Test
     void aMissingChunkIsCorruption() {
         try (PartStore store = open()) {
-            assertThatThrownBy(() -> store.chunk(new PartId(5, 5), 0, 0)).isInstanceOf(CorruptionException.class)
+            assertThatThrownBy(() -> store.chunk(new PartId(5, 5), 0, 0, 0)).isInstanceOf(CorruptionException.class)
                     .hasMessageContaining("fetch");
         }
     }
