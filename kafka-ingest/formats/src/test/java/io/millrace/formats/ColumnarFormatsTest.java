@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ColumnarCodec;
-import io.millrace.formats.columnar.SpillFile;
+import io.millrace.formats.columnar.SpilledBytes;
 import io.millrace.formats.columnar.UnpackBudget;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.InputFormats;
@@ -207,7 +207,7 @@ final class ColumnarFormatsTest {
         ByteSink disk = new ByteSink(16);
         StreamDecoder decoder = new StreamDecoder(format, schema, Golden.DEFAULTS,
                 new StreamDecoder.Limits(100, 1 << 20, 100), () -> new BlockBuilder(schema, 4), null);
-        decoder.spillTo(new SpillFile() {
+        decoder.spillTo(new SpilledBytes() {
             @Override
             public void append(byte[] bytes, int from, int length) {
                 disk.put(bytes, from, length);

@@ -1,7 +1,7 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.columnar.InputSection;
-import io.millrace.formats.columnar.SpillFile;
+import io.millrace.formats.columnar.SpilledBytes;
 import io.millrace.formats.columnar.UnpackBudget;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
@@ -49,7 +49,7 @@ public final class StreamDecoder {
     private @Nullable Spill spill;
     private long spilledBytes;
 
-    private record Spill(SpillFile file, Allowance statement, ColumnarReader reader) {}
+    private record Spill(SpilledBytes file, Allowance statement, ColumnarReader reader) {}
 
     /**
      * When a block is full, and how long one row may be.
@@ -90,7 +90,7 @@ public final class StreamDecoder {
      *
      * @param statement counts what is read back from the file
      */
-    public void spillTo(SpillFile file, Allowance statement) {
+    public void spillTo(SpilledBytes file, Allowance statement) {
         spill = reader instanceof ColumnarReader columnar ? new Spill(file, statement, columnar) : null;
     }
 
@@ -120,7 +120,7 @@ public final class StreamDecoder {
         end += length;
     }
 
-    private void spill(SpillFile file, byte[] chunk, int from, int length) {
+    private void spill(SpilledBytes file, byte[] chunk, int from, int length) {
         if (spilledBytes == 0) {
             file.append(buffer, start, end - start);
             spilledBytes = bufferedBytes();

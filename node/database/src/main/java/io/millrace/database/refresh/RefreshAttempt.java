@@ -56,7 +56,7 @@ final class RefreshAttempt {
         this.shared = shared;
         this.view = view;
         this.query = view.query().orElseThrow();
-        this.context = BackgroundInsert.context(query, shared.tables().services(), view.database(), shared.memory());
+        this.context = BackgroundInsert.context(query, shared.tables().services(), view.database(), shared.resources());
     }
 
     void cancel() {

@@ -3,10 +3,10 @@ package io.millrace.database.refresh;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.resource.QueryResources;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.storage.replica.ReplicaContext;
-import io.millrace.values.allowance.MemoryBudget;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -14,12 +14,12 @@ import java.util.concurrent.Semaphore;
  *
  * @param places one for each refresh that may run at a time
  */
-record RefreshServices(LiveTables tables, StorageServices storage, CurrentCatalog catalog, MemoryBudget memory,
+record RefreshServices(LiveTables tables, StorageServices storage, CurrentCatalog catalog, QueryResources resources,
         Semaphore places, Counter successes, Counter failures) {
     private static final int MAX_RUNNING = 8;
 
-    static RefreshServices of(LiveTables tables, CurrentCatalog catalog, MemoryBudget memory, Meters meters) {
-        return new RefreshServices(tables, tables.services().storage(), catalog, memory, new Semaphore(MAX_RUNNING),
+    static RefreshServices of(LiveTables tables, CurrentCatalog catalog, QueryResources resources, Meters meters) {
+        return new RefreshServices(tables, tables.services().storage(), catalog, resources, new Semaphore(MAX_RUNNING),
                 meters.counter("ClickHouseProfileEvents_RefreshableViewRefreshSuccess",
                         "Refreshes of views that this node has committed."),
                 meters.counter("ClickHouseProfileEvents_RefreshableViewRefreshFailed",

@@ -9,9 +9,9 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.resource.QueryResources;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.database.table.LiveTables;
-import io.millrace.values.allowance.MemoryBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,8 +36,8 @@ public final class Refreshes implements AutoCloseable {
     private final List<Task> threads = new ArrayList<>();
     private boolean isClosed;
 
-    public Refreshes(LiveTables tables, CurrentCatalog catalog, MemoryBudget memory, Meters meters) {
-        this.shared = RefreshServices.of(tables, catalog, memory, meters);
+    public Refreshes(LiveTables tables, CurrentCatalog catalog, QueryResources resources, Meters meters) {
+        this.shared = RefreshServices.of(tables, catalog, resources, meters);
         meters.gauge("ClickHouseMetrics_RefreshableViews", "Refreshable views.", tasks::size);
         meters.gauge("ClickHouseMetrics_RefreshingViews", "Refreshes that run on this node.",
                 () -> (double) all().stream().filter(RefreshTask::isBusy).count());

@@ -4,6 +4,7 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.TrackedQuery;
 import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.resource.QueryResources;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
@@ -24,9 +25,7 @@ import io.millrace.sql.syntax.ToTimeCalls;
 import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.ProfileLimits;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.ReadAhead;
 import io.millrace.values.allowance.Allowance;
-import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
 import java.time.Duration;
@@ -50,22 +49,20 @@ public final class StatementRunner implements QueryService {
     private final CatalogHolder catalog;
     private final LiveTables tables;
     private final AsyncInserts asyncInserts;
-    private final MemoryBudget memory;
-    private final ReadAhead readAhead;
+    private final QueryResources resources;
     private final Activity activity;
     private final QueryMeters meters;
     private final Instant startedAt = Instant.now();
 
     public StatementRunner(Supplier<DatabaseConfig> config, StatementTasks tasks, CatalogHolder catalog,
-            LiveTables tables, AsyncInserts asyncInserts, MemoryBudget memory, ReadAhead readAhead, Activity activity,
+            LiveTables tables, AsyncInserts asyncInserts, QueryResources resources, Activity activity,
             Meters meters) {
         this.config = config;
         this.tasks = tasks;
         this.catalog = catalog;
         this.tables = tables;
         this.asyncInserts = asyncInserts;
-        this.memory = memory;
-        this.readAhead = readAhead;
+        this.resources = resources;
         this.activity = activity;
         this.meters = new QueryMeters(meters);
         meters.gauge("ClickHouseMetrics_Query", "Running statements.", activity::runningCount);
@@ -192,12 +189,6 @@ public final class StatementRunner implements QueryService {
         return query instanceof Query.Select select ? select.settings() : List.of();
     }
 
-    public static Allowance allowance(SettingValues settings, MemoryBudget memory) {
-        return new Allowance(memory, settings.get(QuerySettings.MAX_MEMORY_USAGE),
-                settings.get(QuerySettings.MAX_EXECUTION_TIME).toNanos(),
-                settings.get(QuerySettings.TIMEOUT_OVERFLOW_MODE).equals("break"));
-    }
-
     @Override
     public void reportRefused(QueryRequest request, UserException reason) {
         new StatementLife(meters.newStatement(), activity.track(request)).end(QueryProgress.NONE, reason);
@@ -205,7 +196,7 @@ public final class StatementRunner implements QueryService {
 
     @Override
     public Allowance newAllowance() {
-        return new Allowance(memory, 0, 0, false);
+        return resources.newAllowance(SettingValues.DEFAULTS);
     }
 
     @Override
@@ -221,7 +212,7 @@ public final class StatementRunner implements QueryService {
     }
 
     private SentStatement read(QueryRequest request, SettingValues settings, TrackedQuery tracked) {
-        try (Allowance parsing = allowance(settings, memory)) {
+        try (Allowance parsing = resources.newAllowance(settings)) {
             return parsing.during(() -> SentStatement.read(request.text(), MAX_HELD_BYTES,
                     settings.get(QuerySettings.MAX_QUERY_SIZE), request.parameters(),
                     sent -> tracked.received(sent, settings)));
@@ -236,20 +227,17 @@ public final class StatementRunner implements QueryService {
     private QueryContext context(QueryRequest request, Principal principal, SettingValues settings,
             ProfileLimits limits) {
         String zone = settings.text(FormatSetting.SESSION_TIMEZONE);
-        return QueryContext.builder(principal)
+        return resources.newContext(principal, settings)
                 .now(Instant.now())
                 .serverZone(zone.isEmpty() ? config.get().zone() : ZoneId.of(zone))
                 .currentDatabase(request.session().database())
                 .hostName(config.get().nodeName())
                 .queryId(request.queryId())
                 .uptimeSeconds(Duration.between(startedAt, Instant.now()).toSeconds())
-                .settings(settings)
                 .parameters(request.parameters())
                 .temporaryTables(request.temporaryTables())
                 .macros(config.get().macros())
                 .userFunctions(catalog.catalog().functions())
-                .allowance(allowance(settings, memory))
-                .readAhead(readAhead)
                 .profileLimits(limits)
                 .build()
                 .useDictionaries(tables);

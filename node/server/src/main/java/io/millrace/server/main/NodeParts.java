@@ -7,7 +7,6 @@ import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.readahead.SpareThreads;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.statement.StatementRunner;
 import io.millrace.database.statement.alter.AlterParts;
@@ -128,8 +127,8 @@ final class NodeParts {
                         new PartitionMoves(targets, new Partitions(storage.context()), tables.services().contexts())));
         kinds.addTableCommands(storage.merges(), parts.retention, opened.asyncInserts(), parts.refreshes.commands());
         kinds.addNodeCommands(start.inForce(), schemas, storage.replicas(), storage.context().znodes());
-        return new StatementRunner(inForce, kinds.tasks(), catalog, tables, opened.asyncInserts(), storage.memory(),
-                SpareThreads.ofMachine(), parts.activity, start.meters());
+        return new StatementRunner(inForce, kinds.tasks(), catalog, tables, opened.asyncInserts(), parts.resources,
+                parts.activity, start.meters());
     }
 
     private void runInitial(List<InitialStatement> initial, ClusterParts cluster, TableParts tables,

@@ -21,6 +21,9 @@ import io.millrace.database.gauge.KafkaGauges;
 import io.millrace.database.gauge.TableGauges;
 import io.millrace.database.meter.MeterList;
 import io.millrace.database.refresh.Refreshes;
+import io.millrace.database.resource.QueryResources;
+import io.millrace.database.resource.QueryThreads;
+import io.millrace.database.resource.TemporaryDisk;
 import io.millrace.database.system.ShardWarnings;
 import io.millrace.database.system.StorageFacts;
 import io.millrace.database.system.SystemTables;
@@ -68,6 +71,7 @@ final class TableParts {
     final Retention retention;
     final LiveTables live;
     final TableLifecycle lifecycle;
+    final QueryResources resources;
     final Refreshes refreshes;
     final RunningNode running;
     final Activity activity;
@@ -101,7 +105,10 @@ final class TableParts {
         CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
         retention = new Retention(storage.context(), storage.merges(), current);
         live = new LiveTables(services(schemas));
-        refreshes = new Refreshes(live, current, storage.memory(), meters);
+        resources = new QueryResources(storage.memory(), new QueryThreads(Runtime.getRuntime().availableProcessors()),
+                new TemporaryDisk(config.path().resolve("tmp"), 0, start.store().room()::refusalOfTemporaryData)
+                        .shownIn(meters));
+        refreshes = new Refreshes(live, current, resources, meters);
         shards = new ShardWatch(
                 () -> ShardWarnings.of(catalog.catalog(), ShardCheck.shardsOf(live.shards().currentNodes())));
         lifecycle = new TableLifecycle(live, changed -> {

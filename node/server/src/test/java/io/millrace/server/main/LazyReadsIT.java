@@ -104,7 +104,7 @@ class LazyReadsIT {
         String query = "SELECT cityHash64(groupArray(s)) FROM parts WHERE s LIKE '%7%'";
         assertThat(node.ask(query)).doesNotContain("Exception")
                 .isEqualTo(node.ask(query + " SETTINGS max_threads = 1"));
-        assertThat(Thread.getAllStackTraces().keySet()).anyMatch(thread -> thread.getName().startsWith("read-ahead-"));
+        assertThat(Thread.getAllStackTraces().keySet()).anyMatch(thread -> thread.getName().startsWith("query-"));
     }
 
     @Test

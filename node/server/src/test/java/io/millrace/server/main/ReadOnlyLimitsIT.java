@@ -107,10 +107,10 @@ final class ReadOnlyLimitsIT {
     @Test
     void aLimitWithoutEffectCausesAWarning() throws Exception {
         node.run("SET max_rows_to_transfer = 0");
-        assertThat(node.ask("SELECT 1 SETTINGS max_memory_usage_for_user = 1")).isEqualTo("1");
+        assertThat(node.ask("SELECT 1 SETTINGS max_network_bytes = 1")).isEqualTo("1");
         assertThat(node
                 .ask("SELECT extract(message, 'max_[a-z_]+') FROM system.warnings WHERE message LIKE '%no effect%'"))
-                .isEqualTo("max_memory_usage_for_user\nmax_sessions_for_user");
+                .isEqualTo("max_network_bytes\nmax_sessions_for_user");
     }
 
     /** The second is how JDBC asks for the first rows. */

@@ -33,12 +33,28 @@ public final class QuerySettings {
             "Rows that a query returns, in addition to its own LIMIT; 0 is no limit.");
     public static final SettingKey<Long> MAX_BLOCK_SIZE = positive("max_block_size", 65_409,
             "Rows of a block while reading.");
+    public static final SettingKey<Long> MAX_BYTES_BEFORE_EXTERNAL_GROUP_BY = unsigned(
+            "max_bytes_before_external_group_by", 0,
+            "Bytes that one GROUP BY or DISTINCT keeps in memory before it spills to disk; 0 leaves it to the ratio.");
+    public static final SettingKey<Long> MAX_BYTES_BEFORE_EXTERNAL_JOIN = unsigned("max_bytes_before_external_join", 0,
+            "Bytes that one JOIN keeps in memory before it spills to disk; 0 leaves it to the ratio.");
+    public static final SettingKey<Long> MAX_BYTES_BEFORE_EXTERNAL_SORT = unsigned("max_bytes_before_external_sort", 0,
+            "Bytes that one ORDER BY or window keeps in memory before it spills to disk; 0 leaves it to the ratio.");
     public static final SettingKey<Long> MAX_BYTES_IN_DISTINCT = unsigned("max_bytes_in_distinct", 0,
             "Bytes a query may hold for DISTINCT; 0 is no limit.");
     public static final SettingKey<Long> MAX_BYTES_IN_JOIN = unsigned("max_bytes_in_join", 0,
             "Bytes a query may keep of the right side of a JOIN; 0 is no limit.");
     public static final SettingKey<Long> MAX_BYTES_IN_SET = unsigned("max_bytes_in_set", 0,
             "Bytes a query may take from an IN subquery; 0 is no limit.");
+    public static final SettingKey<Double> MAX_BYTES_RATIO_BEFORE_EXTERNAL_GROUP_BY = real(
+            "max_bytes_ratio_before_external_group_by", "0.5",
+            "The part of the available memory that one GROUP BY or DISTINCT keeps before it spills to disk; 0 leaves it to the bytes.");
+    public static final SettingKey<Double> MAX_BYTES_RATIO_BEFORE_EXTERNAL_JOIN = real(
+            "max_bytes_ratio_before_external_join", "0.5",
+            "The part of the available memory that one JOIN keeps before it spills to disk; 0 leaves it to the bytes.");
+    public static final SettingKey<Double> MAX_BYTES_RATIO_BEFORE_EXTERNAL_SORT = real(
+            "max_bytes_ratio_before_external_sort", "0.5",
+            "The part of the available memory that one ORDER BY or window keeps before it spills to disk; 0 leaves it to the bytes.");
     public static final SettingKey<Long> MAX_BYTES_TO_READ = unsigned("max_bytes_to_read", 0,
             "Bytes a query may read; 0 is no limit.");
     public static final SettingKey<Long> MAX_BYTES_TO_SORT = unsigned("max_bytes_to_sort", 0,
@@ -47,6 +63,8 @@ public final class QuerySettings {
             "Seconds a query may run; 0 is no limit.");
     public static final SettingKey<Long> MAX_MEMORY_USAGE = unsigned("max_memory_usage", 0,
             "Bytes of memory a query may use; 0 is as much as the node has for all queries.");
+    public static final SettingKey<Long> MAX_MEMORY_USAGE_FOR_USER = unsigned("max_memory_usage_for_user", 0,
+            "Bytes of memory that all queries of the user on this node may use; 0 is no limit.");
     public static final SettingKey<Long> MAX_QUERY_SIZE = unsigned("max_query_size", 262_144,
             "Bytes of a statement that are parsed.");
     public static final SettingKey<Long> MAX_RECURSIVE_CTE_EVALUATION_DEPTH = unsigned(
@@ -67,8 +85,14 @@ public final class QuerySettings {
             "Rows a query may read; 0 is no limit.");
     public static final SettingKey<Long> MAX_ROWS_TO_SORT = unsigned("max_rows_to_sort", 0,
             "Rows a query may keep for ORDER BY; 0 is no limit.");
+    public static final SettingKey<Long> MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_QUERY = unsigned(
+            "max_temporary_data_on_disk_size_for_query", 0,
+            "Bytes a query may have in temporary files; 0 is no limit.");
+    public static final SettingKey<Long> MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_USER = unsigned(
+            "max_temporary_data_on_disk_size_for_user", 0,
+            "Bytes that all queries of the user on this node may have in temporary files; 0 is no limit.");
     public static final SettingKey<OptionalLong> MAX_THREADS = auto("max_threads", "auto",
-            "The most threads that read and filter parts for a query. Results are the same with any number.");
+            "The most threads that work for a query; auto is one for each core. Results are the same with any number.");
     public static final SettingKey<Long> OFFSET = unsigned("offset", 0,
             "Rows that a query leaves out at the beginning of its answer.");
     public static final SettingKey<String> READ_OVERFLOW_MODE = oneOf("read_overflow_mode",

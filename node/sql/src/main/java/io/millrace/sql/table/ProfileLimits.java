@@ -28,7 +28,9 @@ public final class ProfileLimits {
             QuerySettings.MAX_TEMPORARY_NON_CONST_COLUMNS, QuerySettings.MAX_SUBQUERY_DEPTH,
             QuerySettings.MAX_ANALYZE_DEPTH, QuerySettings.MAX_PARSER_DEPTH, QuerySettings.MAX_AST_DEPTH,
             QuerySettings.MAX_AST_ELEMENTS, QuerySettings.MAX_EXPANDED_AST_ELEMENTS,
-            QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS);
+            QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS, QuerySettings.MAX_MEMORY_USAGE_FOR_USER,
+            QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_QUERY,
+            QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_USER);
     /** A smaller value is looser. */
     private static final List<SettingKey<?>> MINIMA = List.of(QuerySettings.MIN_EXECUTION_SPEED,
             QuerySettings.MIN_EXECUTION_SPEED_BYTES, QuerySettings.FORCE_PRIMARY_KEY,

@@ -98,18 +98,24 @@ public final class QueryContext implements FunctionContext {
     }
 
     public ReadAhead readAhead() {
-        return made.readAhead;
+        return new ReadAhead(workers());
+    }
+
+    /** As many as {@code max_threads} allows. Ask when the query runs, not while it is planned. */
+    public Workers workers() {
+        long most = made.isOnOneThread ? 1 : settings.get(QuerySettings.MAX_THREADS).orElse(0);
+        int cores = made.crew.coreCount();
+        return new Workers(made.crew, most <= 0 ? cores : (int) Math.min(most, cores), made.allowance);
     }
 
     /** For a query with a function that only the query's own thread may call. Say so while it is planned. */
     public void stayOnOneThread() {
-        made.readAhead = ReadAhead.NONE;
+        made.isOnOneThread = true;
     }
 
-    /** The setting {@code max_threads}, as at least 1. */
-    public long maxThreads() {
-        long most = settings.get(QuerySettings.MAX_THREADS).orElse(0);
-        return most == 0 ? Long.MAX_VALUE : most;
+    /** Empty where nothing may be spilled. */
+    public Optional<TemporaryFiles> temporaryFiles() {
+        return Optional.ofNullable(made.temporaryFiles);
     }
 
     /** Memory and time of the query. */
@@ -236,15 +242,22 @@ public final class QueryContext implements FunctionContext {
         private Map<String, TableSource> temporaryTables = Map.of();
         private UserFunctions userFunctions = UserFunctions.NONE;
         private Allowance allowance = Allowance.unlimited();
-        private ReadAhead readAhead = ReadAhead.NONE;
+        private Crew crew = new Crew(WorkerPool.NONE);
+        private boolean isOnOneThread;
+        private @Nullable TemporaryFiles temporaryFiles;
         private @Nullable TableResolver dictionaries;
 
         private Builder(Principal principal) {
             this.principal = principal;
         }
 
-        public Builder readAhead(ReadAhead value) {
-            this.readAhead = value;
+        public Builder workerPool(WorkerPool value) {
+            this.crew = new Crew(value);
+            return this;
+        }
+
+        public Builder temporaryFiles(TemporaryFiles value) {
+            this.temporaryFiles = value;
             return this;
         }
 

@@ -2,14 +2,13 @@ package io.millrace.values.allowance;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one statement may use: memory, time, and whether anybody still waits for it. Owned by the thread that runs the statement, for
- * which it is the {@linkplain #during current} one; {@link #cancel} may be called by any.
+ * What one statement or one of its tasks may use: memory, time, and whether anybody still waits for it. Owned by the thread that runs it,
+ * for which it is the {@linkplain #during current} one; {@link #cancel} may be called by any.
  *
  * <p>Memory is counted roughly and before it is allocated, in two heaps. What operators hold until they end (groups, sorts, join
  * sides) they {@link #hold}. What functions make of the present batch is counted by {@link #ask} and the evaluator, and is
@@ -21,22 +20,22 @@ public final class Allowance implements AutoCloseable {
     private static final int LARGE_BYTES = 1 << 20;
     /** From here on the heap itself is looked at. */
     private static final int HUGE_BYTES = 8 << 20;
-    private static final int STEP_BYTES = 1 << 20;
+    /** A task takes so much more than it needs, so that threads seldom meet at the statement's account. */
+    private static final int TASK_STEP_BYTES = 256 << 10;
     private static final int MAX_ARRAY_LENGTH = Integer.MAX_VALUE - 16;
 
-    private final MemoryBudget budget;
-    private final long limitBytes;
+    private final QueryAccount account;
+    private final long stepBytes;
     private final long limitNs;
     private final boolean breaksAtLimit;
     private final long startedNs = System.nanoTime();
-    /** The statement that this is a task of. */
+    /** The statement or task that this is a task of. */
     private final @Nullable Allowance statement;
     private long heldBytes;
     private long passingBytes;
     private long takenBytes;
+    private long ownPeakBytes;
     private volatile boolean cancelled;
-    private volatile long recentBytes;
-    private volatile long peakBytes;
 
     /**
      * @param limitBytes {@code max_memory_usage}; 0 for no other limit than the budget's
@@ -44,21 +43,30 @@ public final class Allowance implements AutoCloseable {
      * @param breaksAtLimit when time is up the statement ends with the rows it has, instead of failing
      */
     public Allowance(MemoryBudget budget, long limitBytes, long limitNs, boolean breaksAtLimit) {
-        this(budget, limitBytes, limitNs, breaksAtLimit, null);
+        this(new QueryAccount(budget, limitBytes == 0 ? Long.MAX_VALUE : limitBytes), limitNs, breaksAtLimit, null);
     }
 
-    private Allowance(MemoryBudget budget, long limitBytes, long limitNs, boolean breaksAtLimit,
-            @Nullable Allowance statement) {
+    private Allowance(QueryAccount account, long limitNs, boolean breaksAtLimit, @Nullable Allowance statement) {
         this.statement = statement;
-        this.budget = budget;
-        this.limitBytes = limitBytes == 0 ? Long.MAX_VALUE : limitBytes;
+        this.account = account;
+        this.stepBytes = statement == null ? 0 : Math.min(TASK_STEP_BYTES, account.limitBytes() / 1024);
         this.limitNs = limitNs;
         this.breaksAtLimit = breaksAtLimit;
     }
 
-    /** For a task of this statement on another thread, with memory from another budget. It stops when the statement has to. */
+    /** For a part of this statement that another thread may own. Its memory counts as the statement's, and it stops with it. Any thread. */
+    public Allowance forTask() {
+        return new Allowance(account, 0, false, this);
+    }
+
+    /** As {@link #forTask()}, with memory from another budget. */
     public Allowance forTask(MemoryBudget memory) {
-        return new Allowance(memory, limitBytes, 0, false, this);
+        return new Allowance(account.in(memory), 0, false, this);
+    }
+
+    /** The allowance that this thread works under, if there is one. */
+    public static Allowance currentOr(Allowance other) {
+        return CURRENT.isBound() ? CURRENT.get() : other;
     }
 
     /** Of work that belongs to no statement. */
@@ -101,8 +109,8 @@ public final class Allowance implements AutoCloseable {
     public static int arrayLength(long length, int bytesEach) {
         ask(length * bytesEach);
         if (length > MAX_ARRAY_LENGTH) {
-            throw exceeded("Memory limit exceeded: one array", length * bytesEach, length * bytesEach,
-                    MAX_ARRAY_LENGTH);
+            throw new Shortage("Memory limit exceeded: one array", length * bytesEach, MAX_ARRAY_LENGTH)
+                    .toError(length * bytesEach);
         }
         return (int) length;
     }
@@ -144,6 +152,7 @@ public final class Allowance implements AutoCloseable {
         long bytes = sizeBytes.applyAsLong(result);
         current.reserve(bytes);
         current.passingBytes += bytes;
+        current.giveBackSpare();
         return result;
     }
 
@@ -152,9 +161,19 @@ public final class Allowance implements AutoCloseable {
         return CURRENT.isBound() && CURRENT.get().isTimeUp();
     }
 
-    /** What all statements together may use. */
+    /** What all statements of its user together may use. */
     public long budgetBytes() {
-        return budget.limitBytes();
+        return account.budgetBytes();
+    }
+
+    /** What the statement may use if it is alone. Any thread. */
+    public long limitBytes() {
+        return account.limitBytes();
+    }
+
+    /** How much more the statement could have now, under its own limit, its user's and the node's. Any thread. */
+    public long freeBytes() {
+        return account.freeBytes();
     }
 
     private void pass(long bytes) {
@@ -162,8 +181,8 @@ public final class Allowance implements AutoCloseable {
         reserve(bytes);
         passingBytes += bytes;
         if (bytes >= HUGE_BYTES && !HeapRoom.isThereFor(bytes)) {
-            throw exceeded("(total) memory limit exceeded: the heap has no room", usedBytes(), bytes,
-                    Runtime.getRuntime().maxMemory());
+            throw new Shortage("(total) memory limit exceeded: the heap has no room", account.usedBytes(),
+                    Runtime.getRuntime().maxMemory()).toError(bytes);
         }
     }
 
@@ -171,9 +190,7 @@ public final class Allowance implements AutoCloseable {
     public void nextBatch() {
         checkRunning();
         passingBytes = 0;
-        if (takenBytes - heldBytes > 16L * STEP_BYTES) {
-            giveBack(takenBytes - heldBytes);
-        }
+        giveBackSpare();
     }
 
     /** An operator keeps so much more, or less when it is negative. @throws UserException MEMORY_LIMIT_EXCEEDED (241) */
@@ -182,47 +199,51 @@ public final class Allowance implements AutoCloseable {
             reserve(bytes);
         }
         heldBytes += bytes;
+        giveBackSpare();
     }
 
-    private long usedBytes() {
-        return heldBytes + passingBytes;
+    /** As {@link #hold}, but says no instead of failing. */
+    public boolean tryHold(long bytes) {
+        if (tryReserve(bytes) != null) {
+            return false;
+        }
+        heldBytes += bytes;
+        return true;
+    }
+
+    /** All is garbage but a result of this size. @throws UserException MEMORY_LIMIT_EXCEEDED (241) */
+    public void keepOnly(long bytes) {
+        passingBytes = 0;
+        hold(bytes - heldBytes);
     }
 
     private void reserve(long bytes) {
-        long used = usedBytes() + bytes;
-        if (used > limitBytes) {
-            throw exceeded("Query memory limit exceeded", used, bytes, limitBytes);
+        Shortage shortage = tryReserve(bytes);
+        if (shortage != null) {
+            throw shortage.toError(bytes);
         }
+    }
+
+    private @Nullable Shortage tryReserve(long bytes) {
+        long used = heldBytes + passingBytes + bytes;
         if (used > takenBytes) {
-            long more = used - takenBytes + (statement == null ? STEP_BYTES : 0);
-            if (!budget.take(more)) {
-                throw exceeded("(total) memory limit exceeded", budget.takenBytes() + more, bytes,
-                        budget.limitBytes());
+            long step = stepBytes > 0 && account.take(used - takenBytes + stepBytes) == null ? stepBytes : 0;
+            Shortage shortage = step > 0 ? null : account.take(used - takenBytes);
+            if (shortage != null) {
+                return shortage;
             }
-            takenBytes += more;
+            takenBytes = used + step;
         }
-        recentBytes = used;
-        if (used > peakBytes) {
-            peakBytes = used;
+        ownPeakBytes = Math.max(ownPeakBytes, used);
+        return null;
+    }
+
+    private void giveBackSpare() {
+        long spare = takenBytes - heldBytes - passingBytes;
+        if (spare > stepBytes) {
+            account.giveBack(spare);
+            takenBytes -= spare;
         }
-    }
-
-    private void giveBack(long bytes) {
-        budget.giveBack(bytes);
-        takenBytes -= bytes;
-    }
-
-    private static UserException exceeded(String what, long used, long bytes, long limit) {
-        return new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED, what + ": would use " + readable(used)
-                + " (attempt to allocate chunk of " + readable(bytes) + "), maximum: " + readable(limit));
-    }
-
-    private static String readable(long bytes) {
-        return bytes < 1 << 20
-                ? String.format(Locale.ROOT, "%.2f KiB", bytes / 1024.0)
-                : bytes < 1 << 30
-                        ? String.format(Locale.ROOT, "%.2f MiB", bytes / 1048576.0)
-                        : String.format(Locale.ROOT, "%.2f GiB", bytes / 1073741824.0);
     }
 
     /** Asks the statement to stop where it next looks. */
@@ -234,14 +255,19 @@ public final class Allowance implements AutoCloseable {
         return cancelled;
     }
 
-    /** Memory in use when the statement last asked for some. Any thread. */
+    /** Memory that the statement and its tasks use. Any thread. */
     public long recentBytes() {
-        return recentBytes;
+        return account.usedBytes();
     }
 
     /** The most memory that was in use. Any thread. */
     public long peakBytes() {
-        return peakBytes;
+        return account.peakBytes();
+    }
+
+    /** As {@link #peakBytes}, of this task alone. */
+    public long ownPeakBytes() {
+        return ownPeakBytes;
     }
 
     public long elapsedNs() {
@@ -270,7 +296,12 @@ public final class Allowance implements AutoCloseable {
     /** Gives everything back. Idempotent. */
     @Override
     public void close() {
-        giveBack(takenBytes);
+        if (statement == null || statement.account != account) {
+            account.close();
+        } else if (takenBytes > 0) {
+            account.giveBack(takenBytes);
+        }
+        takenBytes = 0;
         heldBytes = 0;
         passingBytes = 0;
     }

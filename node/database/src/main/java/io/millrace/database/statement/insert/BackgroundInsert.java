@@ -1,5 +1,6 @@
 package io.millrace.database.statement.insert;
 
+import io.millrace.database.resource.QueryResources;
 import io.millrace.database.statement.StatementRunner;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.insert.TableWriter;
@@ -12,7 +13,6 @@ import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.allowance.Allowance;
-import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.Block;
 import java.time.ZoneId;
@@ -23,19 +23,17 @@ public final class BackgroundInsert {
     private BackgroundInsert() {}
 
     /** Close its allowance when the work is done. */
-    public static QueryContext context(Query query, TableServices services, String database, MemoryBudget memory) {
+    public static QueryContext context(Query query, TableServices services, String database, QueryResources resources) {
         QueryContext server = services.contexts().get();
         SettingValues settings = server.settings().with(StatementRunner.clauseOf(query));
         String zone = settings.text(FormatSetting.SESSION_TIMEZONE);
-        return QueryContext.builder(server.principal())
+        return resources.newContext(server.principal(), settings)
                 .now(server.now())
                 .serverZone(zone.isEmpty() ? server.serverZone() : ZoneId.of(zone))
                 .currentDatabase(database)
                 .hostName(server.hostName())
                 .uptimeSeconds(server.uptimeSeconds())
-                .settings(settings)
                 .macros(services.storage().macros().ofNode())
-                .allowance(StatementRunner.allowance(settings, memory))
                 .build();
     }
 

@@ -17,7 +17,7 @@ import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.insert.InsertWriter;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.database.table.mergetree.InsertLimits;
-import io.millrace.formats.columnar.SpillFile;
+import io.millrace.formats.columnar.SpilledBytes;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.InputFormats;
@@ -82,7 +82,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         }
     }
 
-    private QueryResult run(Statement.Insert insert, StatementCall call, SpillFile spill) {
+    private QueryResult run(Statement.Insert insert, StatementCall call, SpilledBytes spill) {
         QueryContext context = call.context();
         SentStatement text = call.text();
         ClientLink client = call.client();
@@ -232,7 +232,8 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     }
 
     /** The blocks of the table function {@code input}. */
-    private Supplier<@Nullable Block> input(TableDefinition table, Schema schema, SentStatement text, SpillFile spill,
+    private Supplier<@Nullable Block> input(TableDefinition table, Schema schema, SentStatement text,
+            SpilledBytes spill,
             ClientLink client, QueryContext context) {
         String format = text.parsed().format();
         if (format == null) {
@@ -319,7 +320,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         });
     }
 
-    private void fromData(String format, SentStatement text, SpillFile spill, List<ColumnDefinition> columns,
+    private void fromData(String format, SentStatement text, SpilledBytes spill, List<ColumnDefinition> columns,
             InsertWriter writer, QueryContext context) {
         Schema schema = schema(columns);
         Supplier<BlockBuilder> blocks = () -> new BlockBuilder(schema, 1024, mask(columns));
@@ -337,7 +338,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         return context.settings().formats(FormatSettings.defaults(context.serverZone()).withSchemas(schemas));
     }
 
-    private DecodedData decoded(String format, SentStatement text, SpillFile spill, Schema schema,
+    private DecodedData decoded(String format, SentStatement text, SpilledBytes spill, Schema schema,
             Supplier<BlockBuilder> blocks, QueryContext context) {
         int blockRows = Math.clamp(context.settings().get(QuerySettings.MAX_INSERT_BLOCK_SIZE), 1,
                 StreamDecoder.Limits.DEFAULT.rowCount());

@@ -4,7 +4,7 @@ package io.millrace.formats.columnar;
  * Keeps an input that is too large for the heap. Whoever lends it to a decoder removes it afterwards. Both methods report a failure
  * as a {@link io.millrace.values.error.UserException}.
  */
-public interface SpillFile {
+public interface SpilledBytes {
     void append(byte[] bytes, int from, int length);
 
     /** Fills the array with bytes that were appended. */

@@ -1,0 +1,33 @@
+package io.millrace.database.resource;
+
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.table.Principal;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.WorkerPool;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.allowance.MemoryBudget;
+
+/** Gives each statement its part of the node. Thread-safe. */
+public record QueryResources(MemoryBudget memory, WorkerPool threads, TemporaryDisk disk) {
+    /** A context with these settings, with memory, threads and temporary files. Close its allowance when the work is done. */
+    public QueryContext.Builder newContext(Principal principal, SettingValues settings) {
+        return QueryContext.builder(principal)
+                .settings(settings)
+                .allowance(allowance(settings,
+                        memory.ofUser(principal.user(), settings.get(QuerySettings.MAX_MEMORY_USAGE_FOR_USER))))
+                .workerPool(threads)
+                .temporaryFiles(disk.forStatement(principal.user(), settings));
+    }
+
+    /** For work before a statement is known. */
+    public Allowance newAllowance(SettingValues settings) {
+        return allowance(settings, memory);
+    }
+
+    private static Allowance allowance(SettingValues settings, MemoryBudget budget) {
+        return new Allowance(budget, settings.get(QuerySettings.MAX_MEMORY_USAGE),
+                settings.get(QuerySettings.MAX_EXECUTION_TIME).toNanos(),
+                settings.get(QuerySettings.TIMEOUT_OVERFLOW_MODE).equals("break"));
+    }
+}

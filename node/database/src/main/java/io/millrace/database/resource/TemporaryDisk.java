@@ -1,0 +1,98 @@
+package io.millrace.database.resource;
+
+import io.millrace.coordination.meter.Meters;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.table.TemporaryFiles;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+
+/** The directory of a node's temporary files, and who has how many bytes in it. Thread-safe. */
+public final class TemporaryDisk {
+    private final Path directory;
+    private final LongFunction<Optional<String>> refusal;
+    private final Quota node;
+    private final Map<String, AtomicLong> bytesByUser = new ConcurrentHashMap<>();
+    private final AtomicLong writtenBytes = new AtomicLong();
+
+    /** @param limitBytes 0 for none */
+    private record Quota(String setting, long limitBytes, AtomicLong usedBytes) {}
+
+    /**
+     * @param limitBytes {@code max_temporary_data_on_disk_size}; 0 for none
+     * @param refusal why so many more bytes must not be written to the disk; empty if they may
+     */
+    public TemporaryDisk(Path directory, long limitBytes, LongFunction<Optional<String>> refusal) {
+        this.directory = directory;
+        this.refusal = refusal;
+        this.node = new Quota("max_temporary_data_on_disk_size", limitBytes, new AtomicLong());
+    }
+
+    /** Returns this. */
+    public TemporaryDisk shownIn(Meters meters) {
+        meters.gauge("millrace_temporary_data_bytes", "Bytes that queries have in temporary files.",
+                node.usedBytes()::get);
+        meters.gauge("millrace_temporary_data_written_bytes_total",
+                "Bytes that queries have written to temporary files.", writtenBytes::get);
+        return this;
+    }
+
+    TemporaryFiles forStatement(String user, SettingValues settings) {
+        List<Quota> quotas = List.of(
+                new Quota(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_QUERY.name(),
+                        settings.get(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_QUERY), new AtomicLong()),
+                new Quota(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_USER.name(),
+                        settings.get(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_USER),
+                        bytesByUser.computeIfAbsent(user, _ -> new AtomicLong())),
+                node);
+        return () -> new CountedFile(new UnnamedFile(directory, "query", refusal), quotas);
+    }
+
+    private final class CountedFile implements TemporaryFiles.TemporaryFile {
+        private final UnnamedFile file;
+        private final List<Quota> quotas;
+        private final AtomicLong sizeBytes = new AtomicLong();
+
+        CountedFile(UnnamedFile file, List<Quota> quotas) {
+            this.file = file;
+            this.quotas = quotas;
+        }
+
+        /** Bytes that are refused count until the file is closed, which follows at once. */
+        @Override
+        public long append(byte[] bytes, int from, int length) {
+            sizeBytes.addAndGet(length);
+            quotas.forEach(quota -> quota.usedBytes().addAndGet(length));
+            for (Quota quota : quotas) {
+                long usedBytes = quota.usedBytes().get();
+                if (quota.limitBytes() > 0 && usedBytes > quota.limitBytes()) {
+                    throw new UserException(ErrorCode.TOO_MANY_ROWS_OR_BYTES,
+                            "Limit for temporary files size exceeded: would use " + usedBytes + " bytes, maximum: "
+                                    + quota.limitBytes() + " (" + quota.setting() + ")");
+                }
+            }
+            long position = file.append(bytes, from, length);
+            writtenBytes.addAndGet(length);
+            return position;
+        }
+
+        @Override
+        public void read(long position, byte[] into) {
+            file.read(position, into);
+        }
+
+        @Override
+        public void close() {
+            long freedBytes = sizeBytes.getAndSet(0);
+            quotas.forEach(quota -> quota.usedBytes().addAndGet(-freedBytes));
+            file.close();
+        }
+    }
+}

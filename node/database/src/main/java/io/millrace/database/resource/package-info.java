@@ -1,0 +1,5 @@
+/** What the statements of a node share: threads, memory, and the disk for temporary files. */
+@NullMarked
+package io.millrace.database.resource;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,76 @@
+package io.millrace.sql.spill;
+
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TemporaryFiles.TemporaryFile;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * Columns in a temporary file. One file serves all partitions or runs of an operator, which keeps the extents. An extent is in memory twice
+ * while it is written or read, so it should not be larger than a few megabytes. Thread-safe.
+ */
+public final class SpillFile implements AutoCloseable {
+    private final TemporaryFile file;
+
+    /** What one {@link #append} has written. */
+    public record Extent(long position, int lengthBytes, int checksum, int rowCount) {
+        /** About the size of the columns when they are read. */
+        public long memoryBytes() {
+            return lengthBytes;
+        }
+    }
+
+    private SpillFile(TemporaryFile file) {
+        this.file = file;
+    }
+
+    /** Only after a {@link Room} has said no, or if it {@link Room#canSpill}. */
+    public static SpillFile open(QueryContext context) {
+        return new SpillFile(context.temporaryFiles().orElseThrow().create());
+    }
+
+    /**
+     * Writes only the rows of a slice, and of a dictionary only the entries in use if it has more than the column has rows.
+     *
+     * @param columns of any physical shape; they need not have {@code rowCount} rows
+     * @throws UserException NOT_ENOUGH_SPACE (243), TOO_MANY_ROWS_OR_BYTES (396) at a limit, and if the statement has to stop
+     */
+    public Extent append(List<Column> columns, int rowCount) {
+        return Allowance.leaving(_ -> 0, () -> {
+            SpillCodec encoded = SpillCodec.encode(columns);
+            int length = encoded.length();
+            return new Extent(file.append(encoded.bytes(), 0, length), length, checksum(encoded.bytes(), length),
+                    rowCount);
+        });
+    }
+
+    /** The columns in the shapes that they had. They count as nobody's memory until the caller reports them. */
+    public List<Column> read(Extent extent) {
+        return Allowance.leaving(_ -> 0, () -> {
+            byte[] bytes = new byte[Allowance.arrayLength(extent.lengthBytes(), 1)];
+            file.read(extent.position(), bytes);
+            if (checksum(bytes, bytes.length) != extent.checksum()) {
+                throw new UserException(ErrorCode.CHECKSUM_DOESNT_MATCH, "A temporary file is damaged in the "
+                        + bytes.length + " bytes from position " + extent.position() + ". Check the disk");
+            }
+            Allowance.ask(bytes.length);
+            return SpillCodec.decode(bytes);
+        });
+    }
+
+    private static int checksum(byte[] bytes, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
+    }
+
+    /** Removes the file. Idempotent. */
+    @Override
+    public void close() {
+        file.close();
+    }
+}

@@ -1,0 +1,85 @@
+package io.millrace.sql.table;
+
+import io.millrace.values.allowance.Allowance;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs tasks of a query on the calling thread and on free threads of the node. The caller always works, so a query never waits for a
+ * thread. Calls may be nested, and several may be under way at once. Thread-safe.
+ *
+ * <p>A task runs under an allowance of its own, which counts towards the query's and ends with the task. So it uses the static methods
+ * of {@link Allowance} and never {@link QueryContext#allowance}; what it leaves in memory, it reports to a {@code Room}. Fewer threads help
+ * when memory is short.
+ */
+public final class Workers {
+    private final Crew crew;
+    private final int threadCount;
+    private final Allowance query;
+
+    /** Owned by the thread that has asked for them. */
+    public interface Results<T> extends AutoCloseable {
+        /** Null at the end. Throws what the task threw, or the supplier of tasks in its place. */
+        @Nullable
+        T next();
+
+        /** Cancels the tasks that ran ahead. When this returns, none runs. */
+        @Override
+        void close();
+    }
+
+    /** A task of {@link #inOrder} without side effects. If it runs out of memory beside others, it is repeated alone. */
+    public interface PureTask<T> extends Supplier<T> {
+        /** About the size of its input in memory. It limits how far tasks run ahead. */
+        long inputBytes();
+    }
+
+    Workers(Crew crew, int threadCount, Allowance query) {
+        this.crew = crew;
+        this.threadCount = threadCount;
+        this.query = query;
+    }
+
+    /** The caller's included. For sizing windows, never for cutting work: results must not depend on it. */
+    public int threadCount() {
+        return threadCount;
+    }
+
+    /**
+     * Runs the task once for each number from 0, and returns when all have ended. They start in ascending order. After an error no more
+     * start, and the error of the lowest number is thrown.
+     */
+    public void forEach(int count, IntConsumer task) {
+        Crew.Job job = crew.newJob(threadCount, Allowance.currentOr(query));
+        List<Crew.Task<Integer>> tasks = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            int number = i;
+            tasks.add(job.newTask(() -> {
+                task.accept(number);
+                return number;
+            }, _ -> 0));
+        }
+        try {
+            job.add(tasks);
+            tasks.forEach(job::take);
+        } finally {
+            job.abandon(tasks);
+        }
+    }
+
+    /**
+     * The results of tasks in the order of the tasks, while later ones run ahead, bounded in number and bytes. With one thread nothing
+     * runs ahead.
+     *
+     * @param tasks asked on the caller's thread, from {@link Results#next}; gives null at the end
+     * @param sizeBytes of a result, which counts as the query's until {@code next} returns it
+     */
+    public <T> Results<T> inOrder(Supplier<@Nullable Supplier<T>> tasks, ToLongFunction<T> sizeBytes) {
+        Allowance caller = Allowance.currentOr(query);
+        return new TaskWindow<>(crew.newJob(threadCount, caller), threadCount, caller, tasks, sizeBytes);
+    }
+}
