@@ -60,7 +60,7 @@ final class ArchitectureTest {
                     "rescue", "ephemeral fence table",
                     "keyvalue lease member log", "ledger replica ddl", "commit", "zookeeper embedded"),
             new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",
-                    "cast registry", "input"),
+                    "cast registry sort", "input"),
             new MavenModule("replication/storage", "coordination values", "part", "medium", "rocks", "store", "table",
                     "detached merge transfer", "replica", "quorum", "background", "partition recovery"),
             new MavenModule("kafka-ingest/formats", "values", "compression", "columnar layout avro tagged",

@@ -9,6 +9,7 @@ import io.millrace.values.column.FloatColumnBuilder;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.Shape;
+import io.millrace.values.sort.OrderedCodes;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;

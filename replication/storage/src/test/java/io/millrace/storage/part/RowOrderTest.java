@@ -75,6 +75,16 @@ class RowOrderTest {
     }
 
     @Test
+    void trailingZerosAreToldApartBesideLongerStrings() {
+        StringColumnBuilder b = new StringColumnBuilder(0);
+        for (int i = 0; i < 40; i++) {
+            b.append("a" + "\0".repeat(i % 3));
+        }
+        b.append("a" + "\0".repeat(23) + "the end");
+        check(List.of(StringType.STRING), List.of(b.build()), 41);
+    }
+
+    @Test
     void rowsInOrderAreLeftAlone() {
         DataType type = DataTypes.parse("UInt64");
         Column growing = column(type, 5000, Draw.GROWING, new Random(24));

@@ -1,4 +1,4 @@
-package io.millrace.storage.part;
+package io.millrace.values.sort;
 
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DictionaryColumn;
@@ -6,6 +6,7 @@ import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.Shape;
 import io.millrace.values.column.StringColumn;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.TypeTraits;
@@ -16,35 +17,42 @@ import java.util.List;
 
 /** One key column as words whose signed order, first word first, is the order of the values. */
 sealed interface SortWords {
-    /** How many words tell apart the values of {@code rows[from, to)}. */
-    int wordCount(int[] rows, int from, int to);
+    /** How many words tell apart the values of {@code rows[from, to)}, which are equal in the words before {@code word}. */
+    int wordCount(int word, int[] rows, int from, int to);
 
     /** Fills {@code out[0, to - from)} with word {@code word} of {@code rows[from, to)}. */
     void load(int word, int[] rows, int from, int to, long[] out);
 
-    static SortWords of(DataType type, Column column) {
-        return switch (type.shape()) {
+    static SortWords of(SortColumn key) {
+        SortWords words = ascending(TypeTraits.plain(key.type()), key.column(), key.isNullLeast());
+        return key.descending() && !(words instanceof Opaque) ? new Descending(words) : words;
+    }
+
+    private static SortWords ascending(DataType plain, Column values, boolean isNullLeast) {
+        Column column = Columns.full(values);
+        if (column instanceof DictionaryColumn dictionary) {
+            return new Codes(ranks(plain, dictionary, isNullLeast));
+        }
+        if (column instanceof NullableColumn nullable) {
+            SortWords words = ascending(plain, nullable.values(), isNullLeast);
+            return words instanceof Opaque ? words : new Nullables(nullable, words, isNullLeast ? -1 : 1);
+        }
+        return switch (plain.shape()) {
             case Shape.OfInteger _,Shape.OfFloat _ -> {
                 long[] codes = new long[column.rowCount()];
-                OrderedCodes.load(type, column, codes);
+                new SortColumn(plain, column, false, isNullLeast).loadCodes(codes);
                 yield new Codes(codes);
             }
             case Shape.OfWideInteger s -> new LittleEndian((FixedBytesColumn) column, s.isSigned());
             case Shape.OfFixedBytes s -> new FixedStrings((FixedBytesColumn) column);
             case Shape.OfLongPair s -> new LongPairs((FixedBytesColumn) column);
             case Shape.OfBytes s -> new Strings((StringColumn) column);
-            case Shape.OfDictionary s -> new Codes(ranks(TypeTraits.plain(type), (DictionaryColumn) column));
-            case Shape.OfNullable s -> {
-                NullableColumn nullable = (NullableColumn) column;
-                SortWords values = of(TypeTraits.plain(type), nullable.values());
-                yield values instanceof Opaque ? values : new Nullables(nullable, values);
-            }
-            case Shape.OfArray _,Shape.OfTuple _ -> new Opaque();
+            case Shape.OfArray _,Shape.OfTuple _,Shape.OfDictionary _,Shape.OfNullable _ -> new Opaque();
         };
     }
 
-    /** The rank of each row's entry among the entries that occur; equal values have equal ranks, NULL the highest. */
-    private static long[] ranks(DataType inner, DictionaryColumn column) {
+    /** The rank of each row's entry among the entries that occur; equal values have equal ranks. */
+    private static long[] ranks(DataType inner, DictionaryColumn column, boolean isNullLeast) {
         int rowCount = column.rowCount();
         int[] codes = column.codes();
         int offset = column.offset();
@@ -52,21 +60,19 @@ sealed interface SortWords {
         int[] used = new int[Math.min(rank.length, rowCount)];
         int usedCount = distinct(codes, offset, rowCount, rank, used);
         Column entries = column.dictionary().gather(used, usedCount);
-        int[] order = RowOrder.sort(new SortKey(List.of("entry"), List.of(inner), List.of(entries)), usedCount);
-        // Entries are distinct, but for floats distinct bits may be equal values.
-        RowComparator floats = inner.shape() instanceof Shape.OfFloat ? RowComparator.of(inner, entries, entries)
-                : null;
+        int[] order = WordSort.sort(List.of(new SortColumn(inner, entries, false, isNullLeast)), usedCount);
+        // Distinct bits may be equal values, as 0.0 and -0.0 are.
+        RowComparator values = RowComparator.of(inner, entries, entries);
         int next = 0;
         for (int i = 0; i < usedCount; i++) {
             int at = order == null ? i : order[i];
-            if (i > 0 && (floats == null
-                    || floats.compare(order == null ? i - 1 : order[i - 1], at) != 0)) {
+            if (i > 0 && values.compare(order == null ? i - 1 : order[i - 1], at) != 0) {
                 next++;
             }
             rank[used[at]] = next;
         }
         if (column.isNullable() && rank.length > 0) {
-            rank[0] = usedCount;
+            rank[0] = isNullLeast ? -1 : usedCount;
         }
         return ranks(codes, offset, rowCount, rank);
     }
@@ -95,7 +101,7 @@ sealed interface SortWords {
     /** Compared pair by pair, not by words. */
     record Opaque() implements SortWords {
         @Override
-        public int wordCount(int[] rows, int from, int to) {
+        public int wordCount(int word, int[] rows, int from, int to) {
             throw new IllegalStateException("this column has no words");
         }
 
@@ -108,8 +114,8 @@ sealed interface SortWords {
     /** The same words the other way round. */
     record Descending(SortWords ascending) implements SortWords {
         @Override
-        public int wordCount(int[] rows, int from, int to) {
-            return ascending.wordCount(rows, from, to);
+        public int wordCount(int word, int[] rows, int from, int to) {
+            return ascending.wordCount(word, rows, from, to);
         }
 
         @Override
@@ -125,7 +131,7 @@ sealed interface SortWords {
     @SuppressWarnings("ArrayRecordComponent") // private to the sorter, never compared
     record Codes(long[] codes) implements SortWords {
         @Override
-        public int wordCount(int[] rows, int from, int to) {
+        public int wordCount(int word, int[] rows, int from, int to) {
             return 1;
         }
 
@@ -140,7 +146,7 @@ sealed interface SortWords {
     /** Eight bytes a word, zeros after the end, and the length as the last word: "a" comes before "a\0". */
     record Strings(StringColumn column) implements SortWords {
         @Override
-        public int wordCount(int[] rows, int from, int to) {
+        public int wordCount(int word, int[] rows, int from, int to) {
             int longest = 0;
             int shortest = Integer.MAX_VALUE;
             for (int i = from; i < to; i++) {
@@ -148,7 +154,8 @@ sealed interface SortWords {
                 longest = Math.max(longest, length);
                 shortest = Math.min(shortest, length);
             }
-            return (longest + 7) / 8 + (longest == shortest ? 0 : 1);
+            // Beside longer strings, these may have had zeros for words after their end.
+            return Math.max(word, (longest + 7) / 8) + (longest == shortest ? 0 : 1);
         }
 
         @Override
@@ -172,7 +179,7 @@ sealed interface SortWords {
     /** Eight bytes a word. */
     record FixedStrings(FixedBytesColumn column) implements SortWords {
         @Override
-        public int wordCount(int[] rows, int from, int to) {
+        public int wordCount(int word, int[] rows, int from, int to) {
             return (column.width() + 7) / 8;
         }
 
@@ -189,14 +196,14 @@ sealed interface SortWords {
     /** Two unsigned little-endian halves, the high one first. */
     record LongPairs(FixedBytesColumn column) implements SortWords {
         @Override
-        public int wordCount(int[] rows, int from, int to) {
+        public int wordCount(int word, int[] rows, int from, int to) {
             return 2;
         }
 
         @Override
         public void load(int word, int[] rows, int from, int to, long[] out) {
             for (int i = from; i < to; i++) {
-                out[i - from] = ByteHash.loadLong(column.bytes(), column.startAt(rows[i]) + word * 8) ^ Long.MIN_VALUE;
+                out[i - from] = column.wordAt(rows[i], word) ^ Long.MIN_VALUE;
             }
         }
     }
@@ -204,32 +211,32 @@ sealed interface SortWords {
     /** Integers of 16 or 32 bytes. */
     record LittleEndian(FixedBytesColumn column, boolean isSigned) implements SortWords {
         @Override
-        public int wordCount(int[] rows, int from, int to) {
+        public int wordCount(int word, int[] rows, int from, int to) {
             return column.width() / 8;
         }
 
         @Override
         public void load(int word, int[] rows, int from, int to, long[] out) {
-            int at = column.width() - 8 - word * 8;
+            int at = column.width() / 8 - 1 - word;
             long flip = word == 0 && isSigned ? 0 : Long.MIN_VALUE; // only the top word has a sign
             for (int i = from; i < to; i++) {
-                out[i - from] = ByteHash.loadLong(column.bytes(), column.startAt(rows[i]) + at) ^ flip;
+                out[i - from] = column.wordAt(rows[i], at) ^ flip;
             }
         }
     }
 
-    /** A word that puts NULL last, then the words of the value. */
-    record Nullables(NullableColumn column, SortWords values) implements SortWords {
+    /** A word that is 0 but for NULL, then the words of the value. */
+    record Nullables(NullableColumn column, SortWords values, long nullWord) implements SortWords {
         @Override
-        public int wordCount(int[] rows, int from, int to) {
-            return 1 + values.wordCount(rows, from, to);
+        public int wordCount(int word, int[] rows, int from, int to) {
+            return 1 + values.wordCount(word - 1, rows, from, to);
         }
 
         @Override
         public void load(int word, int[] rows, int from, int to, long[] out) {
             if (word == 0) {
                 for (int i = from; i < to; i++) {
-                    out[i - from] = column.isNull(rows[i]) ? 1 : 0;
+                    out[i - from] = column.isNull(rows[i]) ? nullWord : 0;
                 }
                 return;
             }

@@ -1,4 +1,4 @@
-package io.millrace.storage.part;
+package io.millrace.values.sort;
 
 import java.util.Arrays;
 

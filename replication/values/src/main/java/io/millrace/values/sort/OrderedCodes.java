@@ -1,4 +1,4 @@
-package io.millrace.storage.part;
+package io.millrace.values.sort;
 
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
@@ -14,17 +14,17 @@ import io.millrace.values.type.DataType;
  * Longs whose signed order is the order of the values, for types of up to eight bytes. Floats: -0.0 is 0.0, every NaN is the
  * same and comes last.
  */
-final class OrderedCodes {
-    static final long NAN = Long.MAX_VALUE;
+public final class OrderedCodes {
+    public static final long NAN = Long.MAX_VALUE;
 
     private OrderedCodes() {}
 
-    static boolean isSupported(DataType type) {
+    public static boolean isSupported(DataType type) {
         return type.shape() instanceof Shape.OfInteger || type.shape() instanceof Shape.OfFloat;
     }
 
     /** Fills {@code out[0, rowCount)} from a plain column of a supported type. */
-    static void load(DataType type, Column column, long[] out) {
+    public static void load(DataType type, Column column, long[] out) {
         boolean unsigned = !type.shape().isSigned();
         int count = column.rowCount();
         switch (column) {
