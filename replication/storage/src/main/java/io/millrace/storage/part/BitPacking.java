@@ -2,7 +2,9 @@ package io.millrace.storage.part;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /** Unsigned values of 0 to 64 bits each, packed from the lowest bit up into little-endian bytes. */
 final class BitPacking {
@@ -47,51 +49,82 @@ final class BitPacking {
         }
     }
 
-    /** Unpacks and adds {@code base}. The packed bytes are {@code bytes[at, at + sizeBytes)}, known to be there. */
-    static void unpack(byte[] bytes, int at, int count, int bits, long base, long[] values, int to) {
-        if (bits == 0) {
-            java.util.Arrays.fill(values, to, to + count, base);
-            return;
+    /** Packed bytes as {@link #unpack} takes them: in {@code spare}, if that is long enough. */
+    static long[] words(byte[] bytes, int at, int sizeBytes, long[] spare) {
+        int whole = sizeBytes / Long.BYTES;
+        // Two words are loaded for any value. What follows the last value is never used.
+        long[] words = spare.length < whole + 2 ? new long[whole + 2] : spare;
+        ByteBuffer.wrap(bytes, at, sizeBytes).order(ByteOrder.LITTLE_ENDIAN).asLongBuffer().get(words, 0, whole);
+        long last = 0;
+        for (int i = sizeBytes - 1; i >= whole * Long.BYTES; i--) {
+            last = last << 8 | (bytes[at + i] & 0xFF);
         }
-        long mask = bits == 64 ? -1L : (1L << bits) - 1;
-        // Groups of eight values start at whole bytes. A load at the last few would read past the array.
-        int groupCount = Math.min(count / 8, Math.max(0, bytes.length - at - 2 * Long.BYTES) / bits);
-        if (bits <= 14) {
-            unpackNarrow(bytes, at, groupCount, bits, base, values, to);
-        } else {
-            unpackWide(bytes, at, groupCount * 8, bits, base, values, to);
-        }
-        for (int i = groupCount * 8; i < count; i++) {
-            values[to + i] = (slowValue(bytes, at, (long) i * bits, bits) & mask) + base;
-        }
+        words[whole] = last;
+        return words;
     }
 
-    /** One load holds four values. */
-    private static void unpackNarrow(byte[] bytes, int at, int groupCount, int bits, long base, long[] values, int to) {
-        long mask = (1L << bits) - 1;
-        for (int half = 0; half < 2 * groupCount; half++) {
-            int nibble = half * bits;
-            long word = (long) LONG.get(bytes, at + (nibble >>> 1)) >>> 4 * (nibble & 1);
-            int i = to + 4 * half;
-            values[i] = (word & mask) + base;
-            values[i + 1] = (word >>> bits & mask) + base;
-            values[i + 2] = (word >>> 2 * bits & mask) + base;
-            values[i + 3] = (word >>> 3 * bits & mask) + base;
-        }
-    }
-
-    private static void unpackWide(byte[] bytes, int at, int count, int bits, long base, long[] values, int to) {
-        long mask = -1L >>> (64 - bits);
+    /** Unpacks into {@code values[0, count)} and adds {@code base}. */
+    static void unpack(long[] words, int count, int bits, long base, long[] values) {
+        long mask = bits == 0 ? 0 : -1L >>> (64 - bits);
         long bit = 0;
         for (int i = 0; i < count; i++, bit += bits) {
-            int position = at + (int) (bit >>> 3);
-            int shift = (int) bit & 7;
-            long word = (long) LONG.get(bytes, position) >>> shift;
-            if (bits > 56) {
-                word |= (long) bytes[position + Long.BYTES] << 1 << (63 - shift);
-            }
-            values[to + i] = (word & mask) + base;
+            values[i] = (window(words, bit) & mask) + base;
         }
+    }
+
+    /** The same for the lowest 32 bits of each value. */
+    static void unpack(long[] words, int count, int bits, int base, int[] values) {
+        if (bits == 0) {
+            Arrays.fill(values, 0, count, base);
+            return;
+        }
+        int done = bits <= 8 ? unpackEights(words, count, bits, base, values)
+                : bits <= 16 ? unpackFours(words, count, bits, base, values) : 0;
+        unpackOnes(words, done, count, bits, base, values);
+    }
+
+    /** Returns how many values it has unpacked. */
+    private static int unpackEights(long[] words, int count, int bits, int base, int[] values) {
+        int mask = (1 << bits) - 1;
+        int end = count & -8;
+        for (int i = 0; i < end; i += 8) {
+            long window = window(words, (long) i * bits);
+            values[i] = ((int) window & mask) + base;
+            values[i + 1] = ((int) (window >>>= bits) & mask) + base;
+            values[i + 2] = ((int) (window >>>= bits) & mask) + base;
+            values[i + 3] = ((int) (window >>>= bits) & mask) + base;
+            values[i + 4] = ((int) (window >>>= bits) & mask) + base;
+            values[i + 5] = ((int) (window >>>= bits) & mask) + base;
+            values[i + 6] = ((int) (window >>>= bits) & mask) + base;
+            values[i + 7] = ((int) (window >>> bits) & mask) + base;
+        }
+        return end;
+    }
+
+    private static int unpackFours(long[] words, int count, int bits, int base, int[] values) {
+        int mask = (1 << bits) - 1;
+        int end = count & -4;
+        for (int i = 0; i < end; i += 4) {
+            long window = window(words, (long) i * bits);
+            values[i] = ((int) window & mask) + base;
+            values[i + 1] = ((int) (window >>>= bits) & mask) + base;
+            values[i + 2] = ((int) (window >>>= bits) & mask) + base;
+            values[i + 3] = ((int) (window >>> bits) & mask) + base;
+        }
+        return end;
+    }
+
+    private static void unpackOnes(long[] words, int from, int end, int bits, int base, int[] values) {
+        int mask = (int) (-1L >>> (64 - bits));
+        for (int i = from; i < end; i++) {
+            values[i] = ((int) window(words, (long) i * bits) & mask) + base;
+        }
+    }
+
+    /** The 64 bits from this one on. Shifts count modulo 64, so that of the second word is made in two steps. */
+    private static long window(long[] words, long bit) {
+        int word = (int) (bit >>> 6);
+        return words[word] >>> bit | words[word + 1] << 1 << ~bit;
     }
 
     /** Whether {@link #unpack} without a base would give the value. It compares all values of a load at once. */

@@ -21,23 +21,34 @@ import io.millrace.values.type.DataType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 
 /** The reverse of {@link ChunkEncoder}. Owned by one thread. */
 public final class ChunkDecoder {
     /** More elements than any granule has: damaged lengths must not take all memory. */
     private static final int MAX_ELEMENTS = 1 << 28;
 
-    private long[] longs = new long[0];
+    private final IntDecoder numbers = new IntDecoder();
 
     /**
-     * Reads a whole chunk.
+     * Reads a whole chunk. The column may share its bytes, so nobody may write them any more.
      *
      * @throws CorruptionException when the bytes are not {@code rowCount} values of the type
      */
     public Column decode(DataType type, byte[] chunk, int rowCount) {
+        return whole(chunk, in -> decode(type, in, rowCount));
+    }
+
+    /** As {@link #decode}, but plain strings that were written with a dictionary come as a {@link DictionaryColumn}. */
+    Column decodeCoded(DataType type, byte[] chunk, int rowCount) {
+        return type.shape() instanceof Shape.OfBytes ? whole(chunk, in -> strings(in, rowCount))
+                : decode(type, chunk, rowCount);
+    }
+
+    private static Column whole(byte[] chunk, Function<ByteReader, Column> read) {
         ByteReader in = new ByteReader(chunk);
         try {
-            Column column = decode(type, in, rowCount);
+            Column column = read.apply(in);
             in.expectEnd();
             return column;
         } catch (ArithmeticException e) {
@@ -52,17 +63,22 @@ public final class ChunkDecoder {
     private Column decode(Shape shape, ByteReader in, int count) {
         return switch (shape) {
             case Shape.OfInteger s -> ints(in, s.widthBytes(), count);
-            case Shape.OfFloat s -> floats(in, s.widthBytes(), count);
+            case Shape.OfFloat s -> s.widthBytes() == 4 ? floats(numbers.ints(in, count))
+                    : doubles(numbers.longs(in, count));
             case Shape.OfWideInteger _,Shape.OfFixedBytes _,Shape.OfLongPair _ ->
                 fixedBytes(in, shape.widthBytes(), count);
-            case Shape.OfBytes s -> strings(in, count);
+            case Shape.OfBytes s -> {
+                Column strings = strings(in, count);
+                yield strings instanceof DictionaryColumn d ? d.dictionary().gather(d.codes(), count) : strings;
+            }
             case Shape.OfDictionary s -> dictionary(s, in, count);
             case Shape.OfNullable s -> {
-                byte[] nulls = ((ByteColumn) ints(in, 1, count)).values();
+                byte[] nulls = numbers.bytes(in, count);
                 yield new NullableColumn(nulls, 0, decode(s.values(), in, count));
             }
             case Shape.OfArray s -> {
-                int[] offsets = offsets(in, count);
+                int[] offsets = lengths(in, count);
+                addUp(0, offsets);
                 require(offsets[count] <= MAX_ELEMENTS, "too many array elements");
                 yield new ArrayColumn(offsets, 0, count, decode(s.element(), in, offsets[count]));
             }
@@ -76,68 +92,29 @@ public final class ChunkDecoder {
         };
     }
 
-    private long[] longs(int count) {
-        if (longs.length < count) {
-            longs = new long[Math.max(count, longs.length * 2)];
-        }
-        return longs;
-    }
-
     private Column ints(ByteReader in, int width, int count) {
-        if (width == 8) {
-            long[] out = new long[count];
-            IntCodec.decode(in, count, 8, out);
-            return new LongColumn(out, 0, count);
-        }
-        long[] from = longs(count);
-        IntCodec.decode(in, count, width, from);
         return switch (width) {
-            case 1 -> new ByteColumn(bytes(from, count), 0, count);
-            case 2 -> new ShortColumn(shorts(from, count), 0, count);
-            default -> new IntColumn(narrow(from, count), 0, count);
+            case 1 -> new ByteColumn(numbers.bytes(in, count), 0, count);
+            case 2 -> new ShortColumn(numbers.shorts(in, count), 0, count);
+            case 4 -> new IntColumn(numbers.ints(in, count), 0, count);
+            default -> new LongColumn(numbers.longs(in, count), 0, count);
         };
     }
 
-    // A method for each loop: the JIT compiles these in a fraction of the time that it needs for their caller.
-    private static byte[] bytes(long[] from, int count) {
-        byte[] out = new byte[count];
-        for (int i = 0; i < count; i++) {
-            out[i] = (byte) from[i];
+    private static Column floats(int[] bits) {
+        float[] out = new float[bits.length];
+        for (int i = 0; i < out.length; i++) {
+            out[i] = Float.intBitsToFloat(bits[i]);
         }
-        return out;
+        return new FloatColumn(out, 0, out.length);
     }
 
-    private static short[] shorts(long[] from, int count) {
-        short[] out = new short[count];
-        for (int i = 0; i < count; i++) {
-            out[i] = (short) from[i];
+    private static Column doubles(long[] bits) {
+        double[] out = new double[bits.length];
+        for (int i = 0; i < out.length; i++) {
+            out[i] = Double.longBitsToDouble(bits[i]);
         }
-        return out;
-    }
-
-    private static int[] narrow(long[] from, int count) {
-        int[] out = new int[count];
-        for (int i = 0; i < count; i++) {
-            out[i] = (int) from[i];
-        }
-        return out;
-    }
-
-    private Column floats(ByteReader in, int width, int count) {
-        long[] from = longs(count);
-        IntCodec.decode(in, count, width, from);
-        if (width == 4) {
-            float[] out = new float[count];
-            for (int i = 0; i < count; i++) {
-                out[i] = Float.intBitsToFloat((int) from[i]);
-            }
-            return new FloatColumn(out, 0, count);
-        }
-        double[] out = new double[count];
-        for (int i = 0; i < count; i++) {
-            out[i] = Double.longBitsToDouble(from[i]);
-        }
-        return new DoubleColumn(out, 0, count);
+        return new DoubleColumn(out, 0, out.length);
     }
 
     private static Column fixedBytes(ByteReader in, int width, int count) {
@@ -162,19 +139,22 @@ public final class ChunkDecoder {
         return new FixedBytesColumn(out, width, 0, count);
     }
 
-    /** {@code count + 1} offsets, the first 0, from as many lengths. */
-    private int[] offsets(ByteReader in, int count) {
-        long[] lengths = longs(count);
-        IntCodec.decode(in, count, 4, lengths);
-        int[] offsets = new int[count + 1];
-        long total = 0;
-        for (int i = 0; i < count; i++) {
-            long length = lengths[i];
+    /** With one place more, for {@link #addUp}. */
+    private int[] lengths(ByteReader in, int count) {
+        int[] lengths = new int[count + 1];
+        numbers.ints(in, count, lengths);
+        return lengths;
+    }
+
+    /** Turns lengths into offsets. */
+    private static void addUp(int first, int[] lengths) {
+        long total = first;
+        for (int i = 0; i < lengths.length; i++) {
+            long length = Integer.toUnsignedLong(lengths[i]);
+            lengths[i] = (int) total;
             total += length;
-            require(length >= 0 && total <= Integer.MAX_VALUE - 16, "lengths out of range");
-            offsets[i + 1] = (int) total;
         }
-        return offsets;
+        require(total <= Integer.MAX_VALUE - 16, "lengths out of range");
     }
 
     private Column strings(ByteReader in, int count) {
@@ -185,25 +165,41 @@ public final class ChunkDecoder {
                 int distinct = in.count();
                 require(distinct <= count, "more strings in the dictionary than rows");
                 StringColumn dictionary = plainStrings(in, distinct);
-                yield dictionary.gather(codes(in, count, distinct), count);
+                yield new DictionaryColumn(dictionary, false, codes(in, count, distinct), 0, count);
             }
             default -> throw unknown(encoding);
         };
     }
 
     private StringColumn plainStrings(ByteReader in, int count) {
-        int[] offsets = offsets(in, count);
-        int from = in.skip(offsets[count]);
-        return new StringColumn(Arrays.copyOfRange(in.bytes(), from, from + offsets[count]), offsets, 0, count);
+        int[] offsets = lengths(in, count);
+        int from = in.skip(0);
+        addUp(from, offsets);
+        int sizeBytes = offsets[count] - from;
+        in.skip(sizeBytes);
+        if (sizeBytes >= in.bytes().length - in.bytes().length / 4) {
+            return new StringColumn(in.bytes(), offsets, 0, count);
+        }
+        // A small part of the bytes must not keep them all in memory.
+        for (int i = 0; i < offsets.length; i++) {
+            offsets[i] -= from;
+        }
+        return new StringColumn(Arrays.copyOfRange(in.bytes(), from, from + sizeBytes), offsets, 0, count);
     }
 
     private int[] codes(ByteReader in, int count, int distinct) {
-        long[] from = longs(count);
-        IntCodec.decode(in, count, 4, from);
-        for (int i = 0; i < count; i++) {
-            require(from[i] >= 0 && from[i] < distinct, "a code outside the dictionary");
+        int[] codes = numbers.ints(in, count);
+        require(areBelow(distinct, codes), "a code outside the dictionary");
+        return codes;
+    }
+
+    /** Also not negative. */
+    private static boolean areBelow(int end, int[] codes) {
+        int signs = 0;
+        for (int code : codes) {
+            signs |= code | (end - 1 - code);
         }
-        return narrow(from, count);
+        return signs >= 0;
     }
 
     private Column dictionary(Shape.OfDictionary shape, ByteReader in, int count) {

@@ -1,7 +1,6 @@
 package io.millrace.storage.part;
 
 import io.millrace.coordination.failure.CorruptionException;
-import java.util.Arrays;
 
 /**
  * Whole numbers of 1, 2, 4 or 8 bytes, given as sign-extended longs, in the smallest of a few encodings. All are exact for
@@ -176,39 +175,7 @@ final class IntCodec {
         PlainInts.write(values, count, width, out.bytes(), at);
     }
 
-    /** Reads {@code count} values into {@code values[0, count)}. */
-    static void decode(ByteReader in, int count, int width, long[] values) {
-        int encoding = in.u8();
-        switch (encoding) {
-            case PLAIN -> PlainInts.read(in.bytes(), in.skip((long) count * width), count, width, values);
-            case CONST -> Arrays.fill(values, 0, count, in.bits(width));
-            case PACKED -> {
-                long base = in.i64();
-                int bits = bits(in);
-                BitPacking.unpack(in.bytes(), in.skip(BitPacking.sizeBytes(count, bits)), count, bits, base, values, 0);
-            }
-            case DELTA -> {
-                require(count > 0, "deltas of no values");
-                long first = in.i64();
-                long minDelta = in.i64();
-                int bits = bits(in);
-                int from = in.skip(BitPacking.sizeBytes(count - 1, bits));
-                BitPacking.unpack(in.bytes(), from, count - 1, bits, minDelta, values, 1);
-                values[0] = first;
-                long sum = first;
-                for (int i = 1; i < count; i++) {
-                    sum += values[i];
-                    values[i] = sum;
-                }
-            }
-            case PLANES -> BytePlanes.decode(in, count, width, values);
-            case RUNS -> decodeRuns(in, count, width, values);
-            default -> throw new CorruptionException("unknown encoding of numbers " + encoding
-                    + "; the data is damaged or was written by a newer version");
-        }
-    }
-
-    /** Whether {@link #decode} may give a value with the same low {@code width} bytes. Only plain and packed values are searched. */
+    /** Whether {@link IntDecoder} may give a value with the same low {@code width} bytes. Only plain and packed values are searched. */
     static boolean mayContain(ByteReader in, int count, int width, long value) {
         int encoding = in.u8();
         if (encoding != PLAIN && encoding != PACKED) {
@@ -221,24 +188,7 @@ final class IntCodec {
                 || BitPacking.contains(in.bytes(), in.skip(BitPacking.sizeBytes(count, bits)), count, bits, stored);
     }
 
-    private static void decodeRuns(ByteReader in, int count, int width, long[] values) {
-        int runs = in.count();
-        require(runs <= count, "more runs than values");
-        long[] runValues = new long[runs];
-        long[] lengths = new long[runs];
-        decode(in, runs, width, runValues);
-        decode(in, runs, 4, lengths);
-        int at = 0;
-        for (int i = 0; i < runs; i++) {
-            long length = lengths[i];
-            require(length > 0 && length <= count - at, "a run does not fit");
-            Arrays.fill(values, at, at + (int) length, runValues[i]);
-            at += (int) length;
-        }
-        require(at == count, "runs end too early");
-    }
-
-    private static int bits(ByteReader in) {
+    static int bits(ByteReader in) {
         int bits = in.u8();
         require(bits <= 64, "more than 64 bits a value");
         return bits;

@@ -49,6 +49,13 @@ public final class PartReader {
         return fromChunk(column, granule, chunk -> decoder.decode(column.type(), chunk, manifest.granuleRows(granule)));
     }
 
+    /** As {@link #read}, but plain strings that were written with a dictionary keep it. */
+    public Column readCoded(int columnId, int granule) {
+        ManifestColumn column = require(columnId);
+        return fromChunk(column, granule,
+                chunk -> decoder.decodeCoded(column.type(), chunk, manifest.granuleRows(granule)));
+    }
+
     /**
      * Searches a granule of integers without decoding it. False only if no row has the value.
      *

@@ -4,6 +4,7 @@ import io.millrace.storage.part.ChunkDecoder;
 import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 
 /** The granules of a scan, numbered through all its parts. For any thread; valid while its snapshot is open. */
@@ -68,9 +70,20 @@ public final class GranuleList {
 
     /** @param column its place in the request */
     public Column read(int number, int column) {
+        return withReader(number, reader -> request.read(reader, request.columns().get(column), placeInPart(number)));
+    }
+
+    /** As {@link #read}, but plain strings may keep the dictionary that they were written with. */
+    public Column readCoded(int number, int column) {
+        TableColumn wanted = request.columns().get(column);
+        return wanted.isCurrentIn(partOf(number).manifest())
+                ? withReader(number, reader -> reader.readCoded(wanted.id(), placeInPart(number)))
+                : read(number, column);
+    }
+
+    private Column withReader(int number, Function<PartReader, Column> read) {
         ChunkDecoder decoder = Objects.requireNonNullElseGet(spareDecoders.poll(), ChunkDecoder::new);
-        Column values = request.read(partOf(number).stored().newReader(decoder), request.columns().get(column),
-                placeInPart(number));
+        Column values = read.apply(partOf(number).stored().newReader(decoder));
         spareDecoders.add(decoder);
         return values;
     }
@@ -84,8 +97,7 @@ public final class GranuleList {
     }
 
     private static IntPredicate search(VisiblePart part, TableColumn column, long value) {
-        return part.manifest().column(column.id()) == null || !column.isCurrentIn(part.manifest()) ? _ -> true
-                : part.stored().search(column.id(), value);
+        return column.isCurrentIn(part.manifest()) ? part.stored().search(column.id(), value) : _ -> true;
     }
 
     /** The greatest or the least value of each granule; empty unless all parts know them. */

@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.storage.part.ColumnCodec.Transform;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -29,14 +34,18 @@ class BytePlanesTest {
                         .map(value -> value >> (64 - 8 * width))
                         .toArray();
                 byte[] bytes = BytePlanes.encode(transform, values, values.length, width);
-                long[] read = random.longs(values.length).toArray();
-                IntCodec.decode(new ByteReader(bytes), read.length, width, read);
-                assertThat(read).as("%s of width %d", transform, width).isEqualTo(values);
-                assertThatThrownBy(
-                        () -> IntCodec.decode(new ByteReader(bytes, 0, bytes.length - 1), read.length, width, read))
+                assertThat(decode(bytes, values.length, width)).as("%s of width %d", transform, width)
+                        .isEqualTo(values);
+                assertThatThrownBy(() -> decode(Arrays.copyOf(bytes, bytes.length - 1), values.length, width))
                         .isInstanceOf(CorruptionException.class);
             }
         }
+    }
+
+    private static long[] decode(byte[] bytes, int count, int width) {
+        DataType type = DataTypes.parse("Int" + 8 * width);
+        LongInput values = LongInput.of(new ChunkDecoder().decode(type, bytes, count), type);
+        return IntStream.range(0, count).mapToLong(values::at).toArray();
     }
 
     @Test

@@ -10,8 +10,10 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnFixtures;
 import io.millrace.values.column.ColumnFixtures.Draw;
 import io.millrace.values.column.ConstColumn;
+import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.Shape;
 import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
@@ -80,6 +82,20 @@ class ChunkCodecTest {
             } catch (CorruptionException expected) {
                 assertThat(expected).hasMessageMatching("(?s).*(fetch|newer version).*");
             }
+        }
+    }
+
+    @Test
+    void fewDistinctStringsKeepTheirDictionaryIfAskedTo() {
+        for (Draw draw : List.of(Draw.FEW, Draw.WILD)) {
+            Column column = column(StringType.STRING, 2000, draw, new Random(2));
+            ByteWriter out = new ByteWriter(16);
+            encoder.encode(column, out);
+
+            Column coded = decoder.decodeCoded(StringType.STRING, out.copyBytes(), 2000);
+
+            assertThat(coded instanceof DictionaryColumn).isEqualTo(draw == Draw.FEW);
+            assertThat(plainValues(ColumnShapes.flat(coded))).isEqualTo(plainValues(column));
         }
     }
 
@@ -164,8 +180,13 @@ class ChunkCodecTest {
                 BitPacking.pack(values, 0, count, base, bits, out);
                 assertThat(out.length()).isEqualTo(BitPacking.sizeBytes(count, bits));
                 long[] back = new long[count];
-                BitPacking.unpack(out.copyBytes(), 0, count, bits, base, back, 0);
+                long[] words = BitPacking.words(out.copyBytes(), 0, out.length(), random.longs(100).toArray());
+                BitPacking.unpack(words, count, bits, base, back);
                 assertThat(back).as("bits=%s count=%s", bits, count).isEqualTo(values);
+                int[] narrow = new int[count];
+                BitPacking.unpack(words, count, bits, (int) base, narrow);
+                assertThat(narrow).as("bits=%s count=%s", bits, count)
+                        .isEqualTo(Arrays.stream(values).mapToInt(value -> (int) value).toArray());
             }
         }
     }
