@@ -14,6 +14,7 @@ import io.millrace.values.cast.Casts;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
+import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -306,7 +307,7 @@ public final class ComparisonFunctions implements FunctionFamily {
     }
 
     /**
-     * Returns false unless a narrow column meets a constant.
+     * Returns false unless a column meets a constant.
      *
      * @param sign -1 if the constant is the left argument
      */
@@ -316,9 +317,14 @@ public final class ComparisonFunctions implements FunctionFamily {
             return false;
         }
         long constant = LongInput.of(other, otherType).at(0);
-        return new ConstantComparison(otherType == NumberType.UINT64 && constant < 0 ? Long.MAX_VALUE : constant,
+        boolean isWide = column instanceof LongColumn;
+        if (isWide && constant < 0 && (type == NumberType.UINT64) != (otherType == NumberType.UINT64)) {
+            return false; // beyond the column's type
+        }
+        boolean isHuge = !isWide && otherType == NumberType.UINT64 && constant < 0;
+        return new ConstantComparison(isHuge ? Long.MAX_VALUE : constant,
                 op.holds(-sign), op.holds(0), op.holds(sign))
-                .apply(column, TypeTraits.isSigned(type), out);
+                .apply(column, isWide ? type != NumberType.UINT64 : TypeTraits.isSigned(type), out);
     }
 
     private static void strings(Op op, Column[] columns, DataType left, DataType right, int n, byte[] out) {
@@ -326,6 +332,11 @@ public final class ComparisonFunctions implements FunctionFamily {
         StringInput y = StringInput.of(columns[1]);
         boolean padded = left instanceof FixedStringType || right instanceof FixedStringType;
         boolean equality = op == Op.EQUALS || op == Op.NOT_EQUALS;
+        if (equality && !padded && (x.isConstant() || y.isConstant())) {
+            byte[] text = (y.isConstant() ? y : x).copy(0);
+            markEqual(y.isConstant() ? x : y, text, op == Op.EQUALS ? 0 : 1, out);
+            return;
+        }
         for (int i = 0; i < n; i++) {
             int xEnd = padded ? unpadded(x, i) : x.end(i);
             int yEnd = padded ? unpadded(y, i) : y.end(i);
@@ -336,6 +347,18 @@ public final class ComparisonFunctions implements FunctionFamily {
                 c = Arrays.compareUnsigned(x.bytes(), x.start(i), xEnd, y.bytes(), y.start(i), yEnd);
             }
             out[i] = (byte) (op.holds(c) ? 1 : 0);
+        }
+    }
+
+    /** Looks at the bytes only where the length is right. */
+    private static void markEqual(StringInput texts, byte[] text, int flip, byte[] out) {
+        for (int i = 0; i < out.length; i++) {
+            out[i] = (byte) (((texts.length(i) ^ text.length) - 1) >>> 31 ^ flip);
+        }
+        for (int i = 0; text.length > 0 && i < out.length; i++) {
+            if (out[i] != flip && !Arrays.equals(texts.bytes(), texts.start(i), texts.end(i), text, 0, text.length)) {
+                out[i] = (byte) flip;
+            }
         }
     }
 

@@ -117,30 +117,20 @@ public final class ConditionalFunctions implements FunctionFamily {
                 values[i] = i < count ? columns[2 * i + 1] : columns[columns.length - 1];
             }
             int[] choice = new int[n];
-            java.util.Arrays.fill(choice, -1);
-            int open = n;
-            for (int k = 0; k < count && open > 0; k++) {
-                if (columns[2 * k] instanceof ConstColumn) {
-                    byte[] one = LogicFunctions.truths(columns[2 * k].slice(0, Math.min(1, n)), a.get(2 * k).type(),
-                            Math.min(1,
-                                    n));
-                    if (n > 0 && one[0] != 1) {
-                        continue;
-                    }
-                }
-                byte[] truths = LogicFunctions.truths(columns[2 * k], a.get(2 * k).type(), n);
-                for (int i = 0; i < n; i++) {
-                    if (choice[i] < 0 && truths[i] == 1) {
-                        choice[i] = k;
-                        open--;
-                    }
-                }
-            }
-            for (int i = 0; i < n; i++) {
-                choice[i] = choice[i] < 0 ? count : choice[i];
+            java.util.Arrays.fill(choice, count);
+            // From the last condition to the first, which has the last word.
+            for (int k = count - 1; k >= 0; k--) {
+                take(k, LogicFunctions.truths(columns[2 * k], a.get(2 * k).type(), n), choice);
             }
             return choose(type, conversions, values, choice, n);
         });
+    }
+
+    /** Without a branch, as conditions are often hard to guess. */
+    private static void take(int branch, byte[] truths, int[] choice) {
+        for (int i = 0; i < choice.length; i++) {
+            choice[i] += (branch - choice[i]) & -(truths[i] & 1);
+        }
     }
 
     /** An {@code if} whose condition is always false has the zone of the value that it returns, as in ClickHouse. */
@@ -167,26 +157,23 @@ public final class ConditionalFunctions implements FunctionFamily {
                 usedCount++;
             }
         }
+        if (usedCount == 0) {
+            return type.newBuilder(0).build();
+        }
         if (usedCount == 1) {
             return conversions[only].apply(values[only]);
         }
         Column[] converted = new Column[values.length];
-        ColumnBuilder out = type.newBuilder(n);
-        for (int i = 0; i < n; i++) {
-            int k = choice[i];
-            Column from = converted[k];
-            if (from == null) {
-                from = Columns.full(conversions[k].apply(chosen(values[k], choice, k, n)));
-                converted[k] = from;
-            }
-            out.appendFrom(from, i);
+        Column unused = Columns.defaults(type, 1);
+        for (int k = 0; k < values.length; k++) {
+            converted[k] = used[k] ? conversions[k].apply(chosen(values[k], choice, k, n)) : unused;
         }
-        return out.build();
+        return Choice.of(type, converted, choice, n);
     }
 
     /** Values of rows that are not chosen may not be convertible (NULL, unreadable text): the first chosen one stands for them. */
     private static Column chosen(Column values, int[] choice, int k, int n) {
-        if (values instanceof ConstColumn) {
+        if (values instanceof ConstColumn || ColumnShapes.nullMask(values) == null) {
             return values;
         }
         int[] rows = new int[n];
@@ -199,7 +186,7 @@ public final class ConditionalFunctions implements FunctionFamily {
             rows[i] = choice[i] == k ? i : first;
             any |= rows[i] != i;
         }
-        return any && ColumnShapes.nullMask(values) != null ? values.gather(rows, n) : values;
+        return any ? values.gather(rows, n) : values;
     }
 
     private static Resolved coalesce(String name, List<Argument> a, FunctionContext context) {
@@ -240,7 +227,7 @@ public final class ConditionalFunctions implements FunctionFamily {
                 }
                 choice[i] = k;
             }
-            return n == 0 ? type.newBuilder(0).build() : choose(type, conversions, values, choice, n);
+            return choose(type, conversions, values, choice, n);
         });
     }
 

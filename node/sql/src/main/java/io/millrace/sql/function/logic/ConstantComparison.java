@@ -3,13 +3,14 @@ package io.millrace.sql.function.logic;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.IntColumn;
+import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.ShortColumn;
 
 /**
- * Compares integers of up to 4 bytes with a constant, without widening the column and without a branch. Each comparison holds for one
+ * Compares integers with a constant, without widening the column and without a branch. Each comparison holds for one
  * range of the type's values, if a range may wrap around from the greatest value to the least.
  *
- * @param constant may be beyond the column's type
+ * @param constant may be beyond the type of a column of up to 4 bytes
  * @param ifLess whether it holds for a value that is less than the constant; likewise the others
  */
 record ConstantComparison(long constant, boolean ifLess, boolean ifEqual, boolean ifGreater) {
@@ -21,6 +22,7 @@ record ConstantComparison(long constant, boolean ifLess, boolean ifEqual, boolea
             case ByteColumn c -> bytes(c.values(), c.offset(), range(Byte.SIZE, isSigned), out);
             case ShortColumn c -> shorts(c.values(), c.offset(), range(Short.SIZE, isSigned), out);
             case IntColumn c -> ints(c.values(), c.offset(), range(Integer.SIZE, isSigned), out);
+            case LongColumn c -> longs(c.values(), c.offset(), isSigned ? Long.MIN_VALUE : 0, out);
             default -> {
                 return false;
             }
@@ -59,6 +61,24 @@ record ConstantComparison(long constant, boolean ifLess, boolean ifEqual, boolea
         long length = range.length();
         for (int i = 0; i < out.length; i++) {
             out[i] = (byte) ((Integer.toUnsignedLong(values[from + i] - first) - length) >>> 63);
+        }
+    }
+
+    /** A range may not have all values here, so the rows are tested for the one outcome that differs from the two others. */
+    private void longs(long[] values, int from, long least, byte[] out) {
+        boolean isNegated = ifLess ? ifEqual || ifGreater : ifEqual && ifGreater;
+        Range range = ifLess != isNegated ? new Range(least, constant - least)
+                : ifEqual != isNegated ? new Range(constant, 1) : new Range(constant + 1, least - 1 - constant);
+        longs(values, from, range, isNegated ? 1 : 0, out);
+    }
+
+    private static void longs(long[] values, int from, Range range, int flip, byte[] out) {
+        long first = range.first();
+        long length = range.length();
+        for (int i = 0; i < out.length; i++) {
+            long distance = values[from + i] - first;
+            // The borrow of an unsigned subtraction.
+            out[i] = (byte) (((~distance & length) | ((~distance | length) & (distance - length))) >>> 63 ^ flip);
         }
     }
 }

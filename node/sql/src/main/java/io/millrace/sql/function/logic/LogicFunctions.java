@@ -8,6 +8,7 @@ import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
@@ -75,7 +76,14 @@ public final class LogicFunctions implements FunctionFamily {
         return new Resolved(type, (columns, n) -> {
             byte[] out = truths(columns[0], a.getFirst().type(), n);
             for (int k = 1; k < columns.length; k++) {
-                combine(name, out, truths(columns[k], a.get(k).type(), n));
+                byte[] more = truths(columns[k], a.get(k).type(), n);
+                if (masked || name.equals("xor")) {
+                    combine(name, out, more);
+                } else if (name.equals("and")) {
+                    Truths.intersect(out, more);
+                } else {
+                    Truths.unite(out, more);
+                }
             }
             return masked ? masked(out) : ColumnShapes.ofBytes(out, n);
         });
@@ -109,6 +117,14 @@ public final class LogicFunctions implements FunctionFamily {
         byte[] out = new byte[rowCount];
         if (NothingType.isNothing(type)) {
             java.util.Arrays.fill(out, UNKNOWN);
+            return out;
+        }
+        if (column instanceof DictionaryColumn coded && coded.dictionary().rowCount() <= rowCount) {
+            byte[] entries = truths(coded.dictionary(), TypeTraits.plain(type), coded.dictionary().rowCount());
+            if (coded.isNullable()) {
+                entries[0] = UNKNOWN;
+            }
+            Truths.lookUp(entries, coded.codes(), coded.offset(), out);
             return out;
         }
         Column flat = ColumnShapes.withoutDictionary(column);

@@ -31,6 +31,20 @@ public final class Truths {
         }
     }
 
+    /** Makes true what is true in either. Neither may have a NULL. */
+    static void unite(byte[] truths, byte[] other) {
+        for (int i = 0; i < truths.length; i++) {
+            truths[i] |= other[i];
+        }
+    }
+
+    /** The truth value of each code's entry. */
+    static void lookUp(byte[] entries, int[] codes, int from, byte[] out) {
+        for (int i = 0; i < out.length; i++) {
+            out[i] = entries[codes[from + i]];
+        }
+    }
+
     public static int count(byte[] truths) {
         int whole = truths.length & -Long.BYTES;
         int count = 0;

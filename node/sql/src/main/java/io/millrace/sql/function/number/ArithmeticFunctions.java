@@ -22,10 +22,10 @@ import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.wide.WideIntegerType;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.LongBinaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /** The arithmetic operators, on numbers, decimals and times. */
 public final class ArithmeticFunctions implements FunctionFamily {
@@ -37,7 +37,7 @@ public final class ArithmeticFunctions implements FunctionFamily {
     public void register(FunctionRegistry.Registration r) {
         operator(r, "plus", (a, c) -> sum("plus", a, 1));
         operator(r, "minus", (a, c) -> sum("minus", a, -1));
-        operator(r, "multiply", (a, c) -> binary("multiply", a, NumberRules::sum, (x, y) -> x * y, (x, y) -> x * y));
+        operator(r, "multiply", (a, c) -> binary("multiply", a, NumberRules::sum, BasicOperation.MULTIPLY::resolve));
         r.add("divide", WideArithmetic.withAddresses((a, c) -> divide(a)));
         r.add("negate", (a, c) -> negate(a));
         r.add("abs", (a, c) -> abs(a), Trait.ANY_CASE);
@@ -64,8 +64,12 @@ public final class ArithmeticFunctions implements FunctionFamily {
             int bits = TypeTraits.widthBytes(a.getFirst().type()) * 8;
             return longs(NumberType.UINT8, a, (x, y) -> Long.bitCount(bits == 64 ? x : x & (1L << bits) - 1));
         });
-        r.add("max2", (a, c) -> binary("max2", a, (x, y) -> NumberType.FLOAT64, null, Math::max), Trait.ANY_CASE);
-        r.add("min2", (a, c) -> binary("min2", a, (x, y) -> NumberType.FLOAT64, null, Math::min), Trait.ANY_CASE);
+        r.add("max2",
+                (a, c) -> binary("max2", a, (x, y) -> NumberType.FLOAT64, (t, both) -> doubles(t, both, Math::max)),
+                Trait.ANY_CASE);
+        r.add("min2",
+                (a, c) -> binary("min2", a, (x, y) -> NumberType.FLOAT64, (t, both) -> doubles(t, both, Math::min)),
+                Trait.ANY_CASE);
     }
 
     private static void operator(FunctionRegistry.Registration r, String name, ScalarFunction narrow) {
@@ -75,7 +79,7 @@ public final class ArithmeticFunctions implements FunctionFamily {
     private static Resolved divide(List<Argument> a) {
         Signatures.count("divide", a, 2);
         if (a.stream().allMatch(x -> NumberRules.isAnyNumber(x.type()))) {
-            return doubles(NumberType.FLOAT64, a, (x, y) -> x / y);
+            return BasicOperation.DIVIDE.resolve(NumberType.FLOAT64, a);
         }
         if (a.stream().noneMatch(x -> x.type() instanceof DecimalType)) {
             throw Signatures.illegalPair("divide", a);
@@ -96,8 +100,8 @@ public final class ArithmeticFunctions implements FunctionFamily {
         if (sign > 0 && TimeType.isTime(right) && NumberRules.isInteger(left)) {
             return timeShift(right, a, sign);
         }
-        return sign > 0 ? binary(name, a, NumberRules::sum, Long::sum, Double::sum)
-                : binary(name, a, NumberRules::difference, (x, y) -> x - y, (x, y) -> x - y);
+        return sign > 0 ? binary(name, a, NumberRules::sum, BasicOperation.PLUS::resolve)
+                : binary(name, a, NumberRules::difference, BasicOperation.MINUS::resolve);
     }
 
     /** Days are added to dates, seconds to times. */
@@ -135,8 +139,8 @@ public final class ArithmeticFunctions implements FunctionFamily {
         throw Signatures.illegalPair(name, a);
     }
 
-    private static Resolved binary(String name, List<Argument> a, Rule rule, @Nullable LongBinaryOperator integers,
-            DoubleBinaryOperator doubles) {
+    private static Resolved binary(String name, List<Argument> a, Rule rule,
+            BiFunction<NumberType, List<Argument>, Resolved> kernel) {
         Signatures.count(name, a, 2);
         if (a.get(0).type() instanceof DecimalType || a.get(1).type() instanceof DecimalType) {
             return DecimalArithmetic.resolve(name, a);
@@ -146,8 +150,7 @@ public final class ArithmeticFunctions implements FunctionFamily {
         if (left == null || right == null) {
             throw Signatures.illegalPair(name, a);
         }
-        NumberType type = rule.apply(left, right);
-        return type.isFloating() || integers == null ? doubles(type, a, doubles) : longs(type, a, integers);
+        return kernel.apply(rule.apply(left, right), a);
     }
 
     private static Resolved negate(List<Argument> a) {

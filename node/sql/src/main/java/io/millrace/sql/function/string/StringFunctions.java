@@ -19,6 +19,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.Utf8;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
@@ -149,7 +150,16 @@ public final class StringFunctions implements FunctionFamily {
                 return Kernels.longs(NumberType.UINT64, n, array::lengthAt);
             });
         }
-        return Kernels.measureString("length", a, NumberType.UINT64, (b, from, end) -> end - from);
+        Signatures.string("length", a, 0);
+        return new Resolved(NumberType.UINT64, (columns, n) -> lengths(StringInput.of(columns[0]), n));
+    }
+
+    private static Column lengths(StringInput texts, int rowCount) {
+        long[] lengths = new long[rowCount];
+        for (int row = 0; row < rowCount; row++) {
+            lengths[row] = texts.length(row);
+        }
+        return ColumnShapes.ofLongs(NumberType.UINT64, lengths, rowCount);
     }
 
     private static Resolved emptiness(String name, List<Argument> a, int whenEmpty) {

@@ -42,14 +42,15 @@ public final class TextSearch {
         if (length > SHORT_PART) {
             return indexOfLong(i -> text[i], from, end, i -> part[partFrom + i], length);
         }
-        // Eight places at a time, by the first and the last byte of the part.
+        // Eight places at a time, by the first, the middle and the last byte of the part.
+        int span = length - 1;
         long first = (part[partFrom] & 0xFF) * ONES;
-        long last = (part[partEnd - 1] & 0xFF) * ONES;
+        long middle = (part[partFrom + span / 2] & 0xFF) * ONES;
+        long last = (part[partFrom + span] & 0xFF) * ONES;
+        int wordsEnd = end - length - 6;
         int at = from;
-        for (int lastWord = end - length - 7; at <= lastWord; at += Long.BYTES) {
-            long differences = ((long) WORDS.get(text, at) ^ first) | ((long) WORDS.get(text, at + length - 1) ^ last);
-            // Marks each zero byte, and perhaps some above one.
-            for (long marks = (differences - ONES) & ~differences & HIGH_BITS; marks != 0; marks &= marks - 1) {
+        for (; (at = nextMarked(text, at, wordsEnd, span, first, middle, last)) < wordsEnd; at += Long.BYTES) {
+            for (long marks = marks(text, at, span, first, middle, last); marks != 0; marks &= marks - 1) {
                 int place = at + (Long.numberOfTrailingZeros(marks) >>> 3);
                 if (Arrays.equals(text, place, place + length, part, partFrom, partEnd)) {
                     return place;
@@ -62,6 +63,22 @@ public final class TextSearch {
             }
         }
         return -1;
+    }
+
+    /** A loop of its own: only without a call in it does the JIT unroll it and drop the checks of bounds. */
+    private static int nextMarked(byte[] text, int from, int end, int span, long first, long middle, long last) {
+        int at = from;
+        while (at < end && marks(text, at, span, first, middle, last) == 0) {
+            at += Long.BYTES;
+        }
+        return at;
+    }
+
+    /** The high bit of each of eight places at which the three bytes are right, and perhaps of some after one. */
+    private static long marks(byte[] text, int at, int span, long first, long middle, long last) {
+        long differences = ((long) WORDS.get(text, at) ^ first) | ((long) WORDS.get(text, at + (span >> 1)) ^ middle)
+                | ((long) WORDS.get(text, at + span) ^ last);
+        return (differences - ONES) & ~differences & HIGH_BITS;
     }
 
     /** Calls {@code action} for each row that contains the part. It searches the bytes of all rows at once. */

@@ -18,6 +18,7 @@ import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.Integers;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
@@ -31,6 +32,7 @@ import io.millrace.values.type.time.TimeType;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Now, parts of dates and times, unix timestamps. */
@@ -178,15 +180,24 @@ public final class TimeFunctions implements FunctionFamily {
     /** Reads dates and times of any type as local days and seconds. */
     static Column parts(Column column, DataType type, ZoneId zone, DataType result, int n, LocalPart part) {
         LongInput in = LongInput.of(column, type);
+        long[] values = new long[n];
         if (type == DateType.DATE || type == DateType.DATE32) {
-            return Kernels.longs(result, n, row -> part.of(in.at(row), 0));
+            Arrays.setAll(values, row -> in.at(row) * 86_400L);
+        } else {
+            localSeconds(in, type instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1,
+                    new ZoneClock(zone), values);
         }
-        ZoneClock clock = new ZoneClock(zone);
-        long ticks = type instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
-        return Kernels.longs(result, n, row -> {
-            long local = clock.toWall(ticks == 1 ? in.at(row) : Math.floorDiv(in.at(row), ticks));
-            return part.of(Math.floorDiv(local, 86_400L), (int) Math.floorMod(local, 86_400L));
-        });
+        for (int row = 0; row < n; row++) {
+            long day = Math.floorDiv(values[row], 86_400L);
+            values[row] = part.of(day, (int) (values[row] - day * 86_400L));
+        }
+        return ColumnShapes.ofLongs(result, values, n);
+    }
+
+    private static void localSeconds(LongInput times, long ticks, ZoneClock clock, long[] out) {
+        for (int row = 0; row < out.length; row++) {
+            out[row] = clock.toWall(ticks == 1 ? times.at(row) : Math.floorDiv(times.at(row), ticks));
+        }
     }
 
     static void time(String name, List<Argument> a, int index) {

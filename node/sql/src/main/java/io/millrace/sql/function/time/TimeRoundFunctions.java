@@ -16,6 +16,7 @@ import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.Integers;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.time.DateTime64Type;
@@ -127,12 +128,20 @@ public final class TimeRoundFunctions implements FunctionFamily {
         }
         long ticks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         LongInput in = LongInput.of(column, from);
-        return Kernels.longs(type, n, row -> {
-            long second = Math.floorDiv(in.at(row), ticks);
+        long[] out = new long[n];
+        long start = 0;
+        for (int row = 0; row < n; row++) {
+            long second = ticks == 1 ? in.at(row) : Math.floorDiv(in.at(row), ticks);
             long local = clock.toWall(second);
-            long start = Math.floorDiv(local, unit) * unit;
-            return unit >= DAY ? clock.firstFrom(start) : second - (local - start);
-        });
+            start = multipleBelow(local, unit, start);
+            out[row] = unit >= DAY ? clock.firstFrom(start) : second - (local - start);
+        }
+        return ColumnShapes.ofLongs(type, out, n);
+    }
+
+    /** Times are often in order, and the multiple of the row before saves a division. */
+    private static long multipleBelow(long value, long unit, long last) {
+        return value >= last && Long.compareUnsigned(value - last, unit) < 0 ? last : Math.floorDiv(value, unit) * unit;
     }
 
     private static void subSecond(FunctionRegistry.Registration r, String name, int digits) {
@@ -229,7 +238,13 @@ public final class TimeRoundFunctions implements FunctionFamily {
     private static Column sinceEpoch(Column column, DataType from, DataType type, int n, long seconds) {
         long ticks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         LongInput in = LongInput.of(column, from);
-        return Kernels.longs(type, n, row -> Math.floorDiv(Math.floorDiv(in.at(row), ticks), seconds) * seconds);
+        long[] out = new long[n];
+        long start = 0;
+        for (int row = 0; row < n; row++) {
+            start = multipleBelow(ticks == 1 ? in.at(row) : Math.floorDiv(in.at(row), ticks), seconds, start);
+            out[row] = start;
+        }
+        return ColumnShapes.ofLongs(type, out, n);
     }
 
     /** A day that Date does not have becomes its first or last. */
