@@ -22,7 +22,8 @@ class LazyReadsIT {
             "f < 30000", "f",
             "low = 'l3'", "low IN ('l1', 'l2')", "s LIKE '%77%'", "(t < 3 OR t > 30)",
             "few != 0 AND intDiv(9, few) = 3", "added = 7", "0", "few = -3", "t = 7", "k = 33333",
-            "big = 9223372036854775808", "mixed = -77", "12345 = mixed", "mixed = 4294967219");
+            "big = 9223372036854775808", "mixed = -77", "12345 = mixed", "mixed = 4294967219", "word != ''",
+            "word != '' AND toUInt8(word) > 20", "reverse(word) IN ('01', '02')");
 
     @TempDir
     private static Path dir;
@@ -35,7 +36,8 @@ class LazyReadsIT {
                 CREATE TABLE parts ENGINE = MergeTree PARTITION BY k < 20000 ORDER BY (low, k) AS
                 SELECT number AS k, toUInt32(intDiv(k, 1000)) AS t, toInt8(k % 7 - 3) AS few, if(k % 15000 = 5, nan, k * 1.5) AS f,
                     nullIf(k % 50, 3) AS n, toLowCardinality(concat('l', toString(intDiv(k, 9000)))) AS low, toString(intHash64(k)) AS s,
-                    bitShiftLeft(k, 48) AS big, toInt32(intHash32(k) % 20000 - 5000) AS mixed
+                    bitShiftLeft(k, 48) AS big, toInt32(intHash32(k) % 20000 - 5000) AS mixed,
+                    if(k % 3 = 0, '', toString(k % 40)) AS word
                 FROM numbers(45000)""");
         node.run("ALTER TABLE parts ADD COLUMN added UInt8 DEFAULT 7");
         node.run("CREATE TABLE plain ENGINE = Memory AS SELECT * FROM parts");

@@ -9,6 +9,8 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.Shape;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
@@ -27,6 +29,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +46,8 @@ public final class Evaluator {
     private final SlotValues batch;
     private final Map<Integer, Column> parameters;
     private final Map<Bound, Column> known = new HashMap<>();
+    /** Those of {@link #known} that are coded, row by row. */
+    private final Map<Bound, Column> spelledOut = new HashMap<>();
     /** Rows of the outer batch that this one's rows came from; null when they are the same. */
     private final @Nullable Evaluator outer;
     private final int @Nullable [] outerRows;
@@ -68,6 +73,21 @@ public final class Evaluator {
     }
 
     public Column evaluate(Bound expression) {
+        Column column = evaluateCoded(expression);
+        DictionaryColumn coded = asCoded(expression, column);
+        return coded == null ? column : spelledOut.computeIfAbsent(expression, _ -> coded.copyFlat());
+    }
+
+    private static @Nullable DictionaryColumn asCoded(Bound expression, Column column) {
+        return column instanceof DictionaryColumn coded && expression.type().shape() instanceof Shape.OfBytes ? coded
+                : null;
+    }
+
+    /**
+     * As {@link #evaluate}, but plain strings may stay coded, as they were stored: a {@link DictionaryColumn} whose entries may repeat.
+     * A function of such a column and constants is computed once for each entry.
+     */
+    public Column evaluateCoded(Bound expression) {
         if (expression instanceof Bound.Constant) {
             return compute(expression);
         }
@@ -93,7 +113,7 @@ public final class Evaluator {
             case Bound.Parameter p -> parameter(p);
             case Bound.Call c -> call(c);
             case Bound.HigherOrder h -> higherOrder(h);
-            case Bound.Membership m -> membership(m);
+            case Bound.Membership m -> Objects.requireNonNullElseGet(overEntries(m), () -> membership(m));
         };
     }
 
@@ -135,12 +155,50 @@ public final class Evaluator {
                 }
             }
         }
+        Column ofEntries = c.isVolatile() ? null : overEntries(c);
+        if (ofEntries != null) {
+            return ofEntries;
+        }
         Column[] columns = new Column[arguments.size()];
         for (int i = 0; i < columns.length; i++) {
             Bound argument = arguments.get(i);
-            columns[i] = columns.length > MANY && !argument.isVolatile() ? compute(argument) : evaluate(argument);
+            Column column = columns.length > MANY && !argument.isVolatile() ? compute(argument) : evaluate(argument);
+            DictionaryColumn coded = asCoded(argument, column);
+            columns[i] = coded == null ? column : coded.copyFlat();
         }
         return apply(c, columns);
+    }
+
+    /** Null unless all arguments are constants, but for one that is coded and has fewer entries than rows. */
+    private @Nullable Column overEntries(Bound expression) {
+        Bound varying = null;
+        for (Bound argument : expression.children()) {
+            if (!(argument instanceof Bound.Constant)) {
+                if (varying != null) {
+                    return null;
+                }
+                varying = argument;
+            }
+        }
+        DictionaryColumn coded = varying == null ? null : asCoded(varying, evaluateCoded(varying));
+        if (coded == null || coded.dictionary().rowCount() >= rowCount()) {
+            return null;
+        }
+        Column entries = coded.dictionary();
+        Evaluator ofEntries = new Evaluator(new SlotValues(entries.rowCount(), _ -> entries));
+        ofEntries.known.put(varying, entries);
+        Column results;
+        try {
+            results = ofEntries.compute(expression);
+        } catch (UserException e) {
+            return null; // Perhaps no row has that entry any more. If one has, the rows fail as well.
+        }
+        int from = coded.offset();
+        if (results instanceof StringColumn) {
+            return new DictionaryColumn(results, false, coded.codes(), from, rowCount());
+        }
+        int[] codes = from == 0 ? coded.codes() : Arrays.copyOfRange(coded.codes(), from, from + rowCount());
+        return Allowance.leaving(Column::sizeBytes, () -> results.gather(codes, rowCount()));
     }
 
     private Column apply(Bound.Call c, Column[] arguments) {

@@ -35,12 +35,12 @@ public final class RowFilter {
             }
         }
         return filter.count == all.rowCount() ? all
-                : new Evaluator(new SlotValues(filter.count, slot -> filter.narrow().evaluate(slot)));
+                : new Evaluator(new SlotValues(filter.count, slot -> filter.narrow().evaluateCoded(slot)));
     }
 
     /** Copies a column only when it is asked for. */
     public static Evaluator pick(Evaluator all, int[] rows) {
-        return new Evaluator(new SlotValues(rows.length, slot -> all.evaluate(slot).gather(rows, rows.length)));
+        return new Evaluator(new SlotValues(rows.length, slot -> all.evaluateCoded(slot).gather(rows, rows.length)));
     }
 
     private void require(Bound term) {

@@ -94,7 +94,7 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
         }
         long[] readBytes = {0};
         Evaluator stored = new Evaluator(new SlotValues(granules.rowCount(granule), slot -> {
-            Column column = granules.read(granule, scanned.positionOf(slot.id()));
+            Column column = granules.readCoded(granule, scanned.positionOf(slot.id()));
             readBytes[0] += column.sizeBytes();
             return column;
         }));
@@ -114,7 +114,7 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
             Evaluator below = rows;
             rows = steps.get(i) instanceof ProjectNode project
                     ? new Evaluator(
-                            new SlotValues(below.rowCount(), slot -> below.evaluate(expressionOf(project, slot))))
+                            new SlotValues(below.rowCount(), slot -> below.evaluateCoded(expressionOf(project, slot))))
                     : RowFilter.where(below, ((FilterNode) steps.get(i)).condition());
         }
         return rows;

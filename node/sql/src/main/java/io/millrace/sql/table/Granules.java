@@ -18,6 +18,11 @@ public interface Granules extends AutoCloseable {
 
     Column read(int granule, int column);
 
+    /** As {@link #read}, but a column of plain strings may come as a {@code DictionaryColumn}, if it is stored so. */
+    default Column readCoded(int granule, int column) {
+        return read(granule, column);
+    }
+
     /** A test of granules, for a column of integers. It is far quicker than {@link #read}, and false only if no row has the value. */
     IntPredicate search(int column, long value);
 

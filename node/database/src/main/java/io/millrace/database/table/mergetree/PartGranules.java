@@ -30,6 +30,11 @@ record PartGranules(PartSnapshot snapshot, GranuleList list) implements Granules
     }
 
     @Override
+    public Column readCoded(int granule, int column) {
+        return list.readCoded(granule, column);
+    }
+
+    @Override
     public IntPredicate search(int column, long value) {
         return list.search(column, value);
     }
