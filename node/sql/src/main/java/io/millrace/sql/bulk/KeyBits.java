@@ -9,7 +9,6 @@ import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.NullableColumn;
-import io.millrace.values.column.Shape;
 import io.millrace.values.column.ShortColumn;
 import java.util.Arrays;
 
@@ -19,11 +18,6 @@ import java.util.Arrays;
  */
 final class KeyBits {
     private KeyBits() {}
-
-    /** Of a shape that is neither nullable nor a dictionary. */
-    static boolean fit(Shape plain) {
-        return plain instanceof Shape.OfInteger || plain instanceof Shape.OfFloat;
-    }
 
     /** Writes the bits of each row, extended by zeros. The column has any form. */
     static void read(Column column, int rowCount, long[] out) {

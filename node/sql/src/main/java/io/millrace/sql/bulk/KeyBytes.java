@@ -86,6 +86,22 @@ record KeyBytes(byte[] bytes, int[] starts, int[] ends) {
         return entries.bytes();
     }
 
+    boolean isEqual(int row, byte[] other, int from, int end) {
+        int start = starts[row];
+        int length = ends[row] - start;
+        if (length != end - from) {
+            return false;
+        }
+        if (length <= Long.BYTES) {
+            return length == 0 || word(bytes, start, length) == word(other, from, length);
+        }
+        if (length <= 2 * Long.BYTES) {
+            return (long) LONGS.get(bytes, start) == (long) LONGS.get(other, from)
+                    && (long) LONGS.get(bytes, start + length - 8) == (long) LONGS.get(other, end - 8);
+        }
+        return Arrays.equals(bytes, start, start + length, other, from, end);
+    }
+
     /** Writes a hash of each row. That of an empty range is zero. */
     void hash(long[] out) {
         for (int i = 0; i < starts.length; i++) {

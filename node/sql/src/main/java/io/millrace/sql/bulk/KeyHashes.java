@@ -6,7 +6,6 @@ import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.hash.IntHash;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.TypeTraits;
 import java.util.Arrays;
 import java.util.List;
 
@@ -25,7 +24,7 @@ public final class KeyHashes {
         long[] hashes = new long[Allowance.arrayLength(rowCount, Long.BYTES)];
         long[] words = keys.length > 1 ? new long[Allowance.arrayLength(rowCount, Long.BYTES)] : hashes;
         for (int c = 0; c < keys.length; c++) {
-            read(KeyBits.fit(TypeTraits.plain(types.get(c)).shape()), keys[c], rowCount, c == 0 ? hashes : words);
+            read(KeyLayout.isNumber(types.get(c).shape()), keys[c], rowCount, c == 0 ? hashes : words);
             if (c == 0) {
                 mix(hashes);
             } else {

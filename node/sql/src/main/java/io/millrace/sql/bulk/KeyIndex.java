@@ -2,141 +2,147 @@ package io.millrace.sql.bulk;
 
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.LongColumn;
 import io.millrace.values.type.DataType;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each distinct combination of values of several columns a number, in order of appearance: the groups of GROUP BY, the
- * members of IN, the rows of DISTINCT, the keys of a join. Each column's values are numbered by themselves, then pairs of
- * numbers are. Owned by one thread.
+ * members of IN, the rows of DISTINCT, the keys of a join. NULL is a value. Columns may have any form: constant, dictionary or plain.
+ *
+ * <p>One thread adds. While none does, any number of threads may find.
  */
 public final class KeyIndex {
     private final List<DataType> types;
-    private final ValueIndex[] columns;
-    private final LongTable[] pairs;
-    private final int[][] codes; // per column, per key
-    private final int[] pairSizes; // pairs known per column but the last
-    private int size;
+    private final KeyLayout layout;
+    private final KeyTable table;
+    /** The values of the columns that cannot be unpacked from the table. */
+    private final @Nullable ColumnBuilder[] originals;
 
     public KeyIndex(List<DataType> types) {
+        this(types, 0);
+    }
+
+    /** With room for {@code expectedSize} keys. */
+    public KeyIndex(List<DataType> types, int expectedSize) {
         this.types = types;
-        columns = types.stream().map(ValueIndex::new).toArray(ValueIndex[]::new);
-        pairs = new LongTable[Math.max(0, columns.length - 1)];
-        for (int i = 0; i < pairs.length; i++) {
-            pairs[i] = new LongTable();
+        this.layout = new KeyLayout(types);
+        this.table = layout.wordCount() <= 1 && layout.stringCount() == 0 ? new LongTable()
+                : new RowTable(layout.wordCount(), layout.stringCount());
+        this.originals = new ColumnBuilder[types.size()];
+        for (int c = 0; c < originals.length; c++) {
+            originals[c] = layout.canUnpack(c) ? null : types.get(c).newBuilder(0);
         }
-        codes = new int[columns.length][64];
-        pairSizes = new int[columns.length];
+        table.reserve(expectedSize);
     }
 
     public int size() {
-        return columns.length == 1 ? columns[0].size() : size;
+        return table.size;
     }
 
-    /** Heap bytes, roughly. */
+    /** Heap bytes, with the room for keys to come. */
     public long sizeBytes() {
-        long sum = 4L * codes.length * (codes.length == 0 ? 0 : codes[0].length);
-        for (ValueIndex column : columns) {
-            sum += column.sizeBytes();
-        }
-        for (LongTable pair : pairs) {
-            sum += pair.sizeBytes();
+        long sum = table.sizeBytes();
+        for (ColumnBuilder values : originals) {
+            sum += values == null ? 0 : values.sizeBytes() * 3 / 2; // its arrays double
         }
         return sum;
     }
 
     /** Adds what is new. @return the key's number per row, fresh */
     public int[] add(Column[] values, int rowCount) {
-        return numbers(values, rowCount, true);
+        return numbers(values, null, rowCount, true);
     }
 
     /** @return the key's number per row, -1 where it is not there; fresh */
     public int[] find(Column[] values, int rowCount) {
-        return numbers(values, rowCount, false);
+        return numbers(values, null, rowCount, false);
     }
 
     /** As {@link #add(Column[], int)}, for a caller that has the rows' {@link KeyHashes}. */
     public int[] add(Column[] values, long[] hashes, int rowCount) {
-        return numbers(values, rowCount, true);
+        return numbers(values, hashes, rowCount, true);
     }
 
     /** As {@link #find(Column[], int)}, for a caller that has the rows' {@link KeyHashes}. */
     public int[] find(Column[] values, long[] hashes, int rowCount) {
-        return numbers(values, rowCount, false);
+        return numbers(values, hashes, rowCount, false);
+    }
+
+    private int[] numbers(Column[] values, long @Nullable [] hashes, int rowCount, boolean adds) {
+        if (values.length == 0) {
+            if (adds && rowCount > 0) {
+                table.size = 1;
+            }
+            return new int[Allowance.arrayLength(rowCount, Integer.BYTES)];
+        }
+        DenseCodes codes = DenseCodes.of(values, rowCount, layout.stringCount() > 0);
+        if (codes == null) {
+            return lookUp(values, hashes, rowCount, adds);
+        }
+        int[] rows = codes.firstRows();
+        Column[] some = new Column[values.length];
+        Arrays.setAll(some, c -> values[c].gather(rows, rows.length));
+        long[] theirHashes = hashes == null ? null
+                : new LongColumn(hashes, 0, rowCount).gather(rows, rows.length).values();
+        return codes.spread(rows, lookUp(some, theirHashes, rows.length, adds));
+    }
+
+    private int[] lookUp(Column[] values, long @Nullable [] hashes, int rowCount, boolean adds) {
+        int[] out = new int[Allowance.arrayLength(rowCount, Integer.BYTES)];
+        int sizeBefore = size();
+        long[][] words = layout.words(values, rowCount);
+        switch (table) {
+            case LongTable longs -> longs.number(words[0], out, adds);
+            case RowTable rows -> rows.number(new RowTable.Rows(words, layout.strings(values, rowCount),
+                    hashes == null ? KeyHashes.of(types, values, rowCount) : hashes), out, adds);
+        }
+        for (int c = 0; c < values.length; c++) {
+            ColumnBuilder kept = originals[c];
+            if (kept != null && size() > sizeBefore) {
+                keepNew(values[c], out, sizeBefore, kept);
+            }
+            if (!adds && !layout.isNullable(c) && KeyBytes.canHaveNulls(values[c])) {
+                missNulls(values[c], out);
+            }
+        }
+        return out;
+    }
+
+    private void keepNew(Column column, int[] numbers, int sizeBefore, ColumnBuilder kept) {
+        Column source = column instanceof DictionaryColumn codes ? codes.copyFlat() : column;
+        int next = sizeBefore;
+        for (int row = 0; next < size(); row++) {
+            if (numbers[row] == next) {
+                kept.appendFrom(source, row);
+                next++;
+            }
+        }
+    }
+
+    /** For a column whose type has no NULL. */
+    private static void missNulls(Column column, int[] numbers) {
+        for (int row = 0; row < numbers.length; row++) {
+            numbers[row] = column.isNull(row) ? -1 : numbers[row];
+        }
+    }
+
+    /** The keys' values per column: key {@code k} at row {@code k}. Only after the last {@code add}. */
+    public Column[] keys() {
+        Column[] out = new Column[originals.length];
+        for (int c = 0; c < out.length; c++) {
+            ColumnBuilder kept = originals[c];
+            out[c] = kept != null ? kept.build() : layout.unpack(c, table);
+        }
+        return out;
     }
 
     /** The {@link KeyHashes} of the keys, by number; fresh. Keys of bytes are not hashed again. Only after the last {@code add}. */
     public long[] hashes() {
-        return KeyHashes.of(types, keys(), size());
-    }
-
-    private int[] numbers(Column[] values, int rowCount, boolean add) {
-        int[] out = new int[Allowance.arrayLength(rowCount, 4)];
-        if (columns.length == 0) {
-            size = add && rowCount > 0 ? 1 : size;
-            return out;
-        }
-        if (columns.length == 1) {
-            columns[0].codes(values[0], rowCount, out, add);
-            return out;
-        }
-        Allowance.ask(4L * columns.length * rowCount);
-        int[][] each = new int[columns.length][rowCount];
-        for (int c = 0; c < columns.length; c++) {
-            columns[c].codes(values[c], rowCount, each[c], add);
-        }
-        System.arraycopy(each[0], 0, out, 0, rowCount);
-        for (int c = 1; c < columns.length; c++) {
-            boolean last = c == columns.length - 1;
-            pair(c, out, each, rowCount, add, last);
-        }
-        return out;
-    }
-
-    private void pair(int c, int[] out, int[][] each, int rowCount, boolean add, boolean last) {
-        LongTable table = pairs[c - 1];
-        int[] right = each[c];
-        for (int i = 0; i < rowCount; i++) {
-            if (out[i] < 0 || right[i] < 0) {
-                out[i] = -1;
-                continue;
-            }
-            long pair = (long) out[i] << 32 | right[i];
-            int found = table.find(pair);
-            if (found < 0 && add) {
-                found = last ? size : pairSizes[c];
-                table.put(pair, found);
-                if (last) {
-                    remember(each, i);
-                } else {
-                    pairSizes[c]++;
-                }
-            }
-            out[i] = found;
-        }
-    }
-
-    private void remember(int[][] each, int row) {
-        if (size == codes[0].length) {
-            Allowance.ask(8L * size * codes.length);
-            for (int c = 0; c < codes.length; c++) {
-                codes[c] = Arrays.copyOf(codes[c], size * 2);
-            }
-        }
-        for (int c = 0; c < codes.length; c++) {
-            codes[c][size] = each[c][row];
-        }
-        size++;
-    }
-
-    /** The keys' values per column: key {@code k} at row {@code k}. The index is spent. */
-    public Column[] keys() {
-        Column[] out = new Column[columns.length];
-        for (int c = 0; c < out.length; c++) {
-            Column values = columns[c].values();
-            out[c] = columns.length == 1 ? values : values.gather(codes[c], size);
-        }
-        return out;
+        return table instanceof RowTable rows ? rows.copyHashes() : KeyHashes.of(types, keys(), size());
     }
 }

@@ -1,79 +1,95 @@
 package io.millrace.sql.bulk;
 
-import io.millrace.values.allowance.Allowance;
+import java.util.Arrays;
 
-/** Longs to non-negative ints, open addressing. Owned by one thread. */
-final class LongTable {
-    private long[] keys = new long[64];
-    private int[] values = new int[64]; // value + 1; 0 = free
-    private int size;
+/** Numbers keys of one word. Its hash is its own, and cheaper than one that is read from memory. Finding changes nothing. */
+final class LongTable extends KeyTable {
+    private long[] keys = {};
 
-    /** -1 when absent. */
-    int find(long key) {
-        int mask = values.length - 1;
-        int slot = hash(key) & mask;
-        while (values[slot] != 0) {
-            if (keys[slot] == key) {
-                return values[slot] - 1;
+    @Override
+    long[] words() {
+        return keys;
+    }
+
+    /** Writes each row's number, or -1 for a key that is neither there nor added. */
+    void number(long[] rows, int[] out, boolean adds) {
+        for (int from = 0; from < out.length; from += RUN_ROWS) {
+            int end = Math.min(out.length, from + RUN_ROWS);
+            if (adds) {
+                reserve(end - from);
             }
-            slot = slot + 1 & mask;
-        }
-        return -1;
-    }
-
-    /** Whether the table is unlikely to be in the processor's cache. */
-    boolean isLarge() {
-        return size > 1 << 15;
-    }
-
-    /**
-     * Brings a key's place into the cache. Unlike lookups, many such reads in a row wait for memory together.
-     *
-     * @return a number to be kept, lest the compiler drop the reads
-     */
-    long touch(long key) {
-        int slot = hash(key) & values.length - 1;
-        return values[slot] + keys[slot];
-    }
-
-    /** The key must be absent. */
-    void put(long key, int value) {
-        if (++size * 2 > values.length) {
-            grow();
-        }
-        insert(key, value + 1);
-    }
-
-    private void insert(long key, int stored) {
-        int mask = values.length - 1;
-        int slot = hash(key) & mask;
-        while (values[slot] != 0) {
-            slot = slot + 1 & mask;
-        }
-        keys[slot] = key;
-        values[slot] = stored;
-    }
-
-    /** Heap bytes of the table. */
-    long sizeBytes() {
-        return 12L * values.length;
-    }
-
-    private void grow() {
-        Allowance.ask(24L * values.length);
-        long[] oldKeys = keys;
-        int[] oldValues = values;
-        keys = new long[oldKeys.length * 2];
-        values = new int[oldValues.length * 2];
-        for (int i = 0; i < oldValues.length; i++) {
-            if (oldValues[i] != 0) {
-                insert(oldKeys[i], oldValues[i]);
+            if (isLarge()) {
+                touch(rows, from, end, out);
+            }
+            if (adds) {
+                add(rows, from, end, out);
+            } else {
+                find(rows, from, end, out);
             }
         }
+    }
+
+    /** What it reads goes to {@code out}, lest the compiler drop the reads. */
+    private void touch(long[] rows, int from, int end, int[] out) {
+        int mask = slots.length - 1;
+        for (int i = from; i < end; i++) {
+            int hash = hash(rows[i]);
+            out[i] = likelyNumber(slots[hash & mask], hash, mask);
+        }
+        for (int i = from; i < end; i++) {
+            out[i] = (int) keys[out[i]];
+        }
+    }
+
+    private void add(long[] rows, int from, int end, int[] out) {
+        int mask = slots.length - 1;
+        for (int i = from; i < end; i++) {
+            long key = rows[i];
+            int hash = hash(key);
+            int slot = slotOf(key, hash, mask);
+            if (slots[slot] == 0) {
+                keys[size] = key;
+                slots[slot] = cell(hash, size++, mask);
+            }
+            out[i] = numberIn(slots[slot], mask);
+        }
+    }
+
+    private void find(long[] rows, int from, int end, int[] out) {
+        int mask = slots.length - 1;
+        for (int i = from; i < end; i++) {
+            out[i] = numberIn(slots[slotOf(rows[i], hash(rows[i]), mask)], mask);
+        }
+    }
+
+    /** Where the key is, or would be put. */
+    private int slotOf(long key, int hash, int mask) {
+        int slot = hash & mask;
+        int cell = slots[slot];
+        while (cell != 0 && !(mayHold(cell, hash, mask) && keys[numberIn(cell, mask)] == key)) {
+            slot = slot + 1 & mask;
+            cell = slots[slot];
+        }
+        return slot;
     }
 
     private static int hash(long key) {
-        long h = key * 0x9E3779B97F4A7C15L;
-        return (int) (h ^ h >>> 32);
+        long mixed = (key ^ key >>> 32) * 0xD6E8FEB86659FD93L;
+        return (int) ((mixed ^ mixed >>> 32) * 0xD6E8FEB86659FD93L >>> 32);
+    }
+
+    @Override
+    void resize(int capacity) {
+        keys = Arrays.copyOf(keys, capacity);
+    }
+
+    @Override
+    int hashOf(int number) {
+        return hash(keys[number]);
+    }
+
+    @Override
+    int bytesPerKey() {
+        return Long.BYTES;
     }
 }

@@ -1,15 +1,17 @@
 package io.millrace.sql.expression;
 
+import io.millrace.sql.bulk.FewNumbers;
 import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.DataType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The right side of IN: combinations of values. Filled once, then only read; equal when the same combinations are in it. */
+/** The right side of IN: combinations of values. Filled once, then only read, by any threads; equal when the same combinations are in it. */
 public final class ValueSet {
     private final List<DataType> types;
     private final KeyIndex index;
+    private final @Nullable FewNumbers fewNumbers;
     private final Column[] values;
     private final int rowCount;
     private final int size;
@@ -19,6 +21,8 @@ public final class ValueSet {
         this.types = List.copyOf(types);
         this.index = new KeyIndex(types);
         this.index.add(columns, rowCount);
+        this.fewNumbers = columns.length == 1 ? FewNumbers.of(types.getFirst(), columns[0], rowCount).orElse(null)
+                : null;
         this.values = columns.clone();
         this.rowCount = rowCount;
         this.size = index.size();
@@ -34,11 +38,14 @@ public final class ValueSet {
     }
 
     /** 1 where the row is in the set. Columns are of {@link #types()}. */
-    synchronized byte[] contains(Column[] columns, int rowCount) {
+    byte[] contains(Column[] columns, int rowCount) {
+        if (fewNumbers != null && FewNumbers.takes(columns[0])) {
+            return fewNumbers.contains(columns[0], rowCount);
+        }
         int[] numbers = index.find(columns, rowCount);
         byte[] out = new byte[rowCount];
         for (int i = 0; i < rowCount; i++) {
-            out[i] = (byte) (numbers[i] >= 0 ? 1 : 0);
+            out[i] = (byte) (~numbers[i] >>> 31);
         }
         return out;
     }

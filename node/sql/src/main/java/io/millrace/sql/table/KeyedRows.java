@@ -109,10 +109,7 @@ public final class KeyedRows implements KeySearch.InMemory {
     @Override
     public int[] find(Column[] given, int count) {
         Column[] flat = Stream.of(given).map(ColumnShapes::flat).toArray(Column[]::new);
-        int[] found;
-        synchronized (index) {
-            found = index.find(flat, count);
-        }
+        int[] found = index.find(flat, count);
         for (Column column : flat) {
             for (int row = 0; row < count; row++) {
                 if (found[row] < 0 || column.isNull(row)) {

@@ -121,10 +121,7 @@ final class RangeSearch implements KeySearch.InMemory {
     public int[] find(Column[] keys, int keyCount) {
         Column[] values = values(List.of(keys));
         Column points = values[keys.length - 1];
-        int[] found;
-        synchronized (keyNumbers) {
-            found = keyNumbers.find(Arrays.copyOf(values, keys.length - 1), keyCount);
-        }
+        int[] found = keyNumbers.find(Arrays.copyOf(values, keys.length - 1), keyCount);
         for (int row = 0; row < keyCount; row++) {
             for (Column key : keys) {
                 found[row] = key.isNull(row) ? -1 : found[row];

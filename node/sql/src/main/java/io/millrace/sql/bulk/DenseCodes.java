@@ -1,0 +1,151 @@
+package io.millrace.sql.bulk;
+
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ByteColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ConstColumn;
+import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.IntColumn;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.ShortColumn;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A small code for each row of one batch, where its keys can have only few values: dictionaries, constants, and integers in a narrow
+ * range, as flags, dates and sorted columns are. Rows of one code have one key, so only the first of them is looked up, and the others
+ * find its number in an array. Used once, by one thread.
+ */
+final class DenseCodes {
+    private static final int MIN_ROWS = 64;
+    /** A wide range shows in the first rows. */
+    private static final int SAMPLE_ROWS = 16;
+    /** Codes per row, where they save the hashing of strings. Else there are fewer codes than rows. */
+    private static final int CODES_PER_STRING_ROW = 8;
+    private static final int MAX_CODES = 1 << 18;
+    private static final int RUN_ROWS = 256;
+
+    private final int[] codes;
+    private final int codeCount;
+
+    private DenseCodes(int[] codes, int codeCount) {
+        this.codes = codes;
+        this.codeCount = codeCount;
+    }
+
+    /** Null if the keys may have too many values. */
+    static @Nullable DenseCodes of(Column[] columns, int rowCount, boolean hasStrings) {
+        if (rowCount < MIN_ROWS) {
+            return null;
+        }
+        int limit = (int) Math.min(MAX_CODES, (long) rowCount * (hasStrings ? CODES_PER_STRING_ROW : 1));
+        IntegerRange[] ranges = ranges(columns, SAMPLE_ROWS, limit) == null ? null : ranges(columns, rowCount, limit);
+        if (ranges == null) {
+            return null;
+        }
+        int[] codes = new int[Allowance.arrayLength(rowCount, Integer.BYTES)];
+        int codeCount = 1;
+        for (int c = 0; c < columns.length; c++) {
+            int count = ranges[c].count(limit);
+            if (count > 1) {
+                addDigits(values(columns[c]), (int) ranges[c].least(), codeCount, codes);
+                codeCount *= count;
+            }
+            if (columns[c] instanceof NullableColumn n) {
+                addNulls(n.nulls(), n.offset(), codeCount, codes);
+                codeCount *= 2;
+            }
+        }
+        return new DenseCodes(codes, codeCount);
+    }
+
+    private static IntegerRange @Nullable [] ranges(Column[] columns, int rowCount, int limit) {
+        IntegerRange[] ranges = new IntegerRange[columns.length];
+        long codeCount = 1;
+        for (int c = 0; c < columns.length && codeCount < limit; c++) {
+            Column values = values(columns[c]);
+            ranges[c] = switch (values) {
+                case ConstColumn _ -> new IntegerRange(0, 0);
+                case DictionaryColumn d -> new IntegerRange(0, d.dictionary().rowCount() - 1);
+                case ByteColumn _,ShortColumn _,IntColumn _,LongColumn _ -> IntegerRange.of(values, true, rowCount);
+                default -> new IntegerRange(Long.MIN_VALUE, Long.MAX_VALUE);
+            };
+            codeCount *= ranges[c].count(limit) * (columns[c] instanceof NullableColumn ? 2L : 1L);
+        }
+        return codeCount < limit ? ranges : null;
+    }
+
+    private static Column values(Column column) {
+        return column instanceof NullableColumn n ? n.values() : column;
+    }
+
+    /** A code is a number with one digit for each column. The low 32 bits of a value are enough to tell its distance from the least. */
+    private static void addDigits(Column column, int least, int weight, int[] codes) {
+        switch (column) {
+            case ByteColumn c -> addDigits(c.values(), c.offset(), least, weight, codes);
+            case ShortColumn c -> addDigits(c.values(), c.offset(), least, weight, codes);
+            case IntColumn c -> addDigits(c.values(), c.offset(), least, weight, codes);
+            case LongColumn c -> addDigits(c.values(), c.offset(), least, weight, codes);
+            case DictionaryColumn c -> addDigits(c.codes(), c.offset(), least, weight, codes);
+            default -> throw new IllegalArgumentException("no digits in " + column.getClass().getSimpleName());
+        }
+    }
+
+    private static void addDigits(byte[] values, int offset, int least, int weight, int[] codes) {
+        for (int i = 0; i < codes.length; i++) {
+            codes[i] += (values[offset + i] - least) * weight;
+        }
+    }
+
+    private static void addDigits(short[] values, int offset, int least, int weight, int[] codes) {
+        for (int i = 0; i < codes.length; i++) {
+            codes[i] += (values[offset + i] - least) * weight;
+        }
+    }
+
+    private static void addDigits(int[] values, int offset, int least, int weight, int[] codes) {
+        for (int i = 0; i < codes.length; i++) {
+            codes[i] += (values[offset + i] - least) * weight;
+        }
+    }
+
+    private static void addDigits(long[] values, int offset, int least, int weight, int[] codes) {
+        for (int i = 0; i < codes.length; i++) {
+            codes[i] += ((int) values[offset + i] - least) * weight;
+        }
+    }
+
+    private static void addNulls(byte[] nulls, int offset, int weight, int[] codes) {
+        for (int i = 0; i < codes.length; i++) {
+            codes[i] += Math.min(1, nulls[offset + i] & 0xFF) * weight;
+        }
+    }
+
+    /** The first row of each code, ascending. */
+    int[] firstRows() {
+        byte[] isSeen = new byte[codeCount];
+        int[] rows = new int[Math.min(codeCount, codes.length) + 1];
+        int count = 0;
+        for (int from = 0; from < codes.length && count < codeCount; from += RUN_ROWS) {
+            for (int i = from, end = Math.min(codes.length, from + RUN_ROWS); i < end; i++) {
+                rows[count] = i;
+                count += 1 - isSeen[codes[i]];
+                isSeen[codes[i]] = 1;
+            }
+        }
+        return Arrays.copyOf(rows, count);
+    }
+
+    /** A number for each row, from those of the {@link #firstRows}. It takes the place of the codes. */
+    int[] spread(int[] firstRows, int[] numbers) {
+        int[] byCode = new int[codeCount];
+        for (int i = 0; i < firstRows.length; i++) {
+            byCode[codes[firstRows[i]]] = numbers[i];
+        }
+        for (int i = 0; i < codes.length; i++) {
+            codes[i] = byCode[codes[i]];
+        }
+        return codes;
+    }
+}
