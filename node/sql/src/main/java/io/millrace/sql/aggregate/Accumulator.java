@@ -40,10 +40,12 @@ public abstract class Accumulator {
         return ColumnShapes.withoutDictionary(Columns.full(argument));
     }
 
-    /** {@link #mergeAll}, with the groups reserved. */
+    /** {@link #mergeAll}, with the groups reserved. An override takes no lock, and must leave {@code other} as it is. */
     protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count) {
-        for (int i = 0; i < count; i++) {
-            merge(groups[i], other, otherGroups[i]);
+        synchronized (other) { // some arrange their states, or use a scratch array, when they are merged from
+            for (int i = 0; i < count; i++) {
+                merge(groups[i], other, otherGroups[i]);
+            }
         }
     }
 
@@ -110,7 +112,7 @@ public abstract class Accumulator {
 
     /**
      * Merges the state {@code otherGroups[i]} of another accumulator of the same function into {@code groups[i]}, for each {@code i} below
-     * {@code count} in turn. It only reads {@code other}, whose groups must be reserved: several threads may merge from it at once.
+     * {@code count} in turn. The groups of {@code other} must be reserved. Several threads may merge from it at once.
      */
     public final void mergeAll(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
         reserve(groupCount);
