@@ -5,12 +5,10 @@ import io.millrace.jmh.measure.MeasuredProcess;
 import io.millrace.jmh.measure.ProcessUsage;
 import io.millrace.jmh.measure.Teardown;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -21,11 +19,12 @@ import java.util.function.Consumer;
  *
  * @param directory where the package and the scripts are
  */
-record ClickHouse(Path directory) {
+public record ClickHouse(Path directory) {
     private static final int SETTLE_MS = 500;
 
     /** Installs what {@code package.json} pins, if it is not there yet; wants {@code node} and {@code npm} on the PATH. */
-    static ClickHouse installed(Consumer<String> progress, Teardown teardown) throws IOException, InterruptedException {
+    public static ClickHouse installed(Consumer<String> progress, Teardown teardown)
+            throws IOException, InterruptedException {
         Path sources = Path.of("jmh", "clickhouse").toAbsolutePath();
         Path directory = Path.of("jmh", "target", "clickhouse").toAbsolutePath();
         Files.createDirectories(directory);
@@ -71,20 +70,12 @@ record ClickHouse(Path directory) {
         }
     }
 
-    /** A new process for {@link #ask}, with its data in {@code scratch}. The caller closes it. */
-    MeasuredProcess startAnswering(Path scratch) throws IOException {
+    /** A new process that answers each line, as {@code answer.js} describes, with its data in {@code scratch}. The caller closes it. */
+    public MeasuredProcess startAnswering(Path scratch) throws IOException {
         return MeasuredProcess.start("chdb",
                 List.of("node", directory.resolve("answer.js").toString(), scratch.resolve("data").toString()),
                 Map.of(),
                 scratch.resolve("chdb.log"));
-    }
-
-    /** @param sql in one line */
-    static TimedAnswer ask(MeasuredProcess process, String sql) throws IOException {
-        process.tell(sql);
-        String[] answer = (process.line("answer ") + " ").split(" ", -1);
-        return new TimedAnswer(new String(Base64.getDecoder().decode(answer[1]), StandardCharsets.UTF_8),
-                Double.parseDouble(answer[0]));
     }
 
     /** What one run gave, and which ClickHouse it was. */

@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Statements to one node over HTTP. Owned by one thread. */
 public final class NodeSql implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final URI node;
     private final HttpClient http = HttpClient.newBuilder()

@@ -1,5 +1,6 @@
-package io.millrace.jmh.compare;
+package io.millrace.jmh.query;
 
+import io.millrace.deploy.cli.CommandException;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -15,6 +16,13 @@ record TimedAnswer(String rows, double elapsedMs) {
         String[] ours = CELL_END.split(rows.strip(), -1);
         String[] theirs = CELL_END.split(other.rows.strip(), -1);
         return ours.length == theirs.length && IntStream.range(0, ours.length).allMatch(i -> agree(ours[i], theirs[i]));
+    }
+
+    /** @throws CommandException unless {@link #agreesWith} */
+    void demandAgreement(TimedAnswer other, String query) {
+        if (!agreesWith(other)) {
+            throw new CommandException("the answers differ: " + query + "\n" + rows + "against\n" + other.rows);
+        }
     }
 
     private static boolean agree(String a, String b) {

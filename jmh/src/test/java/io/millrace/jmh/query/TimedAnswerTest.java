@@ -1,4 +1,4 @@
-package io.millrace.jmh.compare;
+package io.millrace.jmh.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

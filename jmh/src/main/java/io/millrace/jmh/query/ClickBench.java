@@ -1,0 +1,46 @@
+package io.millrace.jmh.query;
+
+import io.millrace.deploy.cli.Tool;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command {@code ./jmh/clickbench}: ClickBench's queries over generated rows, in Millrace and in ClickHouse. */
+public final class ClickBench {
+    private static final double MOST_RATIO = 3;
+
+    private ClickBench() {}
+
+    @Command(name = "./jmh/clickbench", description = """
+            Creates ClickBench's table in a new node and in ClickHouse 26.7, fills both with the same
+            generated rows, and times ClickBench's 43 queries in both, in turn. Prints the best time
+            of each, and their ratio, with 10 ms added to both. The exit status is 1 if the answers
+            differ, if the geometric mean of the ratios is over 1.2, or if one is over 3.
+
+            It takes about six minutes and 8 GB of disk, and needs Node.js with npm. The first run
+            installs ClickHouse (550 MB). Without --heap the start script chooses the heap.
+
+              git clone --depth 1 https://github.com/ClickHouse/ClickBench /tmp/ClickBench
+              ./jmh/clickbench --copy /tmp/ClickBench
+            """)
+    private static final class Options {
+        @Option(names = "--copy", paramLabel = "DIR", required = true, description = "a copy of ClickBench's repository")
+        Path copy = Path.of("");
+        @Mixin
+        final SideBySide.Options both = new SideBySide.Options();
+    }
+
+    public static void main(String[] args) {
+        Tool.exit(new Options(), args, options -> {
+            ClickBenchFiles files = ClickBenchFiles.read(options.copy);
+            List<SideBySide.Query> queries = IntStream.range(0, files.queries().size())
+                    .mapToObj(number -> new SideBySide.Query("Q" + number, files.queries().get(number)))
+                    .toList();
+            return SideBySide.run(options.both, files.fill(options.both.rowCount), queries, ClickBenchFiles::settled,
+                    MOST_RATIO);
+        });
+    }
+}

@@ -1,0 +1,89 @@
+package io.millrace.jmh.query;
+
+import io.millrace.deploy.cli.CommandException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * ClickBench's table and queries, and rows for them. Its licence keeps its files out of this repository, so they come from a copy.
+ * {@code web-columns.tsv} gives the columns that the queries read a skew like that of web traffic; the others get few values.
+ *
+ * @param create in one line
+ */
+record ClickBenchFiles(String create, List<String> queries) {
+    private static final Pattern COLUMN = Pattern.compile("(\\w+) (\\w+)(?:\\(\\d+\\))? NOT NULL");
+    /** A query looks for one id or hash, which no generator would hit by chance. */
+    private static final Pattern SOUGHT = Pattern.compile("(\\w+) = (\\d{10,})");
+
+    ClickBenchFiles {
+        queries = List.copyOf(queries);
+    }
+
+    static ClickBenchFiles read(Path copy) throws IOException {
+        Path create = copy.resolve("clickhouse").resolve("create.sql");
+        Path queries = create.resolveSibling("queries.sql");
+        if (!Files.isRegularFile(create) || !Files.isRegularFile(queries)) {
+            throw new CommandException(
+                    copy + " is no copy of ClickBench: it lacks clickhouse/create.sql or clickhouse/queries.sql");
+        }
+        return of(Files.readString(create), Files.readString(queries));
+    }
+
+    static ClickBenchFiles of(String create, String queries) {
+        return new ClickBenchFiles(bare(create.replaceAll("--.*", "").replaceAll("\\s+", " ")),
+                queries.lines().filter(line -> !line.isBlank()).map(ClickBenchFiles::bare).toList());
+    }
+
+    private static String bare(String statement) {
+        return statement.replace("\uFEFF", "").strip().replaceFirst(";$", "");
+    }
+
+    /** The statements that create and fill the table. */
+    List<String> fill(int rowCount) {
+        Map<String, String> skewed = Scripts.lines("web-columns.tsv")
+                .stream()
+                .map(line -> line.split("\t", 2))
+                .collect(Collectors.toMap(cells -> cells[0], cells -> cells[1]));
+        Map<String, String> sought = SOUGHT.matcher(String.join("\n", queries))
+                .results()
+                .collect(Collectors.toMap(found -> found.group(1), found -> found.group(2), (first, _) -> first));
+        List<String> values = new ArrayList<>();
+        for (Matcher column = COLUMN.matcher(create); column.find();) {
+            String name = column.group(1);
+            String value = skewed.getOrDefault(name, fewValues(column.group(2), values.size()));
+            values.add(sought.containsKey(name)
+                    ? "if(other % " + (name.endsWith("Hash") ? 7 : 100_003) + " = 0, " + sought.get(name) + ", " + value
+                            + ")"
+                    : value);
+        }
+        return List.of(create, "INSERT INTO hits SELECT " + String.join(", ", values) + " FROM ("
+                + Scripts.lines("web-sources.sql", rowCount).getFirst() + ")");
+    }
+
+    private static String fewValues(String type, int position) {
+        return switch (type) {
+            case "TIMESTAMP" -> "seen";
+            case "TEXT", "VARCHAR", "CHAR" -> "if(visitor % " + (position + 9) + " = 0, words[1 + other % 17], '')";
+            default -> "visitor % " + (position + 2);
+        };
+    }
+
+    /** The query with all ties broken, and with averages of floats, since ClickHouse lets the sum of an integer average overflow. */
+    static String settled(String sql, int columnCount) {
+        String positions = IntStream.rangeClosed(1, columnCount)
+                .mapToObj(Integer::toString)
+                .collect(Collectors.joining(", "));
+        int end = sql.contains(" LIMIT ") ? sql.lastIndexOf(" LIMIT ") : sql.length();
+        return (sql.substring(0, end) + (sql.contains(" ORDER BY ") ? ", " : " ORDER BY ") + positions
+                + sql.substring(end))
+                .replaceAll("AVG\\((\\w+)\\)", "AVG(toFloat64($1))");
+    }
+}

@@ -1,0 +1,31 @@
+package io.millrace.jmh.query;
+
+import io.millrace.deploy.cli.Tool;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** The command {@code ./jmh/queries}: what dashboards ask of a table of events, in Millrace and in ClickHouse. */
+public final class Queries {
+    private static final double MOST_RATIO = 2;
+
+    private Queries() {}
+
+    @Command(name = "./jmh/queries", description = """
+            Fills the same table in a new node and in ClickHouse 26.7, and times twelve queries in
+            both, in turn. Prints the best time of each, and their ratio, with 10 ms added to both.
+            The exit status is 1 if the answers differ, if the geometric mean of the ratios is over
+            1.2, or if one is over 2. It takes a minute or two, and needs Node.js with npm. The first
+            run installs ClickHouse (550 MB). Without --heap the start script chooses the heap.
+            """)
+    private static final class Options {
+        @Mixin
+        final SideBySide.Options both = new SideBySide.Options();
+    }
+
+    public static void main(String[] args) {
+        Tool.exit(new Options(), args, options -> SideBySide.run(options.both,
+                Scripts.lines("hits.sql", options.both.rowCount),
+                Scripts.lines("queries.sql").stream().map(sql -> new SideBySide.Query(sql, sql)).toList(),
+                (sql, _) -> sql, MOST_RATIO));
+    }
+}

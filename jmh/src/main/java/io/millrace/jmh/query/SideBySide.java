@@ -1,0 +1,103 @@
+package io.millrace.jmh.query;
+
+import io.millrace.api.terminal.TextTable;
+import io.millrace.api.terminal.Within;
+import io.millrace.deploy.cli.Tool;
+import io.millrace.jmh.measure.NodeOptions;
+import io.millrace.jmh.measure.Numbers;
+import io.millrace.jmh.measure.Scratch;
+import io.millrace.jmh.measure.Teardown;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The same table and queries in a new node and in ClickHouse. */
+final class SideBySide {
+    private static final double MOST_MEAN_RATIO = 1.2;
+
+    /** The options that all such commands have. */
+    static final class Options {
+        @Option(names = "--rows", paramLabel = "N", description = "in the table")
+        @Within(least = 1, most = 100_000_000)
+        int rowCount = 10_000_000;
+        @Option(names = "--rounds", paramLabel = "N", description = "runs of each query")
+        @Within(least = 1, most = 1000)
+        int rounds = 3;
+        @Mixin
+        final NodeOptions node = new NodeOptions(null);
+    }
+
+    record Query(String title, String sql) {}
+
+    /** Gives a query that has only one right answer, and so can be compared. */
+    interface Settling {
+        String settled(String sql, int columnCount);
+    }
+
+    private SideBySide() {}
+
+    /**
+     * Prints the times.
+     *
+     * @param fill statements that make the table
+     * @param mostRatio the target for the slowest query
+     * @return the exit status
+     */
+    static int run(Options options, List<String> fill, List<Query> queries, Settling settling, double mostRatio)
+            throws IOException, InterruptedException {
+        try (Teardown teardown = new Teardown()) {
+            Scratch scratch = teardown.add(Scratch.of(options.node.keep));
+            Server theirs = Server.startClickHouse(scratch, teardown);
+            Server ours = Server.startNode(options.node, scratch, teardown);
+            System.err.println("filling the table in Millrace");
+            ours.run(fill);
+            System.err.println("filling the table in ClickHouse");
+            theirs.run(fill);
+            System.err.println("waiting for merges");
+            Server.awaitMerges(List.of(ours, theirs));
+            List<Race> races = new ArrayList<>();
+            for (Query query : queries) {
+                System.err.println(query.title());
+                races.add(Race.of(ours, query.sql(), theirs, query.sql(), options.rounds));
+            }
+            boolean isMet = report(queries, races, mostRatio);
+            // Afterwards, so that it warms nothing up.
+            for (int i = 0; i < queries.size(); i++) {
+                compare(queries.get(i).sql(), races.get(i), settling, ours, theirs);
+            }
+            System.out.println("The answers agree.");
+            return isMet ? Tool.OK : Tool.FAILED;
+        }
+    }
+
+    private static void compare(String sql, Race race, Settling settling, Server ours, Server theirs)
+            throws IOException, InterruptedException {
+        if (!race.answer().agreesWith(race.otherAnswer())) {
+            String firstRow = (race.otherAnswer().rows() + race.answer().rows()).lines().findFirst().orElse("");
+            String settled = settling.settled(sql, firstRow.split("\t", -1).length);
+            ours.ask(settled).demandAgreement(theirs.ask(settled), settled);
+        }
+    }
+
+    private static boolean report(List<Query> queries, List<Race> races, double mostRatio) {
+        TextTable table = TextTable.markdown(List.of("query", "first ms", "best ms", "ClickHouse ms", "ratio"));
+        for (int i = 0; i < races.size(); i++) {
+            Race race = races.get(i);
+            table.row(List.of(queries.get(i).title(), Numbers.whole(race.firstMs()), Numbers.whole(race.bestMs()),
+                    Numbers.whole(race.otherBestMs()), Numbers.decimal(race.paddedRatio())));
+        }
+        table.print(System.out);
+        double mean = Math
+                .exp(races.stream().mapToDouble(race -> Math.log(race.paddedRatio())).average().orElseThrow());
+        double worst = races.stream().mapToDouble(Race::paddedRatio).max().orElseThrow();
+        System.out.println(
+                "Geometric mean " + verdict(mean, MOST_MEAN_RATIO) + ". Worst " + verdict(worst, mostRatio) + ".");
+        return mean <= MOST_MEAN_RATIO && worst <= mostRatio;
+    }
+
+    private static String verdict(double ratio, double most) {
+        return Numbers.decimal(ratio) + " (target " + most + (ratio <= most ? ")" : ", missed)");
+    }
+}

@@ -1,0 +1,5 @@
+/** The speed of queries: beside ClickHouse, on more threads, in a small heap, and beside ingestion. */
+@NullMarked
+package io.millrace.jmh.query;
+
+import org.jspecify.annotations.NullMarked;
