@@ -44,8 +44,8 @@ public final class ArithmeticFunctions implements FunctionFamily {
         operator(r, "bitAnd", (a, c) -> bits("bitAnd", a, (x, y) -> x & y));
         operator(r, "bitOr", (a, c) -> bits("bitOr", a, (x, y) -> x | y));
         operator(r, "bitXor", (a, c) -> bits("bitXor", a, (x, y) -> x ^ y));
-        operator(r, "bitShiftLeft", (a, c) -> shift("bitShiftLeft", a, (x, y) -> y >= 64 ? 0 : x << y));
-        operator(r, "bitShiftRight", (a, c) -> shift("bitShiftRight", a, (x, y) -> y >= 64 ? 0 : x >> y));
+        operator(r, "bitShiftLeft", (a, c) -> shift("bitShiftLeft", a, true));
+        operator(r, "bitShiftRight", (a, c) -> shift("bitShiftRight", a, false));
         r.add("bitTest", (a, c) -> bitTest(a));
         r.add("bitNot", (a, c) -> {
             Signatures.count("bitNot", a, 1);
@@ -198,11 +198,14 @@ public final class ArithmeticFunctions implements FunctionFamily {
         return longs(NumberRules.bitwise(left, right), a, operator);
     }
 
-    private static Resolved shift(String name, List<Argument> a, LongBinaryOperator operator) {
+    private static Resolved shift(String name, List<Argument> a, boolean isLeft) {
         Signatures.count(name, a, 2);
         Signatures.integer(name, a, 0);
         Signatures.integer(name, a, 1);
-        return longs(a.get(0).type(), a, operator);
+        DataType type = a.getFirst().type();
+        int bits = TypeTraits.widthBytes(type) * 8;
+        boolean isSigned = TypeTraits.isSigned(type);
+        return longs(type, a, (x, by) -> by < 0 || by >= bits ? 0 : isLeft ? x << by : isSigned ? x >> by : x >>> by);
     }
 
     private static Resolved bitTest(List<Argument> a) {

@@ -15,6 +15,7 @@ import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -84,11 +85,9 @@ public final class MathFunctions implements FunctionFamily {
         r.add("roundToExp2", (a, c) -> {
             Signatures.count("roundToExp2", a, 1);
             Signatures.integer("roundToExp2", a, 0);
+            boolean isSigned = TypeTraits.isSigned(a.getFirst().type());
             return ArithmeticFunctions.longs(a.getFirst().type(), a,
-                    (x, y) -> x == 0 ? 0
-                            : x < 0 ? -Long.highestOneBit(-x)
-                                    : Long
-                                            .highestOneBit(x));
+                    (x, y) -> isSigned && x < 0 ? -Long.highestOneBit(-x) : Long.highestOneBit(x));
         });
     }
 
@@ -174,7 +173,7 @@ public final class MathFunctions implements FunctionFamily {
             long unit = Integers.powerOfTen(-Math.max(-18, scale));
             return new Resolved(number, (columns, n) -> {
                 LongInput in = LongInput.of(columns[0], number);
-                return Kernels.longs(number, n, row -> roundLong(in.at(row), unit, mode));
+                return Kernels.longs(number, n, row -> roundLong(in.at(row), number.isSigned(), unit, mode));
             });
         }
         double factor = Math.pow(10, Math.abs(scale));
@@ -199,14 +198,15 @@ public final class MathFunctions implements FunctionFamily {
         });
     }
 
-    private static long roundLong(long v, long unit, RoundingMode mode) {
-        long floor = Math.floorDiv(v, unit) * unit;
-        long rest = v - floor;
+    private static long roundLong(long v, boolean isSigned, long unit, RoundingMode mode) {
+        long rest = isSigned ? Math.floorMod(v, unit) : Long.remainderUnsigned(v, unit);
+        long floor = v - rest;
+        boolean isNegative = isSigned && v < 0;
         return switch (mode) {
             case FLOOR -> floor;
             case CEILING -> rest == 0 ? floor : floor + unit;
-            case DOWN -> v < 0 && rest != 0 ? floor + unit : floor;
-            default -> rest * 2 > unit || rest * 2 == unit && (v >= 0) ? floor + unit : floor;
+            case DOWN -> isNegative && rest != 0 ? floor + unit : floor;
+            default -> rest * 2 > unit || rest * 2 == unit && !isNegative ? floor + unit : floor;
         };
     }
 }
