@@ -41,12 +41,17 @@ public abstract class Accumulator {
     }
 
     /** {@link #mergeAll}, with the groups reserved. An override takes no lock, and must leave {@code other} as it is. */
-    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count) {
-        synchronized (other) { // some arrange their states, or use a scratch array, when they are merged from
+    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
+        synchronized (other.isUnchangedByMergingFrom() ? this : other) { // nobody else wants this one
             for (int i = 0; i < count; i++) {
                 merge(groups[i], other, otherGroups[i]);
             }
         }
+    }
+
+    /** Some arrange their states, or use a scratch array, when they are merged from. Threads then take turns. */
+    protected boolean isUnchangedByMergingFrom() {
+        return false;
     }
 
     /** Merges a state of another accumulator of the same function into {@code group}. Both groups are reserved. */
@@ -93,10 +98,14 @@ public abstract class Accumulator {
      */
     public final void add(Column[] arguments, int[] groups, int rowCount, int groupCount) {
         reserve(groupCount);
-        addRows(allPrepared(arguments), groups, rowCount, groupCount);
+        if (groupCount == 1) {
+            addRowsToGroup(allPrepared(arguments), 0, rowCount);
+        } else {
+            addRows(allPrepared(arguments), groups, rowCount, groupCount);
+        }
     }
 
-    /** As {@link #add} for rows that are all of one group, with the same result. */
+    /** As {@link #add} for rows that are all of one group. Floats may be added in another order. */
     public final void addToGroup(Column[] arguments, int group, int rowCount) {
         reserve(group + 1);
         addRowsToGroup(allPrepared(arguments), group, rowCount);
@@ -116,13 +125,13 @@ public abstract class Accumulator {
      */
     public final void mergeAll(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
         reserve(groupCount);
-        mergeGroups(other, otherGroups, groups, count);
+        mergeGroups(other, otherGroups, groups, count, groupCount);
     }
 
     /** Merges each row of a column of states into its group. */
     public final void addStates(Column states, int[] groups, int rowCount, int groupCount) {
         reserve(groupCount);
-        StringInput rows = StringInput.of(states);
+        StringInput rows = StringInput.of(ColumnShapes.withoutDictionary(states));
         StateInput in = new StateInput();
         try {
             for (int row = 0; row < rowCount; row++) {

@@ -37,6 +37,14 @@ public final class DerivedAccumulator extends Accumulator {
     }
 
     @Override
+    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
+        for (int i = 0; i < sources.size(); i++) {
+            sources.get(i)
+                    .mergeAll(((DerivedAccumulator) other).sources.get(i), otherGroups, groups, count, groupCount);
+        }
+    }
+
+    @Override
     public void write(int group, ByteSink out) {
         if (hasOwnMark) {
             StateBytes.putOwnMark(out);

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * range, as flags, dates and sorted columns are. Rows of one code have one key, so only the first of them is looked up, and the others
  * find its number in an array. Used once, by one thread.
  */
-final class DenseCodes {
+public final class DenseCodes {
     private static final int MIN_ROWS = 64;
     /** A wide range shows in the first rows. */
     private static final int SAMPLE_ROWS = 16;
-    /** Codes per row, where they save the hashing of strings. Else there are fewer codes than rows. */
-    private static final int CODES_PER_STRING_ROW = 8;
+    /** Codes per row, where a lookup is dear, as that of a string is. Else there are fewer codes than rows. */
+    private static final int CODES_PER_DEAR_ROW = 8;
     private static final int MAX_CODES = 1 << 18;
     private static final int RUN_ROWS = 256;
 
@@ -34,12 +34,18 @@ final class DenseCodes {
         this.codeCount = codeCount;
     }
 
+    /** The first row of each code, ascending: any other row repeats one of these. Null if the rows may have too many values. */
+    public static int @Nullable [] withoutRepeats(Column[] columns, int rowCount) {
+        DenseCodes codes = of(columns, rowCount, true);
+        return codes == null ? null : codes.firstRows();
+    }
+
     /** Null if the keys may have too many values. */
-    static @Nullable DenseCodes of(Column[] columns, int rowCount, boolean hasStrings) {
+    static @Nullable DenseCodes of(Column[] columns, int rowCount, boolean areLookupsDear) {
         if (rowCount < MIN_ROWS) {
             return null;
         }
-        int limit = (int) Math.min(MAX_CODES, (long) rowCount * (hasStrings ? CODES_PER_STRING_ROW : 1));
+        int limit = (int) Math.min(MAX_CODES, (long) rowCount * (areLookupsDear ? CODES_PER_DEAR_ROW : 1));
         IntegerRange[] ranges = ranges(columns, SAMPLE_ROWS, limit) == null ? null : ranges(columns, rowCount, limit);
         if (ranges == null) {
             return null;

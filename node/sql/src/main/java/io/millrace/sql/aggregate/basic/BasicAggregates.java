@@ -81,7 +81,7 @@ public final class BasicAggregates {
             return use.function(result, () -> new WideSum(type, result, checksOverflow));
         }
         return use.function(result, () -> NumberRules.isFloating(type) ? new DoubleSum(type, result)
-                : new IntegerFold(type, result, Long::sum, 0));
+                : new IntegerSum(type, result));
     }
 
     private static AggregateFunction sumCount(AggregateUse use) {

@@ -3,18 +3,21 @@ package io.millrace.sql.aggregate.basic;
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.state.OrderedLongs;
 import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.sql.bulk.IntegerRange;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.Shape;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
 import java.util.Arrays;
-import java.util.function.IntToLongFunction;
 
 /** min, max, any and anyLast of integers and floats of up to 8 bytes. NaN is the least or greatest only if there is nothing else. */
 final class ChosenNumber extends Accumulator {
     private final DataType type;
     private final OrderedLongs numbers;
     private final ValueChoice choice;
+    private final boolean isInteger;
+    /** Without a value, the key that every other replaces. */
     private long[] keys = new long[0];
     private boolean[] hasValue = new boolean[0];
 
@@ -22,11 +25,13 @@ final class ChosenNumber extends Accumulator {
         this.type = type;
         this.numbers = new OrderedLongs(type);
         this.choice = choice;
+        this.isInteger = type.shape() instanceof Shape.OfInteger;
     }
 
     @Override
     protected void resize(int capacity) {
         keys = Arrays.copyOf(keys, capacity);
+        Arrays.fill(keys, hasValue.length, capacity, choice == ValueChoice.LEAST ? Long.MAX_VALUE : Long.MIN_VALUE);
         hasValue = Arrays.copyOf(hasValue, capacity);
     }
 
@@ -48,9 +53,50 @@ final class ChosenNumber extends Accumulator {
 
     @Override
     protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
-        IntToLongFunction in = numbers.of(arguments[0]);
-        for (int i = 0; i < rowCount; i++) {
-            offer(groups[i], in.applyAsLong(i));
+        long[] rows = numbers.keysOf(arguments[0], rowCount);
+        if (choice == ValueChoice.LEAST) {
+            keepLeast(rows, groups);
+        } else if (choice == ValueChoice.GREATEST && isInteger) {
+            keepGreatest(rows, groups);
+        } else {
+            for (int i = 0; i < rowCount; i++) {
+                offer(groups[i], rows[i]);
+            }
+        }
+    }
+
+    private void keepLeast(long[] rows, int[] groups) {
+        for (int i = 0; i < rows.length; i++) {
+            keys[groups[i]] = Math.min(keys[groups[i]], rows[i]);
+            hasValue[groups[i]] = true;
+        }
+    }
+
+    private void keepGreatest(long[] rows, int[] groups) {
+        for (int i = 0; i < rows.length; i++) {
+            keys[groups[i]] = Math.max(keys[groups[i]], rows[i]);
+            hasValue[groups[i]] = true;
+        }
+    }
+
+    @Override
+    protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
+        if (rowCount == 0) {
+            return;
+        }
+        if (!choice.compares()) {
+            int row = choice == ValueChoice.FIRST ? 0 : rowCount - 1;
+            offer(group, numbers.keysOf(arguments[0].slice(row, row + 1), 1)[0]);
+        } else if (isInteger) {
+            IntegerRange range = IntegerRange.of(arguments[0], type.shape().isSigned(), rowCount);
+            offer(group, numbers.keyOf(choice == ValueChoice.LEAST ? range.least() : range.greatest()));
+        } else {
+            long[] rows = numbers.keysOf(arguments[0], rowCount);
+            long best = rows[0];
+            for (long key : rows) {
+                best = replaces(key, best) ? key : best;
+            }
+            offer(group, best);
         }
     }
 
@@ -59,6 +105,13 @@ final class ChosenNumber extends Accumulator {
         ChosenNumber that = (ChosenNumber) other;
         if (that.hasValue[otherGroup]) {
             offer(group, that.keys[otherGroup]);
+        }
+    }
+
+    @Override
+    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
+        for (int i = 0; i < count; i++) {
+            merge(groups[i], other, otherGroups[i]);
         }
     }
 

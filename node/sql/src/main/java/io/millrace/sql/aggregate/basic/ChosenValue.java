@@ -1,8 +1,13 @@
 package io.millrace.sql.aggregate.basic;
 
 import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.aggregate.state.OrderedLongs;
 import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.Shape;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.RowComparator;
 import java.util.List;
@@ -29,31 +34,83 @@ final class ChosenValue extends Accumulator {
         }
     }
 
+    /** Few rows are kept, so strings stay constant or coded. */
+    @Override
+    protected Column prepared(Column argument) {
+        return Cells.plain(argument) instanceof StringColumn && !keys.type().isNullable() ? argument
+                : super.prepared(argument);
+    }
+
     @Override
     protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
-        Column key = arguments[arguments.length - 1];
-        RowComparator order = choice.compares() ? RowComparator.of(keys.type(), key, key) : (a, b) -> 0;
         int[] touched = new int[Math.min(rowCount, groupCount)];
-        int touchedCount = 0;
-        for (int row = 0; row < rowCount; row++) {
-            int g = groups[row];
-            if (best[g] == 0) {
-                touched[touchedCount++] = g;
-                best[g] = row + 1;
-            } else if (choice.replaces(order.compare(row, best[g] - 1))) {
-                best[g] = row + 1;
-            }
-        }
+        Column key = arguments[arguments.length - 1];
+        int touchedCount = !choice.compares() ? chooseByPlace(groups, rowCount, touched)
+                : keys.type().shape() instanceof Shape.OfInteger
+                        ? chooseByNumber(new OrderedLongs(keys.type()).keysOf(key, rowCount), groups, touched)
+                        : chooseByOrder(RowComparator.of(keys.type(), key, key), groups, rowCount, touched);
         for (int i = 0; i < touchedCount; i++) {
             int g = touched[i];
             if (choice != ValueChoice.FIRST || !keys.has(g)) {
                 for (int c = 0; c < columns.length; c++) {
-                    columns[c].propose(arguments[c], best[g] - 1);
+                    propose(columns[c], arguments[c], best[g] - 1);
                 }
                 decide(g);
             }
             best[g] = 0;
         }
+    }
+
+    private static void propose(GroupValues values, Column column, int row) {
+        if (column instanceof NullableColumn) {
+            values.propose(column, row);
+        } else {
+            values.propose(Cells.plain(column), Cells.plainRow(column, row));
+        }
+    }
+
+    /** Each of these three fills in {@link #best}, lists the groups that have rows, and returns their count. */
+    private int chooseByPlace(int[] groups, int rowCount, int[] touched) {
+        int count = 0;
+        for (int row = 0; row < rowCount; row++) {
+            int g = groups[row];
+            if (best[g] == 0) {
+                touched[count++] = g;
+                best[g] = row + 1;
+            } else if (choice == ValueChoice.LAST) {
+                best[g] = row + 1;
+            }
+        }
+        return count;
+    }
+
+    private int chooseByNumber(long[] numbers, int[] groups, int[] touched) {
+        long reverse = choice == ValueChoice.LEAST ? 0 : -1;
+        int count = 0;
+        for (int row = 0; row < numbers.length; row++) {
+            int g = groups[row];
+            if (best[g] == 0) {
+                touched[count++] = g;
+                best[g] = row + 1;
+            } else if ((numbers[row] ^ reverse) < (numbers[best[g] - 1] ^ reverse)) {
+                best[g] = row + 1;
+            }
+        }
+        return count;
+    }
+
+    private int chooseByOrder(RowComparator order, int[] groups, int rowCount, int[] touched) {
+        int count = 0;
+        for (int row = 0; row < rowCount; row++) {
+            int g = groups[row];
+            if (best[g] == 0) {
+                touched[count++] = g;
+                best[g] = row + 1;
+            } else if (choice.replaces(order.compare(row, best[g] - 1))) {
+                best[g] = row + 1;
+            }
+        }
+        return count;
     }
 
     private void decide(int group) {
@@ -73,6 +130,11 @@ final class ChosenValue extends Accumulator {
             }
             decide(group);
         }
+    }
+
+    @Override
+    protected boolean isUnchangedByMergingFrom() {
+        return true;
     }
 
     @Override

@@ -31,18 +31,27 @@ final class DoubleSum extends Accumulator {
     @Override
     protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
         DoubleInput in = DoubleInput.of(arguments[0], type);
-        if (groupCount == 1) {
-            sums[0] += FloatSum.of(in, rowCount);
-            return;
-        }
         for (int i = 0; i < rowCount; i++) {
             sums[groups[i]] += in.at(i);
         }
     }
 
     @Override
+    protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
+        sums[group] += FloatSum.of(DoubleInput.of(arguments[0], type), rowCount);
+    }
+
+    @Override
     public void merge(int group, Accumulator other, int otherGroup) {
         sums[group] += ((DoubleSum) other).sums[otherGroup];
+    }
+
+    @Override
+    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
+        double[] theirs = ((DoubleSum) other).sums;
+        for (int i = 0; i < count; i++) {
+            sums[groups[i]] += theirs[otherGroups[i]];
+        }
     }
 
     @Override

@@ -35,8 +35,14 @@ final class ExactAverage extends Accumulator {
 
     @Override
     protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
-        sums.add(arguments[0], groups, rowCount);
+        sums.add(arguments[0], groups, rowCount, groupCount);
         counts.add(arguments, groups, rowCount, groupCount);
+    }
+
+    @Override
+    protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
+        sums.addToGroup(arguments[0], group, rowCount);
+        counts.addRowsToGroup(arguments, group, rowCount);
     }
 
     @Override
@@ -44,6 +50,13 @@ final class ExactAverage extends Accumulator {
         ExactAverage that = (ExactAverage) other;
         sums.merge(group, that.sums, otherGroup);
         counts.merge(group, that.counts, otherGroup);
+    }
+
+    @Override
+    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
+        ExactAverage that = (ExactAverage) other;
+        sums.mergeAll(that.sums, otherGroups, groups, count);
+        counts.mergeAll(that.counts, otherGroups, groups, count, groupCount);
     }
 
     @Override
@@ -63,7 +76,9 @@ final class ExactAverage extends Accumulator {
         if (!TimeType.isTime(type) && !(type instanceof TimeOfDayType)) {
             double one = Math.pow(10, type.scale());
             double[] out = new double[groupCount];
-            Arrays.setAll(out, g -> sums.sum(g).doubleValue() / one / counts.count(g));
+            for (int g = 0; g < groupCount; g++) {
+                out[g] = sums.toDouble(g) / one / counts.count(g);
+            }
             return ColumnShapes.ofDoubles(NumberType.FLOAT64, out, groupCount);
         }
         long[] out = new long[groupCount];

@@ -4,6 +4,7 @@ import io.millrace.sql.aggregate.state.StateInput;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.FixedBytesColumn;
+import io.millrace.values.column.LongColumn;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.LongInput;
 import java.math.BigInteger;
@@ -29,13 +30,18 @@ final class ExactSums {
         words = Arrays.copyOf(words, Allowance.arrayLength((long) capacity * wordCount, Long.BYTES));
     }
 
-    void add(Column column, int[] groups, int rowCount) {
+    void add(Column column, int[] groups, int rowCount, int groupCount) {
         if (column instanceof FixedBytesColumn wide) {
-            int top = wide.width() / Long.BYTES - 1;
             for (int i = 0; i < rowCount; i++) {
-                for (int w = 0; w <= top; w++) {
-                    addWord(groups[i], w, wide.wordAt(i, w), isSigned && w == top);
-                }
+                addWide(groups[i], wide, i);
+            }
+            return;
+        }
+        if (!(column instanceof LongColumn) && groupCount <= rowCount / 4) {
+            long[] sums = new long[groupCount]; // of narrow integers, which cannot overflow in one batch
+            IntegerSum.addByGroup(column, isSigned, groups, rowCount, sums);
+            for (int g = 0; g < groupCount; g++) {
+                addWord(g, 0, sums[g], true);
             }
             return;
         }
@@ -52,6 +58,40 @@ final class ExactSums {
         }
         for (int i = 0; i < rowCount; i++) {
             addWord(groups[i], 0, in.at(i), isSigned);
+        }
+    }
+
+    void addToGroup(Column column, int group, int rowCount) {
+        switch (column) {
+            case FixedBytesColumn wide -> {
+                for (int i = 0; i < rowCount; i++) {
+                    addWide(group, wide, i);
+                }
+            }
+            case LongColumn c -> addHalves(c.values(), c.offset(), c.offset() + rowCount, group);
+            default -> addWord(group, 0, IntegerSum.total(column, isSigned, rowCount), true);
+        }
+    }
+
+    /** The sums of the low and of the high halves cannot overflow, so the loop has no carry and is vectorized. */
+    private void addHalves(long[] values, int from, int end, int group) {
+        long flip = isSigned ? Long.MIN_VALUE : 0; // adds 2^31 to each high half, which makes it unsigned
+        long low = 0;
+        long high = 0;
+        for (int i = from; i < end; i++) {
+            low += values[i] & 0xFFFF_FFFFL;
+            high += (values[i] ^ flip) >>> 32;
+        }
+        high -= (flip >>> 32) * (end - from);
+        addWord(group, 0, low, false);
+        addWord(group, 0, high << 32, false);
+        addWord(group, 1, high >> 32, true);
+    }
+
+    private void addWide(int group, FixedBytesColumn wide, int row) {
+        int top = wide.width() / Long.BYTES - 1;
+        for (int w = 0; w <= top; w++) {
+            addWord(group, w, wide.wordAt(row, w), isSigned && w == top);
         }
     }
 
@@ -77,6 +117,21 @@ final class ExactSums {
         }
     }
 
+    void mergeAll(ExactSums other, int[] otherGroups, int[] groups, int count) {
+        if (wordCount > 2) {
+            for (int i = 0; i < count; i++) {
+                merge(groups[i], other, otherGroups[i]);
+            }
+            return;
+        }
+        for (int i = 0; i < count; i++) {
+            int at = groups[i] * 2;
+            int from = otherGroups[i] * 2;
+            long carry = addAt(at, other.words[from]);
+            words[at + 1] += other.words[from + 1] + carry;
+        }
+    }
+
     /** A sum that does not fit wraps around, as in ClickHouse. */
     void write(int group, ByteSink out) {
         for (int w = 0; w < wordCount - 1; w++) {
@@ -99,6 +154,10 @@ final class ExactSums {
             }
         }
         return true;
+    }
+
+    double toDouble(int group) {
+        return fits(group, 1) ? (double) words[group * wordCount] : sum(group).doubleValue();
     }
 
     BigInteger sum(int group) {

@@ -43,8 +43,6 @@ final class FloatAverage extends Accumulator {
             for (int i = 0; i < rowCount; i++) {
                 take(groups[i], in.at(i) * weight.at(i), weight.at(i));
             }
-        } else if (groupCount == 1) {
-            take(0, FloatSum.of(in, rowCount), rowCount);
         } else {
             for (int i = 0; i < rowCount; i++) {
                 take(groups[i], in.at(i), 1);
@@ -53,9 +51,25 @@ final class FloatAverage extends Accumulator {
     }
 
     @Override
+    protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
+        if (isWeighted) {
+            super.addRowsToGroup(arguments, group, rowCount);
+        } else {
+            take(group, FloatSum.of(DoubleInput.of(arguments[0], types.getFirst()), rowCount), rowCount);
+        }
+    }
+
+    @Override
     public void merge(int group, Accumulator other, int otherGroup) {
         FloatAverage that = (FloatAverage) other;
         take(group, that.sums[otherGroup], that.weights[otherGroup]);
+    }
+
+    @Override
+    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
+        for (int i = 0; i < count; i++) {
+            merge(groups[i], other, otherGroups[i]);
+        }
     }
 
     @Override

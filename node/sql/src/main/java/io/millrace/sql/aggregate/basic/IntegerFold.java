@@ -11,7 +11,7 @@ import io.millrace.values.type.LongInput;
 import java.util.Arrays;
 import java.util.function.LongBinaryOperator;
 
-/** Folds integers by an operator. Wide integers are folded word by word, which is right for bit operations only. */
+/** Folds integers by an operator on bits. Wide integers are folded word by word. */
 final class IntegerFold extends Accumulator {
     private final DataType type;
     private final DataType result;
@@ -70,6 +70,11 @@ final class IntegerFold extends Accumulator {
         for (int w = 0; w < wordCount; w++) {
             fold(group * wordCount + w, ((IntegerFold) other).words[otherGroup * wordCount + w]);
         }
+    }
+
+    @Override
+    protected boolean isUnchangedByMergingFrom() {
+        return true;
     }
 
     @Override

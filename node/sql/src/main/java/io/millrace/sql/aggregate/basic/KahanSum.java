@@ -49,6 +49,11 @@ final class KahanSum extends Accumulator {
     }
 
     @Override
+    protected boolean isUnchangedByMergingFrom() {
+        return true;
+    }
+
+    @Override
     public void write(int group, ByteSink out) {
         StateBytes.putFloating(out, sums[group], 8);
         StateBytes.putFloating(out, excesses[group], 8);

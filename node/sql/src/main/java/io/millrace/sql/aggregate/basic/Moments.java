@@ -113,6 +113,11 @@ final class Moments extends Accumulator {
     }
 
     @Override
+    protected boolean isUnchangedByMergingFrom() {
+        return true;
+    }
+
+    @Override
     public void write(int group, ByteSink out) {
         Arrays.fill(fromZero, 0);
         addMoved(fromZero, 0, sums, group * PLACES);

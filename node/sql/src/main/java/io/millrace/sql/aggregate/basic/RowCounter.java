@@ -18,19 +18,33 @@ final class RowCounter extends Accumulator {
     }
 
     @Override
+    protected Column prepared(Column argument) {
+        return argument;
+    }
+
+    @Override
     protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
-        if (groupCount == 1) {
-            counts[0] += rowCount;
-            return;
-        }
         for (int i = 0; i < rowCount; i++) {
             counts[groups[i]]++;
         }
     }
 
     @Override
+    protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
+        counts[group] += rowCount;
+    }
+
+    @Override
     public void merge(int group, Accumulator other, int otherGroup) {
         counts[group] += ((RowCounter) other).counts[otherGroup];
+    }
+
+    @Override
+    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
+        long[] theirs = ((RowCounter) other).counts;
+        for (int i = 0; i < count; i++) {
+            counts[groups[i]] += theirs[otherGroups[i]];
+        }
     }
 
     @Override

@@ -28,12 +28,22 @@ final class WideSum extends Accumulator {
 
     @Override
     protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
-        sums.add(arguments[0], groups, rowCount);
+        sums.add(arguments[0], groups, rowCount, groupCount);
+    }
+
+    @Override
+    protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
+        sums.addToGroup(arguments[0], group, rowCount);
     }
 
     @Override
     public void merge(int group, Accumulator other, int otherGroup) {
         sums.merge(group, ((WideSum) other).sums, otherGroup);
+    }
+
+    @Override
+    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
+        sums.mergeAll(((WideSum) other).sums, otherGroups, groups, count);
     }
 
     @Override

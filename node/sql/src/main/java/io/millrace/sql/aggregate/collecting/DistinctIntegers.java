@@ -17,7 +17,7 @@ import java.util.Optional;
  * Counts distinct integers, for a plain call. It takes a fraction of the memory of {@link UniqExact}, because it keeps no order. So its
  * bytes are never stored in a part.
  */
-final class DistinctIntegers extends Accumulator implements SlidingState.Source {
+final class DistinctIntegers extends DistinctCount implements SlidingState.Source {
     private static final int SET_BYTES = 48;
 
     private final DataType type;
@@ -44,7 +44,7 @@ final class DistinctIntegers extends Accumulator implements SlidingState.Source 
     }
 
     @Override
-    protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
+    void insertRows(Column[] arguments, int[] groups, int rowCount) {
         LongInput values = LongInput.of(arguments[0], false);
         for (int row = 0; row < rowCount; row++) {
             tableBytes += of(groups[row]).add(values.at(row));
@@ -53,7 +53,10 @@ final class DistinctIntegers extends Accumulator implements SlidingState.Source 
 
     @Override
     public void merge(int group, Accumulator other, int otherGroup) {
-        tableBytes += of(group).addAll(((DistinctIntegers) other).of(otherGroup));
+        IntegerSet theirs = ((DistinctIntegers) other).sets[otherGroup];
+        if (theirs != null) {
+            tableBytes += of(group).addAll(theirs);
+        }
     }
 
     @Override

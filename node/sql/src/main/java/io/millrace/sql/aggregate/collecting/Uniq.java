@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * Estimates the number of distinct rows by adaptive sampling: a group keeps the 32-bit hashes whose lowest {@code degree} bits are
  * zero, and raises its degree when they are too many. The state does not depend on the order of rows or merges.
  */
-final class Uniq extends Accumulator {
+final class Uniq extends DistinctCount {
     /** Of the function uniq. */
     static final int PRECISION = 17;
     private static final int[] NO_HASHES = {};
@@ -52,7 +52,7 @@ final class Uniq extends Accumulator {
     }
 
     @Override
-    protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
+    void insertRows(Column[] arguments, int[] groups, int rowCount) {
         IntToLongFunction in = keys.approximate(arguments);
         for (int row = 0; row < rowCount; row++) {
             insert(groups[row], (int) in.applyAsLong(row));

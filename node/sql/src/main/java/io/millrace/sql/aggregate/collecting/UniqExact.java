@@ -21,7 +21,7 @@ import java.util.Optional;
  * Counts distinct rows. A state has numbers and UUIDs as they are, and the SipHash-128 of all other rows. Hashing is slow, so it waits
  * until a state is needed, and then takes each distinct row once.
  */
-final class UniqExact extends Accumulator implements SlidingState.Source {
+final class UniqExact extends DistinctCount implements SlidingState.Source {
     private final List<DataType> types;
     private static final int HASH_BYTES = 16;
 
@@ -50,7 +50,7 @@ final class UniqExact extends Accumulator implements SlidingState.Source {
     }
 
     @Override
-    protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
+    void insertRows(Column[] arguments, int[] groups, int rowCount) {
         if (rows.isOwnKey() || rows.isOneString()) {
             GroupedSet set = rows.isOwnKey() ? keys : unhashed;
             for (int row = 0; row < rowCount; row++) {

@@ -45,6 +45,11 @@ final class Flagged extends Accumulator {
     }
 
     @Override
+    protected Column prepared(Column argument) {
+        return argument;
+    }
+
+    @Override
     protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
         for (int row = 0; place != Place.ALWAYS_SET && row < rowCount; row++) {
             hasRows[groups[row]] = true;
@@ -53,10 +58,25 @@ final class Flagged extends Accumulator {
     }
 
     @Override
+    protected void addRowsToGroup(Column[] arguments, int group, int rowCount) {
+        hasRows[group] |= rowCount > 0;
+        inner.addToGroup(arguments, group, rowCount);
+    }
+
+    @Override
     public void merge(int group, Accumulator other, int otherGroup) {
         Flagged that = (Flagged) other;
         hasRows[group] |= that.hasRows[otherGroup];
         inner.merge(group, that.inner, otherGroup);
+    }
+
+    @Override
+    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
+        Flagged that = (Flagged) other;
+        for (int i = 0; i < count; i++) {
+            hasRows[groups[i]] |= that.hasRows[otherGroups[i]];
+        }
+        inner.mergeAll(that.inner, otherGroups, groups, count, groupCount);
     }
 
     @Override

@@ -3,11 +3,12 @@ package io.millrace.sql.aggregate.combinator;
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.nothing.NothingType;
-import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Makes a function over Nullable arguments of one over plain arguments: it sees only the rows without a NULL. */
 public final class NullSkipping {
@@ -32,19 +33,30 @@ public final class NullSkipping {
 
     private static AggregateFunction skipping(AggregateFunction nested) {
         return SameStates.fedBy(nested, (inner, arguments, groups, rowCount, groupCount) -> {
-            byte[] wanted = new byte[rowCount];
-            Arrays.fill(wanted, (byte) 1);
+            byte[] wanted = null;
             Column[] plain = new Column[arguments.length];
             for (int c = 0; c < arguments.length; c++) {
                 byte[] nulls = ColumnShapes.nullMask(arguments[c]);
                 if (nulls != null) {
-                    for (int row = 0; row < rowCount; row++) {
-                        wanted[row] &= (byte) (1 - nulls[row]);
-                    }
+                    wanted = without(nulls, wanted, rowCount);
                 }
-                plain[c] = ColumnShapes.withoutNulls(arguments[c]);
+                plain[c] = arguments[c] instanceof DictionaryColumn d
+                        ? new DictionaryColumn(d.dictionary(), false, d.codes(), d.offset(), d.rowCount())
+                        : ColumnShapes.withoutNulls(arguments[c]);
             }
-            SameStates.addSome(inner, plain, groups, wanted, rowCount, groupCount);
+            if (wanted == null) {
+                inner.add(plain, groups, rowCount, groupCount);
+            } else {
+                SameStates.addSome(inner, plain, groups, wanted, rowCount, groupCount);
+            }
         });
+    }
+
+    /** Turns {@code nulls} into the rows that are still wanted. */
+    private static byte[] without(byte[] nulls, byte @Nullable [] wanted, int rowCount) {
+        for (int row = 0; row < rowCount; row++) {
+            nulls[row] = (byte) ((1 - nulls[row]) & (wanted == null ? 1 : wanted[row]));
+        }
+        return nulls;
     }
 }

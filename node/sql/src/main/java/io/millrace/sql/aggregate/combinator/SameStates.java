@@ -4,13 +4,14 @@ import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.state.StateInput;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.ColumnShapes;
 import java.util.Arrays;
 
 /** Has the states of another accumulator, but is fed or finished in another way: -If, -Array, -Merge, -State. */
 final class SameStates extends Accumulator {
-    /** Passes rows on. */
+    /** Passes rows on. An argument may be a dictionary. */
     interface Feed {
         void add(Accumulator inner, Column[] arguments, int[] groups, int rowCount, int groupCount);
     }
@@ -46,6 +47,10 @@ final class SameStates extends Accumulator {
         }
         Column[] some = new Column[arguments.length];
         Arrays.setAll(some, c -> arguments[c].gather(rows, count[0]));
+        if (groupCount == 1) {
+            inner.addToGroup(some, 0, count[0]);
+            return;
+        }
         int[] theirGroups = new int[count[0]];
         for (int i = 0; i < theirGroups.length; i++) {
             theirGroups[i] = groups[rows[i]];
@@ -59,6 +64,11 @@ final class SameStates extends Accumulator {
     }
 
     @Override
+    protected Column prepared(Column argument) {
+        return argument instanceof DictionaryColumn ? argument : super.prepared(argument);
+    }
+
+    @Override
     protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
         feed.add(inner, arguments, groups, rowCount, groupCount);
     }
@@ -66,6 +76,11 @@ final class SameStates extends Accumulator {
     @Override
     public void merge(int group, Accumulator other, int otherGroup) {
         inner.merge(group, ((SameStates) other).inner, otherGroup);
+    }
+
+    @Override
+    protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
+        inner.mergeAll(((SameStates) other).inner, otherGroups, groups, count, groupCount);
     }
 
     @Override

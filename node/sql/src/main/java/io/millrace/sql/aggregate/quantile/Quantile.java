@@ -3,6 +3,7 @@ package io.millrace.sql.aggregate.quantile;
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.SlidingState;
 import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.text.ByteSink;
@@ -47,6 +48,10 @@ final class Quantile extends Accumulator implements SlidingState.Source {
     @Override
     protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
         long[] words = numbers.wordsOf(arguments[0], rowCount);
+        if (numbers.wordCount() == 1 && groupCount > 1 && groupCount <= rowCount / 8) {
+            addSortedByGroup(words, groups, groupCount);
+            return;
+        }
         int row = 0;
         while (row < rowCount) {
             int from = row;
@@ -55,25 +60,60 @@ final class Quantile extends Accumulator implements SlidingState.Source {
             }
             if (row == from) {
                 row++;
-                continue;
-            }
-            KeptValues kept = of(groups[from]);
-            long before = kept.heldWords();
-            if (row == from + 1) {
-                kept.add(words, from);
             } else {
-                kept.addAll(words, from, row);
+                keep(groups[from], words, from, row);
             }
-            heldWords += kept.heldWords() - before;
         }
+    }
+
+    /** A counting sort, which keeps the order within a group. Each group then takes its values in one copy. */
+    private void addSortedByGroup(long[] words, int[] groups, int groupCount) {
+        int[] places = new int[groupCount + 1];
+        for (int row = 0; row < words.length; row++) {
+            places[groups[row] + 1] += numbers.counts(words, row) ? 1 : 0;
+        }
+        for (int g = 0; g < groupCount; g++) {
+            places[g + 1] += places[g];
+        }
+        long[] sorted = new long[Allowance.arrayLength(places[groupCount], Long.BYTES)];
+        for (int row = 0; row < words.length; row++) {
+            if (numbers.counts(words, row)) {
+                sorted[places[groups[row]]++] = words[row];
+            }
+        }
+        for (int g = 0, from = 0; g < groupCount; from = places[g++]) {
+            if (places[g] > from) {
+                keep(g, sorted, from, places[g]);
+            }
+        }
+    }
+
+    private void keep(int group, long[] words, int from, int endExclusive) {
+        KeptValues kept = of(group);
+        long before = kept.heldWords();
+        if (endExclusive == from + 1) {
+            kept.add(words, from);
+        } else {
+            kept.addAll(words, from, endExclusive);
+        }
+        heldWords += kept.heldWords() - before;
     }
 
     @Override
     public void merge(int group, Accumulator other, int otherGroup) {
+        KeptValues theirs = ((Quantile) other).values[otherGroup];
+        if (theirs == null) {
+            return;
+        }
         KeptValues kept = of(group);
         long before = kept.heldWords();
-        kept.merge(((Quantile) other).of(otherGroup));
+        kept.merge(theirs);
         heldWords += kept.heldWords() - before;
+    }
+
+    @Override
+    protected boolean isUnchangedByMergingFrom() {
+        return true;
     }
 
     @Override

@@ -61,6 +61,11 @@ public final class OrderedLongs {
         return keys;
     }
 
+    /** The key of an integer that is extended by its sign. */
+    public long keyOf(long integer) {
+        return integer ^ flip;
+    }
+
     /** Its own reverse. */
     private static long ordered(long bits) {
         return bits ^ ((bits >> 63) >>> 1);
