@@ -72,7 +72,7 @@ final class ArchitectureTest {
                     "source block", "seek stall", "consume produce"),
             new MavenModule("node/sql", "values formats", "grammar syntax json time bulk", "parser settings",
                     "function",
-                    "aggregate expression table", "spill", "window fill", "plan", "operator rule", "analysis",
+                    "aggregate expression table", "spill", "window fill", "plan", "join", "operator rule", "analysis",
                     "execution explain"),
             new MavenModule("node/database", "coordination values storage formats ingest sql",
                     "resource namedcollection", "meter session catalog", "deadletter activity", "ddl system", "table",

@@ -3,6 +3,7 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.SettingsNode;
@@ -51,6 +52,10 @@ interface RowRanges extends AutoCloseable {
                 open(node.input(), run).map(batch -> FilterOperator.filter(node, batch));
             case ProjectNode node when node.expressions().stream().noneMatch(Bound::isVolatile) ->
                 open(node.input(), run).map(batch -> ProjectOperator.project(node, batch));
+            case JoinNode node -> {
+                Operator join = run.join(node);
+                yield join instanceof HashJoin own ? own.asRanges() : new PulledRanges(join);
+            }
             case SettingsNode node -> open(node.input(), run.withSettings(node.settings()));
             default -> new PulledRanges(Operator.open(plan, run));
         };

@@ -47,7 +47,7 @@ public final class Run {
     }
 
     Operator join(JoinNode node) {
-        return subquery == null ? new HashJoin(node, this) : subquery.join(node, this);
+        return subquery == null ? new HashJoin(node, this, true) : subquery.join(node, this);
     }
 
     List<Batch> outerRows() {

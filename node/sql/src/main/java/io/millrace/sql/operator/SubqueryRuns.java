@@ -168,10 +168,10 @@ public final class SubqueryRuns implements Kernel {
     /** The operator of a join in the present run. If its right side is the same in all runs, that is read only once. */
     Operator join(JoinNode node, Run part) {
         if (!readsOuterRows(node.left()) || readsOuterRows(node.right())) {
-            return new HashJoin(node, part);
+            return new HashJoin(node, part, true);
         }
         HashJoin kept = keptJoins.get(node);
-        HashJoin join = kept == null ? new HashJoin(node, part) : kept.restarted();
+        HashJoin join = kept == null ? new HashJoin(node, part, false) : kept.restarted();
         keptJoins.put(node, join);
         return new Operator() {
             @Override

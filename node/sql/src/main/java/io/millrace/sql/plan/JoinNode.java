@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash join: the right side is read whole into memory, then the left side streams by (the other way round for RIGHT).
+ * A hash join: the right side is read whole, then the left side streams by (the other way round for RIGHT).
  *
  * @param leftKeys as many as {@code rightKeys}, of the same types; empty for CROSS
  * @param pairCondition what two rows must fulfil besides equal keys, over both sides' slots; null when that is all

@@ -36,6 +36,20 @@ public final class Workers {
     public interface PureTask<T> extends Supplier<T> {
         /** About the size of its input in memory. It limits how far tasks run ahead. */
         long inputBytes();
+
+        static <T> PureTask<T> of(long inputBytes, Supplier<T> work) {
+            return new PureTask<>() {
+                @Override
+                public long inputBytes() {
+                    return inputBytes;
+                }
+
+                @Override
+                public T get() {
+                    return work.get();
+                }
+            };
+        }
     }
 
     Workers(Crew crew, int threadCount, Allowance query) {

@@ -1,0 +1,40 @@
+package io.millrace.sql.join;
+
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.table.Workers;
+import io.millrace.values.column.Column;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The batches of pure tasks in their order, while later tasks run ahead. Owned by the thread that runs the query. */
+public final class BatchReader implements Workers.Results<Batch> {
+    private final Workers.Results<List<Batch>> results;
+    private final Deque<Batch> ready = new ArrayDeque<>();
+
+    public BatchReader(Supplier<@Nullable Supplier<List<Batch>>> tasks, Workers workers) {
+        results = workers.inOrder(() -> {
+            Supplier<List<Batch>> task = tasks.get();
+            return task == null ? null : Workers.PureTask.of(0, task);
+        }, batches -> batches.stream().flatMap(batch -> batch.columns().stream()).mapToLong(Column::sizeBytes).sum());
+    }
+
+    @Override
+    public @Nullable Batch next() {
+        while (ready.isEmpty()) {
+            List<Batch> more = results.next();
+            if (more == null) {
+                return null;
+            }
+            ready.addAll(more);
+        }
+        return ready.removeFirst();
+    }
+
+    @Override
+    public void close() {
+        results.close();
+    }
+}

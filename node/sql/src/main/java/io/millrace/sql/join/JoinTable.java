@@ -1,0 +1,151 @@
+package io.millrace.sql.join;
+
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.plan.AsofCondition;
+import io.millrace.sql.plan.JoinNode;
+import io.millrace.sql.table.Workers;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.Column;
+import io.millrace.values.type.RowComparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Rows of the held side, by key. Each row has a <i>place</i>, and those of one key have places in a run. Any thread may probe it. */
+final class JoinTable {
+    /** An entry of an index that is half full, and the numbers and places of a row. */
+    private static final int BYTES_PER_ROW = 40;
+
+    private final JoinShape shape;
+    /** If the join has rows without a match, one more row with the defaults for them. */
+    private final Batch rows;
+    private final int rowCount;
+    private final long rowsBytes;
+    private final JoinKeys keys;
+    /** Null if the number of a key is also its only row and place. */
+    private final @Nullable Buckets byKey;
+    /** By row for FULL, where threads only set them. By place for INNER_ANY, where the query's thread owns them. */
+    private final boolean[] used;
+    private final int maxRowsOfKey;
+
+    /** Empties the list. */
+    JoinTable(JoinShape shape, List<Batch> batches, Workers workers) {
+        this.shape = shape;
+        boolean hasDefaults = shape.kind().keepsUnmatched();
+        if (hasDefaults) {
+            batches.add(shape.held().defaults());
+        }
+        rows = shape.held().concat(batches);
+        rowCount = rows.rowCount() - (hasDefaults ? 1 : 0);
+        rowsBytes = JoinSide.sizeBytes(rows.columns());
+        int indexCount = JoinKeys.indexCountFor(rowCount, workers);
+        keys = new JoinKeys(shape.held().keyTypes(), indexCount);
+        int[] numbers = keys.add(shape.held().keys(rows), rowCount, workers);
+        AsofCondition asof = shape.asof();
+        if (asof != null) {
+            Column values = shape.held().asofValues(rows);
+            for (int row = 0; row < rowCount; row++) {
+                numbers[row] = ClosestRows.isUnordered(values, row) ? -1 : numbers[row];
+            }
+        }
+        Buckets buckets = asof == null && indexCount == 1 && keys.count() == rowCount ? null
+                : new Buckets(numbers, keys.count());
+        if (asof != null && buckets != null) {
+            ClosestRows.sort(asof, shape.held().asofValues(rows), buckets, keys.count(), workers);
+        }
+        byKey = buckets;
+        maxRowsOfKey = buckets == null ? 1 : IntStream.range(0, keys.count()).map(buckets::size).max().orElse(0);
+        used = new boolean[Allowance.arrayLength(
+                shape.kind() == JoinNode.Kind.FULL || shape.kind() == JoinNode.Kind.INNER_ANY ? rowCount : 0, 1)];
+    }
+
+    /** About the most that a table needs while it is built. Columns are copied once, and keys once more. */
+    static long estimatedBytes(long rowCount, long rowsBytes) {
+        return rowCount * BYTES_PER_ROW + rowsBytes * 2;
+    }
+
+    long sizeBytes() {
+        return rowsBytes + keys.sizeBytes() + (byKey == null ? 0 : byKey.sizeBytes()) + used.length;
+    }
+
+    JoinShape shape() {
+        return shape;
+    }
+
+    Batch rows() {
+        return rows;
+    }
+
+    long bytesPerRow() {
+        return rowsBytes / Math.max(1, rows.rowCount());
+    }
+
+    int maxRowsOfKey() {
+        return maxRowsOfKey;
+    }
+
+    int defaultsRow() {
+        return rowCount;
+    }
+
+    int rowAt(int place) {
+        return byKey == null ? place : byKey.rows()[place];
+    }
+
+    /** Returns for each row of the stream its first place, and writes how many it has. */
+    int[] find(Batch batch, int[] counts) {
+        int[] places = keys.find(shape.stream().keys(batch), batch.rowCount());
+        Buckets buckets = byKey;
+        for (int row = 0; row < places.length; row++) {
+            int key = places[row];
+            if (key >= 0) {
+                counts[row] = buckets == null ? 1 : buckets.size(key);
+                places[row] = buckets == null ? key : buckets.start(key);
+            }
+        }
+        AsofCondition asof = shape.asof();
+        if (asof != null && buckets != null) {
+            Column wanted = shape.stream().asofValues(batch);
+            RowComparator order = ClosestRows.order(asof, shape.held().asofValues(rows), wanted);
+            for (int row = 0; row < places.length; row++) {
+                int before = ClosestRows.isUnordered(wanted, row) ? 0
+                        : ClosestRows.countBefore(buckets.rows(), places[row], counts[row], order, row,
+                                asof.isStrict());
+                places[row] += before - 1;
+                counts[row] = Math.min(before, 1);
+            }
+        }
+        return places;
+    }
+
+    /** For INNER_ANY: true for the first caller with the first place of a key. */
+    boolean take(int place) {
+        boolean isFree = !used[place];
+        used[place] = true;
+        return isFree;
+    }
+
+    /** For FULL. */
+    void markMatched(int[] matchedRows, int count) {
+        for (int i = 0; i < count; i++) {
+            used[matchedRows[i]] = true;
+        }
+    }
+
+    /** For FULL, when all probes have ended: the rows without a match, some for each task. */
+    List<Piece> unmatched() {
+        int step = Piece.mostRows(bytesPerRow());
+        return IntStream.range(0, Math.ceilDiv(rowCount, step))
+                .<Piece> mapToObj(i -> () -> unmatched(i * step, (int) Math.min(rowCount, (i + 1L) * step)))
+                .toList();
+    }
+
+    private Batch unmatched(int fromRow, int endRowExclusive) {
+        int[] picked = IntStream.range(fromRow, endRowExclusive).filter(row -> !used[row]).toArray();
+        int[] zeros = new int[picked.length];
+        Column[] heldKeys = shape.held().keys(rows);
+        return shape.output(shape.columns(shape.stream().defaults(), column -> column.gather(zeros, zeros.length), rows,
+                column -> column.gather(picked, picked.length), k -> heldKeys[k].gather(picked, picked.length)),
+                picked.length);
+    }
+}
