@@ -14,10 +14,10 @@ import io.millrace.values.type.dynamic.DynamicCasts;
 import io.millrace.values.type.dynamic.DynamicType;
 import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.dynamic.PathColumns;
+import io.millrace.values.type.dynamic.PathRead;
 import io.millrace.values.type.dynamic.TypedPath;
 import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.tuple.TupleType;
-import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -87,7 +87,7 @@ public final class SchemalessSubcolumns {
     static @Nullable Subcolumn inJson(JsonType json, String path) {
         if (path.startsWith(OBJECT_MARK)) {
             String prefix = path.substring(OBJECT_MARK.length()).replaceFirst("`", "");
-            return new Subcolumn(json.below(prefix), column -> new PathColumns(column).below(prefix));
+            return new Subcolumn(json.below(prefix), PathRead.below(prefix));
         }
         for (TypedPath typed : json.typedPaths().reversed()) {
             Subcolumn found = path.startsWith(typed.name())
@@ -112,7 +112,9 @@ public final class SchemalessSubcolumns {
         boolean isObjects = ARRAYS_OF_OBJECTS.matcher(hint).matches();
         DataType type = DataTypes.parse(isObjects && !isTyped ? hint.replace("JSON", json.inArrays().text()) : hint);
         if (value.type() instanceof DynamicType) {
-            return chain(value, ofType(type));
+            Subcolumn chosen = ofType(type);
+            return isTyped ? chain(value, chosen)
+                    : new Subcolumn(chosen.type(), PathRead.ofType(path, type, chosen.type(), CASTS));
         }
         boolean fits = value.type().equals(type) || isObjects && value.type().text().startsWith(hint.replace(")", ""));
         return fits ? value : null;
@@ -121,11 +123,10 @@ public final class SchemalessSubcolumns {
     private static Subcolumn at(JsonType json, String path) {
         for (TypedPath typed : json.typedPaths()) {
             if (typed.name().equals(path)) {
-                return new Subcolumn(typed.type(), column -> new PathColumns(column).typed(typed));
+                return new Subcolumn(typed.type(), PathRead.typed(typed));
             }
         }
-        byte[] utf8 = path.getBytes(StandardCharsets.UTF_8);
-        return new Subcolumn(json.dynamic(), column -> new PathColumns(column).dynamic(utf8));
+        return new Subcolumn(json.dynamic(), PathRead.dynamic(path));
     }
 
     /** @param rest nothing, or a dot and more of the path */
@@ -140,6 +141,7 @@ public final class SchemalessSubcolumns {
     }
 
     private static Subcolumn chain(Subcolumn first, Subcolumn next) {
-        return new Subcolumn(next.type(), column -> next.reader().apply(first.reader().apply(column)));
+        return new Subcolumn(next.type(), first.reader() instanceof PathRead path ? path.then(next.reader())
+                : column -> next.reader().apply(first.reader().apply(column)));
     }
 }

@@ -3,7 +3,9 @@ package io.millrace.values.type.dynamic;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.StringColumn;
+import io.millrace.values.column.TupleColumn;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.nothing.NothingType;
@@ -14,17 +16,33 @@ import java.util.function.IntFunction;
 
 /** The rows of a Dynamic column grouped by type, in order of appearance. The NULLs are a group of Nullable(Nothing). */
 public final class DynamicGroups {
-    private final StringColumn packed;
+    private final Column values;
     private final List<DataType> types = new ArrayList<>();
     private final int[] groupOfRow;
     /** Row numbers, group after group. */
     private final int[] rows;
     private final int[] starts;
 
+    /** @param column Dynamic, Variant or {@link UnpackedDynamic} */
     public DynamicGroups(Column column) {
-        this.packed = (StringColumn) Columns.full(column);
+        this.values = Columns.full(column);
         this.groupOfRow = new int[Allowance.arrayLength(column.rowCount(), 8)];
         this.rows = new int[groupOfRow.length];
+        if (values instanceof TupleColumn unpacked) {
+            groupByCode(UnpackedDynamic.codes(unpacked));
+        } else {
+            groupPacked((StringColumn) values);
+        }
+        this.starts = new int[types.size() + 1];
+        if (types.size() == 1) {
+            Arrays.setAll(rows, row -> row);
+            starts[1] = rows.length;
+        } else {
+            sortRows();
+        }
+    }
+
+    private void groupPacked(StringColumn packed) {
         ByTypeCode<Integer> groups = new ByTypeCode<>(Integer.MAX_VALUE, this::add);
         int nulls = -1;
         for (int row = 0; row < rows.length; row++) {
@@ -33,7 +51,27 @@ public final class DynamicGroups {
             }
             groupOfRow[row] = packed.lengthAt(row) == 0 ? nulls : groups.of(packed.bytes(), packed.startAt(row));
         }
-        this.starts = new int[types.size() + 1];
+    }
+
+    /** Only types that some row has get a group: a function may refuse the others. */
+    private void groupByCode(DictionaryColumn column) {
+        StringColumn codes = (StringColumn) column.dictionary();
+        int[] groups = new int[codes.rowCount()];
+        Arrays.fill(groups, -1);
+        for (int row = 0; row < rows.length; row++) {
+            int entry = column.codeAt(row);
+            if (groups[entry] < 0) {
+                groups[entry] = add(
+                        codes.lengthAt(entry) == 0 ? NothingType.NULL : PathValues.typeOf(codes.copyBytesAt(entry)));
+                if (groups.length == 1) {
+                    return;
+                }
+            }
+            groupOfRow[row] = groups[entry];
+        }
+    }
+
+    private void sortRows() {
         for (int group : groupOfRow) {
             starts[group]++;
         }
@@ -79,6 +117,10 @@ public final class DynamicGroups {
         if (isNull(group)) {
             return Columns.defaults(NothingType.NULL, rowCount(group));
         }
+        if (values instanceof TupleColumn unpacked) {
+            return UnpackedDynamic.values(unpacked, type(group), size() == 1 ? null : copyRows(group));
+        }
+        StringColumn packed = (StringColumn) values;
         Unpacker out = new Unpacker(type(group), rowCount(group));
         for (int i = starts[group]; i < starts[group + 1]; i++) {
             out.append(packed.bytes(), Packing.end(packed.bytes(), packed.startAt(rows[i])), packed.endAt(rows[i]));
@@ -90,7 +132,14 @@ public final class DynamicGroups {
     public Column map(DataType type, IntFunction<Column> ofGroup) {
         Column[] results = new Column[size()];
         Arrays.setAll(results, ofGroup);
-        return results.length == 1 ? Columns.full(results[0]) : interleave(type, results, groupOfRow);
+        if (results.length == 1) {
+            return Columns.full(results[0]);
+        }
+        int[] places = new int[rows.length];
+        for (int place = 0; place < rows.length; place++) {
+            places[rows[place]] = place;
+        }
+        return Columns.concat(type, List.of(results)).gather(places, places.length);
     }
 
     /** Each row takes the next value of the source that it names. */

@@ -18,7 +18,7 @@ import java.util.function.Function;
 /**
  * A value of any type, or NULL.
  *
- * @param maxTypes how many types get a column of their own in a Native block
+ * @param maxTypes how many types get a column of their own in a Native block, or at a JSON path in a granule
  */
 public record DynamicType(int maxTypes) implements MixedType {
     public static final int MAX_TYPES = 254;

@@ -93,7 +93,7 @@ public final class JsonType implements SchemalessType {
         return new JsonType(maxPaths, dynamic, typed, skipped);
     }
 
-    /** How many dynamic paths get a column of their own in a Native block. */
+    /** How many dynamic paths get a column of their own in a granule or a Native block. */
     public int maxPaths() {
         return maxPaths;
     }

@@ -33,11 +33,13 @@ final class Packing {
 
     static void endSized(ByteSink out, int start) {
         int length = out.length() - start;
-        int extra = (31 - Integer.numberOfLeadingZeros(length | 1)) / 7;
-        if (extra > 0) {
-            byte[] bytes = out.reserve(extra);
-            System.arraycopy(bytes, start, bytes, start + extra, length);
+        if (length < 0x80) {
+            out.array()[start - 1] = (byte) length;
+            return;
         }
+        int extra = (31 - Integer.numberOfLeadingZeros(length)) / 7;
+        byte[] bytes = out.reserve(extra);
+        System.arraycopy(bytes, start, bytes, start + extra, length);
         out.truncate(start - 1);
         out.putVarint(length);
         out.advance(length);

@@ -6,7 +6,8 @@
  * <i>dynamic</i> otherwise. To <i>pack</i> a value is to bring it into the form below.
  *
  * <h2>Layout</h2>
- * In columns and in parts, a row is one byte string. Durable since format level 5.
+ * In columns, a row is one byte string. Durable since format level 5. A part may store a JSON column <i>split</i>, with some paths as
+ * columns of their own ({@link SplitObjects}); a {@link PathRead} takes a path out of either form.
  * <pre>
  * sized(x)   varint length, x
  * value(T)   the RowBinary of T, with sized(dynamic) or sized(object) for each Dynamic or JSON in it

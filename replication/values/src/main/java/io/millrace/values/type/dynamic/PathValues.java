@@ -1,0 +1,64 @@
+package io.millrace.values.type.dynamic;
+
+import io.millrace.values.column.Column;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The values of one type that a path has in some rows. Takes ownership of the arrays, and nobody may write them.
+ *
+ * @param code   of the type, as in a packed value
+ * @param rows   ascending; as many as there are values
+ * @param values no constant
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record PathValues(byte[] code, DataType type, int[] rows, Column values) {
+    public PathValues {
+        if (rows.length != values.rowCount()) {
+            throw new IllegalArgumentException("rows=" + rows.length + " values=" + values.rowCount());
+        }
+    }
+
+    /** @throws ParseFailure if the bytes are not the code of a type */
+    public static DataType typeOf(byte[] code) {
+        return TypeCodes.read(new BinaryCursor().open(code, 0, code.length), 0);
+    }
+
+    /** The same rows with other values. */
+    PathValues with(Column others) {
+        return new PathValues(code, type, rows, others);
+    }
+
+    /** A column in which each value stands at its row, and the other rows have the default. All values must be of {@code type}. */
+    static Column spread(DataType type, List<PathValues> all, int rowCount) {
+        if (all.size() == 1 && all.getFirst().rows.length == rowCount) {
+            return all.getFirst().values;
+        }
+        List<Column> pieces = new ArrayList<>(List.of(Columns.defaults(type, 1)));
+        int[] places = new int[rowCount];
+        int place = 1;
+        for (PathValues some : all) {
+            pieces.add(some.values);
+            for (int row : some.rows) {
+                places[row] = place++;
+            }
+        }
+        return Columns.concat(type, pieces).gather(places, rowCount);
+    }
+
+    /** For each row, the place in the list of the values that it has one of; the size of the list if it has none. */
+    static int[] sources(List<PathValues> all, int rowCount) {
+        int[] sources = new int[rowCount];
+        Arrays.fill(sources, all.size());
+        for (int source = 0; source < all.size(); source++) {
+            for (int row : all.get(source).rows) {
+                sources[row] = source;
+            }
+        }
+        return sources;
+    }
+}
