@@ -71,6 +71,19 @@ final class ClusterLevelTest {
         }
     }
 
+    @Test
+    void theRecentLevelFollowsTheNodesAfterAWhile() throws IOException {
+        ManualTicker ticker = new ManualTicker();
+        RecentLevel recent = new RecentLevel(level, ticker);
+        start("a", "inst-a");
+        assertThat(recent.isCurrent()).isTrue();
+        startOlder("b", FormatLevel.PREVIOUS);
+        assertThat(new RecentLevel(level, ticker).isCurrent()).isFalse();
+        assertThat(recent.isCurrent()).isTrue();
+        ticker.advance(RecentLevel.MAX_AGE);
+        assertThat(recent.isCurrent()).isFalse();
+    }
+
     private void assertRefused(String... parts) {
         Map<String, String> before = service.dump();
         assertThatThrownBy(() -> start("new", "other")).isInstanceOf(CorruptionException.class)

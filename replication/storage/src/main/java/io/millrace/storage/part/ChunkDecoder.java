@@ -157,7 +157,8 @@ public final class ChunkDecoder {
         require(total <= Integer.MAX_VALUE - 16, "lengths out of range");
     }
 
-    private Column strings(ByteReader in, int count) {
+    /** Those that were written with a dictionary keep it. */
+    Column strings(ByteReader in, int count) {
         int encoding = in.u8();
         return switch (encoding) {
             case ChunkEncoder.PLAIN -> plainStrings(in, count);

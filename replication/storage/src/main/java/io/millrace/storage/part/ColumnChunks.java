@@ -1,13 +1,21 @@
 package io.millrace.storage.part;
 
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.type.dynamic.JsonType;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the granules of one column of a part, and gathers what the manifest says of it. Owned by one thread. */
 final class ColumnChunks {
+    /** Takes the chunk of a granule as stream 0, and then its streams, if it has any. The bytes must be copied. */
+    @FunctionalInterface
+    interface Sink {
+        void add(int stream, ByteWriter bytes);
+    }
+
     private final TableColumn column;
     private final ColumnHash hash = new ColumnHash();
     private final @Nullable GranuleStatistics statistics;
@@ -21,18 +29,25 @@ final class ColumnChunks {
                 : null;
     }
 
-    /** The chunk of the next granule; valid until the scratch is used again. */
-    ByteWriter encode(Column values, PartScratch scratch) {
-        ByteWriter out = scratch.chunk();
-        out.reset();
+    /** Encodes the next granule. */
+    void encode(Column values, PartScratch scratch, Sink to) {
         hash.update(values);
         if (statistics != null) {
             statistics.add(values);
         }
-        scratch.encoder().encode(values, out);
-        encodedBytes += out.length();
         sizeBytes += sizeBytes(values);
-        return out;
+        Sink counted = (stream, bytes) -> {
+            encodedBytes += bytes.length();
+            to.add(stream, bytes);
+        };
+        if (scratch.splitsJson() && column.type() instanceof JsonType json
+                && Allowance.leaving(_ -> 0, () -> SplitChunk.write(json, values, scratch, counted))) {
+            return;
+        }
+        ByteWriter out = scratch.chunk();
+        out.reset();
+        scratch.encoder().encode(values, out);
+        counted.add(0, out);
     }
 
     /** Of all rows, also of a constant. */

@@ -14,6 +14,12 @@ public final class GranuleWriter {
         void add(int columnId, byte[] bytes, int length);
     }
 
+    /** Also takes the streams of chunks. */
+    public interface ChunksAndStreams extends Chunks {
+        /** A stream of the column's last chunk; {@code bytes[0, length)} must be copied. */
+        void addStream(int columnId, int stream, byte[] bytes, int length);
+    }
+
     private final PartSpec spec;
     private final boolean usesTransforms;
     private final PartScratch scratch = new PartScratch();
@@ -23,8 +29,12 @@ public final class GranuleWriter {
     private SortKey lastKey = SortKey.NONE;
     private long rowCount;
 
-    /** @param usesTransforms whether the transforms of the columns' codecs may be written */
-    public GranuleWriter(PartSpec spec, boolean usesTransforms) {
+    /**
+     * @param usesTransforms whether the transforms of the columns' codecs may be written
+     * @param splitsJson     see {@link PartScratch#splitJson}
+     */
+    public GranuleWriter(PartSpec spec, boolean usesTransforms, boolean splitsJson) {
+        scratch.splitJson(splitsJson);
         this.usesTransforms = usesTransforms;
         this.spec = spec;
         this.indexes = IndexChunks.of(spec.layout());
@@ -40,7 +50,7 @@ public final class GranuleWriter {
     }
 
     /** Adds {@value PartLayout#GRANULE_ROWS} rows; the last granule may have fewer. */
-    public void add(Block granule, SortKey key, Chunks to) {
+    public void add(Block granule, SortKey key, ChunksAndStreams to) {
         if (rowCount % PartLayout.GRANULE_ROWS != 0 || granule.rowCount() == 0
                 || granule.rowCount() > PartLayout.GRANULE_ROWS) {
             throw new IllegalArgumentException(
@@ -49,8 +59,13 @@ public final class GranuleWriter {
         for (int i = 0; i < columns.size(); i++) {
             TableColumn column = spec.layout().columns().get(i);
             scratch.encoder().use(usesTransforms ? column.codec().orElse(ColumnCodec.ZSTD) : ColumnCodec.DEFAULT);
-            ByteWriter chunk = columns.get(i).encode(PartWriter.values(spec, granule, column), scratch);
-            to.add(column.id(), chunk.bytes(), chunk.length());
+            columns.get(i).encode(PartWriter.values(spec, granule, column), scratch, (stream, bytes) -> {
+                if (stream == 0) {
+                    to.add(column.id(), bytes.bytes(), bytes.length());
+                } else {
+                    to.addStream(column.id(), stream, bytes.bytes(), bytes.length());
+                }
+            });
         }
         indexes.forEach(index -> index.add(granule, to));
         if (rowCount == 0) {

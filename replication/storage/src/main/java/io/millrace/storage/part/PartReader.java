@@ -5,6 +5,8 @@ import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.Shape;
 import io.millrace.values.type.Columns;
+import io.millrace.values.type.dynamic.JsonType;
+import io.millrace.values.type.dynamic.PathSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -46,14 +48,37 @@ public final class PartReader {
      */
     public Column read(int columnId, int granule) {
         ManifestColumn column = require(columnId);
-        return fromChunk(column, granule, chunk -> decoder.decode(column.type(), chunk, manifest.granuleRows(granule)));
+        return column.type() instanceof JsonType ? readPaths(columnId, granule).objectsWith(new byte[0])
+                : fromChunk(column, granule,
+                        chunk -> decoder.decode(column.type(), chunk, manifest.granuleRows(granule)));
     }
 
     /** As {@link #read}, but plain strings that were written with a dictionary keep it. */
     public Column readCoded(int columnId, int granule) {
         ManifestColumn column = require(columnId);
+        return column.type() instanceof JsonType ? read(columnId, granule)
+                : fromChunk(column, granule,
+                        chunk -> decoder.decodeCoded(column.type(), chunk, manifest.granuleRows(granule)));
+    }
+
+    /**
+     * One granule of a JSON column. Paths that are stored apart are read when they are asked for, with this reader's decoder.
+     *
+     * @throws CorruptionException when a chunk or stream is missing or damaged; also from the result
+     */
+    public PathSource readPaths(int columnId, int granule) {
+        ManifestColumn column = require(columnId);
+        int rowCount = manifest.granuleRows(granule);
+        SplitChunk.Streams streams = new SplitChunk.Streams() {
+            @Override
+            public <T> T read(int stream, Function<byte[], T> use) {
+                return fromStream(column, granule, stream, use);
+            }
+        };
         return fromChunk(column, granule,
-                chunk -> decoder.decodeCoded(column.type(), chunk, manifest.granuleRows(granule)));
+                chunk -> column.type() instanceof JsonType json && SplitChunk.isOne(chunk)
+                        ? new SplitChunk(json, rowCount, chunk, streams, decoder)
+                        : PathSource.of(decoder.decode(column.type(), chunk, rowCount)));
     }
 
     /**
@@ -69,8 +94,12 @@ public final class PartReader {
     }
 
     private <T> T fromChunk(ManifestColumn column, int granule, Function<byte[], T> use) {
+        return fromStream(column, granule, 0, use);
+    }
+
+    private <T> T fromStream(ManifestColumn column, int granule, int stream, Function<byte[], T> use) {
         try {
-            return use.apply(source.chunk(manifest.partId(), column.id(), granule));
+            return use.apply(source.chunk(manifest.partId(), column.id(), granule, stream));
         } catch (CorruptionException e) {
             throw damage.apply(new CorruptionException(
                     "part=" + manifest.partId() + " column=" + column.name() + " granule=" + granule + ": "

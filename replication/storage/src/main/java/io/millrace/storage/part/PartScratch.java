@@ -5,6 +5,16 @@ public final class PartScratch {
     private final ChunkEncoder encoder = new ChunkEncoder();
     private final GranuleRows rows = new GranuleRows();
     private final ByteWriter chunk = new ByteWriter(1 << 16);
+    private boolean splitsJson;
+
+    /** Whether the next parts may store the paths of JSON columns apart. That needs format level 7; at first they may not. */
+    public void splitJson(boolean isAllowed) {
+        splitsJson = isAllowed;
+    }
+
+    boolean splitsJson() {
+        return splitsJson;
+    }
 
     ChunkEncoder encoder() {
         return encoder;

@@ -44,9 +44,10 @@ public final class PartWriter {
                 int count = Math.min(PartLayout.GRANULE_ROWS, rowCount - from);
                 Column granule = order == null ? GranuleRows.orConstant(values.slice(from, from + count))
                         : scratch.rows().gather(values, order, from, count);
-                ByteWriter chunk = chunks.encode(granule, scratch);
-                sink.put(PartLayout.key(spec.partId(), column.id(), from / PartLayout.GRANULE_ROWS), chunk.bytes(),
-                        chunk.length());
+                int number = from / PartLayout.GRANULE_ROWS;
+                chunks.encode(granule, scratch, (stream, bytes) -> sink
+                        .put(PartLayout.key(spec.partId(), column.id(), number, stream), bytes.bytes(),
+                                bytes.length()));
             }
             written.put(column.id(), chunks.finish());
         }

@@ -10,6 +10,7 @@
  * A part is the pairs of one SST file, in this order of keys, numbers in keys big-endian:
  * <pre>
  * partId(16) | columnId(2) | granule(4)     one chunk; column ids are the table's and never used twice
+ * partId(16) | columnId(2) | granule(4) | stream(2)     one stream of a split chunk, numbered from 1
  * partId(16) | 0xF000 + i  | number(4)      one summary of skip index i, as its {@link IndexRecipe} made it
  * partId(16) | 0xFFFE      | 0              the index directory, if the part has skip indexes
  * partId(16) | 0xFFFF      | 0              the manifest
@@ -47,7 +48,18 @@
  *   Array               numbers of width 4: the lengths; chunk of all elements
  *   Tuple               a chunk for each element, in order; no bytes if it has no elements
  *   Map                 as Array of Tuple(key, value): the lengths; chunk of all keys; chunk of all values
+ *   JSON     0, 1       as strings, each a packed object
+ *            2 split    pathCount(2) { path(text) packedBytes(4) }, in the order of the paths' bytes. Format level 7.
+ *
+ * stream i of a split chunk, for path i:
+ *            typeCount(1) { length(4) code of the type; count(4); numbers of width 4: the rows, unless all have a value;
+ *                           chunk of the values }
+ * its last stream, for all other paths:
+ *            chunk of strings: the packed objects without the paths above
  * </pre>
+ * Packed objects and the codes of types are described in {@link io.millrace.values.type.dynamic}; {@code packedBytes} is what the
+ * entries of a path take in the objects. Only a column of the type JSON itself is split, and each granule has its own paths.
+ * <p>
  * Packed values stand one after another from the lowest bit of the first byte up.
  *
  * <h2>Guarantees</h2>

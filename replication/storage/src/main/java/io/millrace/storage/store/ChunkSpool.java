@@ -19,13 +19,13 @@ import java.util.zip.CRC32C;
  * Keeps chunks that come granule by granule until they can be written column by column: the last few megabytes in memory, the
  * rest in a scratch file in {@code tmp}. Owned by one thread; close it.
  */
-final class ChunkSpool implements GranuleWriter.Chunks, AutoCloseable {
+final class ChunkSpool implements GranuleWriter.ChunksAndStreams, AutoCloseable {
     private static final int MEMORY_BYTES = 4 << 20;
     /** The JDK keeps a direct buffer as large as a thread's largest read or write. */
     private static final int IO_BYTES = 1 << 18;
 
-    /** Where a chunk is. Offsets past the end of the file are in the tail. */
-    private record Place(long offset, int length, int checksum) {}
+    /** Where a chunk or one of its streams is. Offsets past the end of the file are in the tail. */
+    private record Place(int stream, long offset, int length, int checksum) {}
 
     private final PartStore store;
     private final PartId part;
@@ -43,8 +43,13 @@ final class ChunkSpool implements GranuleWriter.Chunks, AutoCloseable {
 
     @Override
     public void add(int columnId, byte[] bytes, int length) {
+        addStream(columnId, 0, bytes, length);
+    }
+
+    @Override
+    public void addStream(int columnId, int stream, byte[] bytes, int length) {
         columns.computeIfAbsent(columnId, id -> new ArrayList<>())
-                .add(new Place(fileBytes + tail.length(), length, checksum(bytes, length)));
+                .add(new Place(stream, fileBytes + tail.length(), length, checksum(bytes, length)));
         if (length <= MEMORY_BYTES - tail.length()) {
             tail.raw(bytes, 0, length);
             return;
@@ -82,14 +87,15 @@ final class ChunkSpool implements GranuleWriter.Chunks, AutoCloseable {
                     .max()
                     .orElse(0)];
             for (Map.Entry<Integer, List<Place>> column : columns.entrySet()) {
-                int granule = 0;
+                int granule = -1;
                 for (Place place : column.getValue()) {
                     if (file != null && place.offset() < fileBytes) {
                         read(file, place, chunk);
                     } else {
                         System.arraycopy(tail.bytes(), (int) (place.offset() - fileBytes), chunk, 0, place.length());
                     }
-                    sink.put(PartLayout.key(part, column.getKey(), granule++), chunk, place.length());
+                    granule += place.stream() == 0 ? 1 : 0;
+                    sink.put(PartLayout.key(part, column.getKey(), granule, place.stream()), chunk, place.length());
                 }
             }
         }

@@ -52,6 +52,7 @@ public final class Preparation implements AutoCloseable {
      * @throws RetriableException when the disk is full or fails
      */
     public PartFact write(PartSpec spec, Block block, SortKey key, int @Nullable [] rows, int rowCount) {
+        scratch.part.splitJson(store.splitsJson(spec));
         store.reach(PrepareFailpoints.WRITE_BEFORE);
         store.enter();
         try {

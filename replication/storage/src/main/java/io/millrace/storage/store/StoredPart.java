@@ -165,6 +165,15 @@ public final class StoredPart {
         return recent.remembering(mayContain);
     }
 
+    /** Whether the first granule of a JSON column has paths that are stored apart; call it while holding a reference. */
+    public boolean startsSplit(int columnId) {
+        try {
+            return store.inside(() -> store.medium().chunk(partId(), columnId, 0, 1) != null);
+        } catch (CorruptionException e) {
+            throw damaged(e);
+        }
+    }
+
     /** Reads which skip indexes the part has; call it while holding a reference. */
     public IndexDirectory readIndexes() {
         try {

@@ -30,7 +30,7 @@ public final class StreamedPart implements AutoCloseable {
         this.store = store;
         this.spec = spec;
         this.onWritten = onWritten;
-        this.writer = new GranuleWriter(spec, spec.hasTransforms());
+        this.writer = new GranuleWriter(spec, spec.hasTransforms(), store.splitsJson(spec));
         this.spool = new ChunkSpool(store, spec.partId());
     }
 

@@ -8,11 +8,14 @@ import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.type.dynamic.PathSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -24,6 +27,9 @@ public final class GranuleList {
     /** The number of each task's first granule, then the count. */
     private final int[] starts;
     private final Queue<ChunkDecoder> spareDecoders = new ConcurrentLinkedQueue<>();
+    private final Map<Thread, OpenedPaths> opened = new ConcurrentHashMap<>();
+    /** By task and column. */
+    private final Map<List<Integer>, Boolean> areSplit = new ConcurrentHashMap<>();
 
     GranuleList(ReadRequest request, List<TableScan.Task> tasks) {
         this.request = request;
@@ -59,13 +65,38 @@ public final class GranuleList {
 
     /** Of the requested columns in memory, by the average of the part. */
     public long estimatedBytes(int number) {
+        return estimatedBytes(number, _ -> false);
+    }
+
+    /** @param isReadByPath the JSON columns of which only some paths are read. They do not count in parts that have them split */
+    public long estimatedBytes(int number, IntPredicate isReadByPath) {
         PartManifest manifest = partOf(number).manifest();
         long bytes = 0;
-        for (TableColumn column : request.columns()) {
-            ManifestColumn stored = manifest.column(column.id());
-            bytes += stored == null ? 0 : stored.sizeBytes();
+        for (int column = 0; column < request.columns().size(); column++) {
+            ManifestColumn stored = manifest.column(request.columns().get(column).id());
+            bytes += stored == null || isReadByPath.test(column) && isSplit(number, column) ? 0 : stored.sizeBytes();
         }
         return Math.ceilDiv(bytes, manifest.rowCount()) * rowCount(number);
+    }
+
+    private boolean isSplit(int number, int column) {
+        TableColumn wanted = request.columns().get(column);
+        List<Integer> key = List.of(taskOf(number), column);
+        Boolean isSplit = areSplit.get(key);
+        if (isSplit == null) {
+            isSplit = wanted.isCurrentIn(partOf(number).manifest()) && partOf(number).stored().startsSplit(wanted.id());
+            areSplit.put(key, isSplit);
+        }
+        return isSplit;
+    }
+
+    /** A JSON column, to be read path by path. Only the calling thread may use the result. */
+    public PathSource readPaths(int number, int column) {
+        TableColumn wanted = request.columns().get(column);
+        return opened.computeIfAbsent(Thread.currentThread(), _ -> new OpenedPaths())
+                .of(number, column, decoder -> wanted.isCurrentIn(partOf(number).manifest())
+                        ? partOf(number).stored().newReader(decoder).readPaths(wanted.id(), placeInPart(number))
+                        : PathSource.of(read(number, column)));
     }
 
     /** @param column its place in the request */

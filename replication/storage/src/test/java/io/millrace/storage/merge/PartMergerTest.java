@@ -13,6 +13,7 @@ import io.millrace.storage.part.ContentHash;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartSpec;
+import io.millrace.storage.part.RandomObjects;
 import io.millrace.storage.part.RowOrder;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
@@ -33,6 +34,7 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.number.NumberType;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -188,6 +190,31 @@ class PartMergerTest {
     private static Block sorted(Recipe recipe, Block rows) {
         int[] order = RowOrder.sort(recipe.key(rows), rows.rowCount());
         return order == null ? rows : rows.gather(order, order.length);
+    }
+
+    @Test
+    void wholeAndSplitJsonMergeIntoTheFormThatAllNodesRead() {
+        JsonType type = RandomObjects.type(random);
+        Block rows = new Block(new Schema(List.of(new Field("k", NumberType.UINT64), new Field("j", type))),
+                List.of(new LongColumn(random.longs(9000).toArray(), 0, 9000),
+                        RandomObjects.column(type, 1000, random).gather(random.ints(9000, 0, 1000).toArray(), 9000)),
+                9000);
+        Recipe recipe = Recipe.of(rows);
+        VisiblePart whole = insert(recipe, rows.slice(0, 4000));
+        store.useNewFormatsWhen(() -> true);
+        VisiblePart split = insert(recipe, rows.slice(4000, 9000));
+        StoredPart merged = merge(recipe, List.of(whole, split), () -> {}).orElseThrow();
+        store.useNewFormatsWhen(() -> false);
+        StoredPart held = new PartMerger(recipe, allowance, progress, () -> {})
+                .merge(store, "held", new PartId(8, 8), List.of(whole, split))
+                .orElseThrow();
+
+        assertThat(Stream.of(whole.stored(), split.stored(), merged, held).map(part -> part.startsSplit(1)))
+                .containsExactly(false, true, true, false);
+        for (StoredPart result : List.of(merged, held)) {
+            assertThat(result.fact().contentChecksum()).isEqualTo(ContentHash.of(sorted(recipe, rows)));
+            result.newReader().verify();
+        }
     }
 
     @Test

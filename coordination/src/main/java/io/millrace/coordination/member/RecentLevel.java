@@ -1,0 +1,39 @@
+package io.millrace.coordination.member;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.time.Ticker;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What {@link ClusterLevel} said a short while ago, for those who write too often to ask ZooKeeper each time. For any thread. */
+public final class RecentLevel {
+    private static final Logger LOG = LoggerFactory.getLogger(RecentLevel.class);
+    static final Duration MAX_AGE = Duration.ofSeconds(10);
+
+    private final ClusterLevel level;
+    private final Ticker ticker;
+    private final AtomicLong askedNs;
+    private volatile boolean isCurrent;
+
+    public RecentLevel(ClusterLevel level, Ticker ticker) {
+        this.level = level;
+        this.ticker = ticker;
+        this.askedNs = new AtomicLong(ticker.nanoTime() - MAX_AGE.toNanos());
+    }
+
+    /** Whether no node is behind. While one caller asks, and when ZooKeeper is away, the last answer holds; at first that is no. */
+    public boolean isCurrent() {
+        long nowNs = ticker.nanoTime();
+        long lastNs = askedNs.get();
+        if (nowNs - lastNs >= MAX_AGE.toNanos() && askedNs.compareAndSet(lastNs, nowNs)) {
+            try {
+                isCurrent = level.behind().isEmpty();
+            } catch (RetriableException e) {
+                LOG.debug("cannot learn the format levels of the nodes; the last answer holds", e);
+            }
+        }
+        return isCurrent;
+    }
+}
