@@ -51,6 +51,15 @@ public final class OutputFormats {
                 && !lower.equals("parquet") && !lower.equals("orc") && !lower.startsWith("arrow");
     }
 
+    /** Whether the format can print {@link OutputStatistics#rowsBeforeLimit}. */
+    public static boolean showsRowsBeforeLimit(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return lower.endsWith("withprogress") || List
+                .of("json", "jsonstrings", "jsoncompact", "jsoncompactstrings", "jsoncolumnswithmetadata", "template",
+                        "xml")
+                .contains(lower);
+    }
+
     /**
      * An encoder for blocks of {@code schema}.
      *

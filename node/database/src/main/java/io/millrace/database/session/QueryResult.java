@@ -42,7 +42,10 @@ public sealed interface QueryResult extends AutoCloseable {
             return work.call();
         }
 
-        /** Rows there would have been without LIMIT; empty when there was none. Valid after the end. */
+        /** Called before the first block if the client will see {@link #rowsBeforeLimit}. Counting them all may take longer. */
+        default void showRowsBeforeLimit() {}
+
+        /** Rows there would have been without LIMIT, at least; empty when there was none. Valid after the end. */
         Optional<Long> rowsBeforeLimit();
 
         /** The row of WITH TOTALS. Valid after the end. */

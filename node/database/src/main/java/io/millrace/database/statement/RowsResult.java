@@ -118,6 +118,11 @@ final class RowsResult implements QueryResult.Rows {
     }
 
     @Override
+    public void showRowsBeforeLimit() {
+        context.showRowsBeforeLimit();
+    }
+
+    @Override
     public Optional<Long> rowsBeforeLimit() {
         return stream instanceof SelectResult select ? select.rowsBeforeLimit() : Optional.empty();
     }

@@ -8,6 +8,7 @@ import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.session.TemporaryTable;
+import io.millrace.formats.output.OutputFormats;
 import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.login.Verdict;
@@ -266,6 +267,9 @@ final class StatementExchange implements ClientLink {
         OutputEncoding opened = encodings.open(format, rows.schema(), settings,
                 parameters.number("client_protocol_version").orElse(0L));
         encoding = opened;
+        if (OutputFormats.showsRowsBeforeLimit(format)) {
+            rows.showRowsBeforeLimit();
+        }
         Optional.of(settings.text(FormatSetting.SESSION_TIMEZONE))
                 .filter(zone -> !zone.isEmpty())
                 .ifPresent(headers::zone);

@@ -16,6 +16,15 @@ public record Batch(Layout layout, List<Column> columns, int rowCount) {
         return columns.get(layout.positionOf(slot));
     }
 
+    /** Heap bytes of the columns, roughly. */
+    public long sizeBytes() {
+        long bytes = 0;
+        for (Column column : columns) {
+            bytes += column.sizeBytes();
+        }
+        return bytes;
+    }
+
     public Batch gather(int[] rows, int count) {
         return new Batch(layout, columns.stream().map(c -> c.gather(rows, count)).toList(), count);
     }

@@ -11,7 +11,6 @@ import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.table.Granules;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.ReadAhead.Piece;
 import io.millrace.values.column.Column;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * @param searches a granule that fails one has no row that passes the first filter
  */
 record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, List<IntPredicate> searches) {
+    /** What a granule gave. Without rows it has no columns. */
+    record Piece(List<Column> columns, int rowCount, long readBytes) {}
+
     /** Empty for any other plan, and for a table without granules. The caller closes the granules. */
     static Optional<GranuleSteps> open(PlanNode plan, QueryContext context) {
         List<PlanNode> steps = new ArrayList<>();
@@ -89,7 +91,7 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
     Piece apply(int granule, List<Bound.Slot> outputs, int @Nullable [] picked) {
         for (IntPredicate search : searches) {
             if (!search.test(granule)) {
-                return new Piece(granule, List.of(), 0, 0);
+                return new Piece(List.of(), 0, 0);
             }
         }
         long[] readBytes = {0};
@@ -105,7 +107,7 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
         for (int c = 0; rows.rowCount() > 0 && c < outputs.size(); c++) {
             columns.add(rows.evaluate(outputs.get(c)));
         }
-        return new Piece(granule, columns, rows.rowCount(), readBytes[0]);
+        return new Piece(columns, rows.rowCount(), readBytes[0]);
     }
 
     private Evaluator through(Evaluator input, int fromStep, int endStepExclusive) {

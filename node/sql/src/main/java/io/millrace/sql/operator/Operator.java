@@ -40,8 +40,7 @@ public interface Operator extends AutoCloseable {
             case LimitNode node -> new LimitOperator(node, run);
             case ProjectNode node -> GranuleOperator.open(node, run).orElseGet(() -> new ProjectOperator(node, run));
             case ScanNode node -> GranuleOperator.open(node, run).orElseGet(() -> new ScanOperator(node, run));
-            case SortNode node ->
-                TopOperator.open(node, run).orElseGet(() -> new SortOperator(node, open(node.input(), run), run));
+            case SortNode node -> SortOperator.open(node, run);
             case UnionNode node -> new UnionOperator(node, run);
             case ValuesNode node -> new ValuesOperator(node, run);
             case SetFilterNode node -> new SetFilterOperator(node, run);

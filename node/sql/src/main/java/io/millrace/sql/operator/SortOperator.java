@@ -1,71 +1,140 @@
 package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.Layout;
+import io.millrace.sql.order.BatchOrder;
+import io.millrace.sql.order.Cutoff;
+import io.millrace.sql.order.EvenBatches;
+import io.millrace.sql.order.FirstRows;
+import io.millrace.sql.order.SortedRuns;
 import io.millrace.sql.plan.SortNode;
-import io.millrace.values.allowance.Allowance;
-import java.util.Arrays;
+import io.millrace.sql.table.ReadLimits;
+import io.millrace.sql.table.SizeLimit;
+import io.millrace.sql.table.Workers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all input, then gives it in order. */
+/** Sorts each range of its input in a task, then merges these runs. */
 final class SortOperator implements Operator {
-    private static final int BATCH_ROWS = 65_536;
+    /** The runs of one range: several if expressions have made its rows large. Made by its task, then read by the query's thread. */
+    private final class Sorted {
+        private final List<Batch> ended = new ArrayList<>();
+        private FirstRows current;
+        private long rowCount;
 
-    private final SortNode node;
+        Sorted(RowRanges.Range range, @Nullable Cutoff cutoff) {
+            current = new FirstRows(order, limit, cutoff);
+            range.forEach(batch -> {
+                rowCount += batch.rowCount();
+                current.add(batch);
+                if (current.sizeBytes() >= RowRanges.FULL_BYTES) {
+                    endRun();
+                }
+            });
+            endRun();
+        }
+
+        private void endRun() {
+            current.sorted().ifPresent(ended::add);
+            current = new FirstRows(order, limit, current.cutoff());
+        }
+
+        long sizeBytes() {
+            return ended.stream().mapToLong(Batch::sizeBytes).sum();
+        }
+    }
+
+    private final BatchOrder order;
+    private final long limit;
     private final Run run;
-    private final Operator source;
-    private final FirstRows held;
-    private @Nullable Batch all;
-    private int[] order = new int[0];
-    private int at;
+    private final RowRanges ranges;
+    private final SortedRuns runs;
+    private final EvenBatches output;
+    private boolean isRead;
 
-    SortOperator(SortNode node, Operator source, Run run) {
-        this.node = node;
+    /** Takes ownership of the ranges. */
+    SortOperator(SortNode node, RowRanges ranges, Run run) {
+        this.order = new BatchOrder(node.keys());
+        this.limit = Math.max(1, node.limit());
         this.run = run;
-        this.source = source;
-        this.held = new FirstRows(node.layout(), node.keys(), node.limit(), run);
+        this.ranges = ranges;
+        this.runs = new SortedRuns(node.layout(), order, limit, run.context());
+        this.output = new EvenBatches(runs::next);
+    }
+
+    /** The quickest operator for this sort. All give the same rows in the same order. */
+    static Operator open(SortNode node, Run run) {
+        boolean isTop = node.limit() <= TopOperator.MAX_LIMIT;
+        GranuleSteps steps = isTop || node.readsInOrder() ? GranuleSteps.open(node.input(), run.context()).orElse(null)
+                : null;
+        if (steps == null) {
+            return new SortOperator(node, RowRanges.open(node.input(), run), run);
+        }
+        try {
+            Optional<Operator> special = steps.granules().count() <= 1 ? Optional.empty()
+                    : isTop ? Optional.of(new TopOperator(node, steps, run)) : KeyOrderOperator.open(node, steps, run);
+            return special.orElseGet(() -> new SortOperator(node, rangesOf(steps, node.layout(), run), run));
+        } catch (RuntimeException | Error e) {
+            steps.granules().close();
+            throw e;
+        }
+    }
+
+    private static RowRanges rangesOf(GranuleSteps steps, Layout layout, Run run) {
+        return new ReadLimits(run.context()).limitsSize() ? new PulledRanges(GranuleOperator.over(steps, layout, run))
+                : new GranuleRanges(steps, layout, run.context());
     }
 
     @Override
     public @Nullable Batch next() {
-        Batch rows = all;
-        if (rows == null) {
+        if (!isRead) {
+            isRead = true;
             read();
-            rows = held.join();
-            Batch joined = rows;
-            order = Allowance.leaving(sorted -> 0, () -> held.order(joined));
-            run.allowance().hold(4L * order.length);
-            all = rows;
-        }
-        if (at >= order.length) {
-            return null;
         }
         run.allowance().nextBatch();
-        int from = at;
-        at = Math.min(order.length, at + BATCH_ROWS);
-        return rows.gather(Arrays.copyOfRange(order, from, at), at - from);
+        return output.next();
+    }
+
+    private void read() {
+        SizeLimit most = SizeLimit.of(SizeLimit.Kind.SORT, run.context());
+        long rowCount = 0;
+        try (Workers.Results<Sorted> results = run.context().workers().inOrder(this::nextTask, Sorted::sizeBytes)) {
+            for (Sorted sorted = results.next(); sorted != null; sorted = results.next()) {
+                rowCount += sorted.rowCount;
+                sorted.ended.forEach(runs::add);
+                run.allowance().nextBatch();
+                if (!most.allows(runs.rowCount(), runs.sizeBytes())) {
+                    break;
+                }
+            }
+        }
+        if (limit < Long.MAX_VALUE) {
+            run.countBeforeLimit(rowCount);
+        }
+    }
+
+    private Workers.@Nullable PureTask<Sorted> nextTask() {
+        RowRanges.Range range = ranges.next();
+        Cutoff cutoff = runs.cutoff();
+        return range == null ? null : new Workers.PureTask<>() {
+            @Override
+            public long inputBytes() {
+                return RowRanges.FULL_BYTES / 2;
+            }
+
+            @Override
+            public Sorted get() {
+                return new Sorted(range, cutoff);
+            }
+        };
     }
 
     @Override
     public void close() {
-        held.clear();
-        run.allowance().hold(-4L * order.length);
-        order = new int[0];
-        all = null;
-        source.close();
-    }
-
-    private void read() {
-        long total = 0;
-        Batch batch;
-        while ((batch = source.next()) != null) {
-            total += batch.rowCount();
-            if (!held.add(batch)) {
-                break;
-            }
-        }
-        if (node.limit() < Long.MAX_VALUE) {
-            run.countBeforeLimit(total);
+        try (ranges) {
+            runs.close();
         }
     }
-
 }

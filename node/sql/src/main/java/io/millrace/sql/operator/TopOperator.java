@@ -3,27 +3,20 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.order.BatchCopies;
+import io.millrace.sql.order.BatchOrder;
+import io.millrace.sql.order.Cutoff;
+import io.millrace.sql.order.FirstRows;
 import io.millrace.sql.plan.OrderColumn;
 import io.millrace.sql.plan.SortNode;
-import io.millrace.sql.table.Granules;
-import io.millrace.sql.table.ReadAhead;
-import io.millrace.sql.table.ReadAhead.Piece;
+import io.millrace.sql.spill.Room;
+import io.millrace.sql.table.SizeLimit;
 import io.millrace.values.column.LongColumn;
-import io.millrace.values.column.Shape;
-import io.millrace.values.type.ColumnShapes;
-import io.millrace.values.type.DataType;
-import io.millrace.values.type.RowSort;
-import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberType;
-import io.millrace.values.type.string.StringType;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.function.IntFunction;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -32,40 +25,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * ORDER BY with a small LIMIT over granules. It reads the sort keys first, from the most promising granules on, and the other columns only
  * for the rows that win. The result is that of a {@link SortOperator}, also among equal rows.
+ *
+ * <p>It reads in rounds of doubling size, and the tasks of a round know the cutoff from the rounds before. So what is read does not depend
+ * on the threads.
  */
 final class TopOperator implements Operator {
-    private static final int MAX_LIMIT = 10_000;
+    static final int MAX_LIMIT = 10_000;
     /** The granule in the high half, the row in the low half. No slot of a query has a negative id. */
     private static final Bound.Slot PLACE = new Bound.Slot(-1, NumberType.INT64, "place");
+    private static final OrderColumn BY_PLACE = new OrderColumn(PLACE, false, false);
 
     private final SortNode node;
     private final GranuleSteps steps;
     private final Run run;
-    private final List<Bound.Slot> keySlots;
+    private final Layout keys;
+    private final BatchOrder order;
     private final Layout placed;
-    private final FirstRows winners;
-    private final HeldRows whole;
+    private final long limit;
+    private final Room room;
+    private long passedCount;
     private boolean isDone;
 
-    private TopOperator(SortNode node, GranuleSteps steps, Run run) {
+    /** Takes ownership of the granules. */
+    TopOperator(SortNode node, GranuleSteps steps, Run run) {
         this.node = node;
         this.steps = steps;
         this.run = run;
-        this.keySlots = node.keys().stream().map(OrderColumn::slot).distinct().toList();
-        this.placed = new Layout(with(keySlots, PLACE));
-        this.winners = new FirstRows(placed, with(node.keys(), new OrderColumn(PLACE, false, false)), node.limit(),
-                run);
-        this.whole = new HeldRows(node.layout(), run.allowance());
-    }
-
-    /** Empty if the sort is of another kind. */
-    static Optional<Operator> open(SortNode node, Run run) {
-        if (node.limit() > MAX_LIMIT) {
-            return Optional.empty();
-        }
-        return GranuleSteps.open(node.input(), run.context())
-                .map(steps -> steps.granules().count() > 1 ? new TopOperator(node, steps, run)
-                        : new SortOperator(node, GranuleOperator.over(steps, node.layout(), run), run));
+        this.keys = new BatchOrder(node.keys()).layout();
+        this.order = new BatchOrder(with(node.keys(), BY_PLACE));
+        this.placed = order.layout();
+        this.limit = Math.max(1, node.limit());
+        this.room = Room.open(Room.Use.SORT, run.context());
     }
 
     private static <T> List<T> with(List<T> list, T last) {
@@ -78,91 +68,135 @@ final class TopOperator implements Operator {
             return null;
         }
         isDone = true;
-        run.countBeforeLimit(findWinners());
-        LongColumn places = (LongColumn) winners.sorted().column(PLACE.id());
-        winners.clear();
-        return places.rowCount() == 0 ? null
-                : read(IntStream.range(0, places.rowCount()).mapToLong(places::valueAt).toArray());
+        Optional<Batch> winners = findWinners();
+        run.countBeforeLimit(passedCount);
+        return winners.map(this::complete).orElse(null);
     }
 
-    /** Returns the number of rows before the limit. Clients page by it, so a filter has to see every granule. */
-    private long findWinners() {
-        Granules granules = steps.granules();
-        List<OrderColumn> firstKey = node.keys().subList(0, 1);
-        Batch bounds = bestValues(firstKey.getFirst()).orElse(null);
-        int[] order = bounds == null ? ColumnShapes.sequence(granules.count())
-                : RowSort.sort(granules.count(), BatchOrder.of(bounds, firstKey));
-        GranuleOperator keys = new GranuleOperator(steps, new Layout(keySlots), order, run.context());
-        long rowCount = 0;
-        boolean isDecided = false;
-        try {
-            for (Piece piece = keys.nextPiece(); piece != null; piece = keys.nextPiece()) {
-                rowCount += piece.rowCount();
-                Batch cutoff = winners.cutoff();
-                isDecided = isDecided || (bounds != null && cutoff != null
-                        && BatchOrder.between(bounds.slice(piece.granule(), piece.granule() + 1), cutoff, firstKey)
-                                .compare(0, 0) > 0);
-                if (isDecided && !steps.hasFilter()) {
-                    return IntStream.of(order).mapToLong(granules::rowCount).sum();
+    /** Their keys and places, in order. */
+    private Optional<Batch> findWinners() {
+        GranuleBounds bounds = bounds();
+        int[] sequence = bounds.order().rowsInOrder(bounds.first());
+        FirstRows winners = new FirstRows(order, limit, null);
+        SizeLimit most = SizeLimit.of(SizeLimit.Kind.SORT, run.context());
+        int at = 0;
+        while (at < sequence.length) {
+            Cutoff cutoff = winners.cutoff();
+            int[] round = IntStream.of(Arrays.copyOfRange(sequence, at, Math.min(sequence.length, 2 * at + 1)))
+                    .takeWhile(granule -> mayWin(granule, bounds, cutoff))
+                    .toArray();
+            if (round.length == 0) {
+                countRows(Arrays.copyOfRange(sequence, at, sequence.length));
+                break;
+            }
+            try (GranuleReader reader = new GranuleReader(steps, keys, round,
+                    (granule, rows) -> best(granule, rows, cutoff), run.context())) {
+                for (GranuleReader.Read read = reader.next(); read != null; read = reader.next()) {
+                    passedCount += read.passedCount();
+                    read.rows().ifPresent(winners::add);
+                    room.hold(winners.sizeBytes());
+                    if (!most.allows(winners.rowCount(), winners.sizeBytes())) {
+                        return winners.sorted();
+                    }
                 }
-                if (!isDecided && !winners.add(withPlaces(piece))) {
+                if (reader.isEnough()) {
                     break;
                 }
             }
-            return rowCount;
-        } finally {
-            keys.stop();
+            winners.cut();
+            at += round.length;
         }
+        return winners.sorted();
     }
 
-    /** For each granule, a value that none of its rows comes before. Bounds say nothing of NULL, and put NaN last. */
-    private Optional<Batch> bestValues(OrderColumn key) {
-        DataType type = key.slot().type();
-        OptionalInt column = steps.columnOf(key.slot());
-        boolean isBounded = type.shape() instanceof Shape.OfInteger
-                || (type.shape() instanceof Shape.OfFloat && !key.nullsFirst())
-                || (TypeTraits.plain(type) == StringType.STRING && !type.isNullable());
-        if (column.isEmpty() || !isBounded) {
-            return Optional.empty();
+    /** If all keys have bounds, so has the place: then granules that could only equal the cutoff are skipped too. */
+    private GranuleBounds bounds() {
+        GranuleBounds bounds = GranuleBounds.of(steps, node.keys());
+        if (bounds.order().keys().size() < node.keys().size()) {
+            return bounds;
         }
-        return steps.granules()
-                .bounds(column.getAsInt(), key.descending())
-                .map(values -> new Batch(new Layout(List.of(key.slot())), List.of(values), values.rowCount()));
+        long[] places = LongStream.range(0, bounds.first().rowCount())
+                .map(granule -> granule << Integer.SIZE)
+                .toArray();
+        return new GranuleBounds(order, withPlaces(bounds.first(), places));
     }
 
-    private Batch withPlaces(Piece piece) {
-        long[] places = new long[piece.rowCount()];
+    private static boolean mayWin(int granule, GranuleBounds bounds, @Nullable Cutoff cutoff) {
+        return cutoff == null || bounds.order().between(bounds.first(), cutoff.row()).compare(granule, 0) <= 0;
+    }
+
+    /** Any thread. */
+    private Optional<Batch> best(int granule, Batch rows, @Nullable Cutoff cutoff) {
+        long[] places = new long[rows.rowCount()];
+        long first = (long) granule << Integer.SIZE;
         for (int row = 0; row < places.length; row++) {
-            places[row] = (long) piece.granule() << Integer.SIZE | row;
+            places[row] = first + row;
         }
-        return new Batch(placed, with(piece.columns(), new LongColumn(places, 0, places.length)), places.length);
+        FirstRows best = new FirstRows(order, limit, cutoff);
+        best.add(withPlaces(rows, places));
+        return best.sorted();
     }
 
-    /** Whole rows, in the order of the places. */
-    private Batch read(long[] places) {
-        long[] ascending = LongStream.of(places).sorted().toArray();
-        Map<Integer, List<Long>> byGranule = LongStream.of(ascending)
-                .boxed()
-                .collect(Collectors.groupingBy(place -> (int) (place >>> Integer.SIZE)));
-        int[] order = byGranule.keySet().stream().mapToInt(granule -> granule).sorted().toArray();
-        IntFunction<Piece> work = granule -> steps.apply(granule, node.layout().slots(),
-                Objects.requireNonNull(byGranule.get(granule)).stream().mapToInt(Long::intValue).toArray());
-        try (ReadAhead.Pieces pieces = run.context().readAhead().open(steps.granules(), order, work, run.context())) {
-            for (Piece piece = pieces.next(); piece != null; piece = pieces.next()) {
-                run.context().addRead(0, piece.readBytes());
-                whole.addFew(new Batch(node.layout(), piece.columns(), piece.rowCount()));
-                run.allowance().nextBatch();
+    private Batch withPlaces(Batch rows, long[] places) {
+        return new Batch(placed, with(rows.columns(), new LongColumn(places, 0, places.length)), places.length);
+    }
+
+    /** Of granules that cannot win. A filter has to see them only for a client that may page by the number of rows before the limit. */
+    private void countRows(int[] skipped) {
+        if (!steps.hasFilter()) {
+            passedCount += IntStream.of(skipped).mapToLong(steps.granules()::rowCount).sum();
+        } else if (run.context().showsRowsBeforeLimit() && !node.readsInOrder()) {
+            try (GranuleReader reader = new GranuleReader(steps, new Layout(List.of()), skipped,
+                    GranuleReader.Step.NONE, run.context())) {
+                for (GranuleReader.Read read = reader.next(); read != null; read = reader.next()) {
+                    passedCount += read.passedCount();
+                }
             }
         }
-        return whole.join()
+    }
+
+    /** The winners with all their columns. */
+    private Batch complete(Batch winners) {
+        Layout others = new Layout(node.layout().slots().stream().filter(slot -> !keys.has(slot.id())).toList());
+        Batch late = others.size() == 0 ? winners
+                : read(others, ((LongColumn) winners.column(PLACE.id())).copyValues());
+        return new Batch(node.layout(),
+                node.layout()
+                        .slots()
+                        .stream()
+                        .map(slot -> (keys.has(slot.id()) ? winners : late).column(slot.id()))
+                        .toList(),
+                winners.rowCount());
+    }
+
+    /** Rows in the order of their places. */
+    private Batch read(Layout layout, long[] places) {
+        long[] ascending = LongStream.of(places).sorted().toArray();
+        int[] starts = IntStream.rangeClosed(0, places.length)
+                .filter(i -> i == 0 || i == places.length || granuleOf(ascending[i]) != granuleOf(ascending[i - 1]))
+                .toArray();
+        Batch[] pieces = new Batch[starts.length - 1];
+        AtomicLong heldBytes = new AtomicLong(room.heldBytes());
+        run.context().workers().forEach(pieces.length, number -> {
+            int[] rows = IntStream.range(starts[number], starts[number + 1]).map(i -> (int) ascending[i]).toArray();
+            GranuleSteps.Piece piece = steps.apply(granuleOf(ascending[starts[number]]), layout.slots(), rows);
+            run.context().addRead(0, piece.readBytes());
+            Batch read = new Batch(layout, piece.columns(), piece.rowCount());
+            pieces[number] = BatchCopies.withOwnDictionaries(read);
+            room.hold(heldBytes.addAndGet(pieces[number].sizeBytes()));
+        });
+        return BatchCopies.concat(List.of(pieces))
                 .gather(LongStream.of(places).mapToInt(place -> Arrays.binarySearch(ascending, place)).toArray(),
                         places.length);
     }
 
+    private static int granuleOf(long place) {
+        return (int) (place >>> Integer.SIZE);
+    }
+
     @Override
     public void close() {
-        winners.clear();
-        whole.clear();
+        room.close();
         steps.granules().close();
     }
 }

@@ -2,132 +2,133 @@ package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.expression.Evaluator;
+import io.millrace.sql.order.BatchOrder;
 import io.millrace.sql.plan.OrderColumn;
+import io.millrace.sql.plan.SortNode;
 import io.millrace.sql.plan.WindowNode;
-import io.millrace.sql.table.SizeLimit;
-import io.millrace.sql.window.RangeKey;
-import io.millrace.sql.window.RowSpans;
-import io.millrace.sql.window.WindowFrame;
-import io.millrace.sql.window.WindowRows;
-import io.millrace.values.allowance.Allowance;
-import io.millrace.values.column.Column;
-import io.millrace.values.type.ColumnShapes;
-import io.millrace.values.type.Columns;
-import io.millrace.values.type.RowComparator;
-import io.millrace.values.type.RowSort;
+import io.millrace.sql.spill.Room;
+import io.millrace.sql.table.Workers;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all input, then gives it in the window's order, with the values of the functions. */
+/**
+ * Sorts its input, and hands whole partitions to {@link WindowTask}s: those that end in one batch of the sort. Only they must fit in
+ * memory. The rows alone decide where batches end, so sums of floats do not depend on threads or spilling.
+ */
 final class WindowOperator implements Operator {
-    private static final int BATCH_ROWS = 65_536;
-    /** What one function needs while it is computed: its frames, and a long for each row. */
-    private static final long WORK_BYTES_PER_ROW = RowSpans.BYTES_PER_ROW + Long.BYTES;
-
     private final WindowNode node;
     private final Run run;
-    private final Operator source;
-    private final HeldRows held;
-    private final List<OrderColumn> keys;
-    private final List<Column> results = new ArrayList<>();
-    private @Nullable Batch all;
-    private int[] order = new int[0];
-    private int at;
-    private long heldBytes;
+    private final Operator sorted;
+    private final BatchOrder byPartition;
+    private final Room room;
+    private final Workers.Results<List<Batch>> results;
+    private final Deque<Batch> computed = new ArrayDeque<>();
+    /** Rows that no task has yet. They are of one partition, but for those at the end of the last batch. */
+    private List<Batch> waiting = new ArrayList<>();
+    private long waitingBytes;
+    private long computedBytes;
+    private boolean isInputOver;
 
     WindowOperator(WindowNode node, Run run) {
+        List<OrderColumn> keys = Stream.concat(node.partitionBy().stream(), node.orderBy().stream()).toList();
         this.node = node;
         this.run = run;
-        this.source = Operator.open(node.input(), run);
-        this.held = new HeldRows(node.input().layout(), run.allowance());
-        this.keys = Stream.concat(node.partitionBy().stream(), node.orderBy().stream()).toList();
+        this.sorted = Operator.open(keys.isEmpty() ? node.input() : new SortNode(node.input(), keys, Long.MAX_VALUE),
+                run);
+        this.byPartition = new BatchOrder(node.partitionBy());
+        this.room = Room.open(Room.Use.WINDOW, run.context());
+        this.results = run.context().workers().inOrder(this::nextTask, WindowTask::sizeBytes);
     }
 
     @Override
     public @Nullable Batch next() {
-        Batch rows = all;
-        if (rows == null) {
-            rows = read();
-            all = rows;
-            if (rows.rowCount() > 0) {
-                compute(rows);
+        run.allowance().nextBatch();
+        if (computed.isEmpty()) {
+            computedBytes = 0;
+            account();
+            List<Batch> batches = results.next();
+            if (batches == null) {
+                return null;
             }
+            computed.addAll(batches);
+            computedBytes = WindowTask.sizeBytes(batches);
+            account();
         }
-        if (at >= order.length) {
+        return computed.removeFirst();
+    }
+
+    private @Nullable Supplier<List<Batch>> nextTask() {
+        List<Batch> partitions = nextPartitions();
+        if (partitions.isEmpty()) {
             return null;
         }
-        run.allowance().nextBatch();
-        int from = at;
-        at += Math.min(order.length - at, BATCH_ROWS);
-        List<Column> columns = new ArrayList<>(rows.gather(Arrays.copyOfRange(order, from, at), at - from).columns());
-        results.forEach(result -> columns.add(result.slice(from, at)));
-        return new Batch(node.layout(), columns, at - from);
+        WindowTask task = new WindowTask(node, partitions, run.allowance());
+        if (node.expressions().stream().anyMatch(Bound::isVolatile)) {
+            // Such a function must see the rows once, and in order.
+            List<Batch> batches = task.get();
+            return () -> batches;
+        }
+        return task;
     }
 
-    private Batch read() {
-        SizeLimit most = SizeLimit.of(SizeLimit.Kind.SORT, run.context());
-        Batch batch;
-        while ((batch = source.next()) != null) {
-            held.add(batch);
-            if (!keys.isEmpty() && !most.allows(held.rowCount(), held.sizeBytes())) {
-                break;
+    /** Empty at the end. A batch is cut only when the next has come, so a small input is one task. */
+    private List<Batch> nextPartitions() {
+        while (!isInputOver) {
+            Batch batch = sorted.next();
+            if (batch == null) {
+                isInputOver = true;
+            } else {
+                List<Batch> ended = takeEndedBefore(batch);
+                waiting.add(batch);
+                waitingBytes += batch.sizeBytes();
+                account();
+                if (!ended.isEmpty()) {
+                    return ended;
+                }
             }
         }
-        return held.join();
+        List<Batch> rest = waiting;
+        waiting = new ArrayList<>();
+        waitingBytes = 0;
+        account();
+        return rest;
     }
 
-    private void compute(Batch rows) {
-        int count = rows.rowCount();
-        RowComparator byAll = BatchOrder.of(rows, keys);
-        RowComparator byPartition = BatchOrder.of(rows, node.partitionBy());
-        order = Allowance.leaving(_ -> 0, () -> RowSort.sort(count, byAll));
-        long workBytes = (2 * RowSpans.BYTES_PER_ROW + WORK_BYTES_PER_ROW) * count;
-        hold((long) Integer.BYTES * count + workBytes);
-        RowSpans partitions = RowSpans.ofEqual(count, (a, b) -> byPartition.compare(order[a], order[b]));
-        RowSpans peers = RowSpans.ofEqual(count, (a, b) -> byAll.compare(order[a], order[b]));
-        for (WindowNode.Call call : node.calls()) {
-            long before = heldBytes;
-            WindowFrame frame = call.function().frame();
-            RowSpans frames = frame.locate(partitions, peers, frame.needsKey() ? rangeKey(rows) : null);
-            List<Column> arguments = call.arguments().stream().map(argument -> sorted(argument, rows)).toList();
-            Column result = call.function()
-                    .kernel()
-                    .apply(new WindowRows(arguments, partitions, peers, frames, run.allowance()));
-            run.allowance().nextBatch();
-            hold(before + result.sizeBytes());
-            results.add(result);
+    /** The waiting rows that are not in the first partition of the batch. */
+    private List<Batch> takeEndedBefore(Batch batch) {
+        if (waiting.isEmpty()) {
+            return List.of();
         }
-        hold(heldBytes - workBytes);
+        Batch last = waiting.getLast();
+        int count = byPartition.countBefore(last, batch, 0, false);
+        if (count == 0) {
+            return List.of();
+        }
+        List<Batch> ended = waiting;
+        ended.set(ended.size() - 1, last.slice(0, count));
+        waiting = new ArrayList<>();
+        if (count < last.rowCount()) {
+            waiting.add(last.slice(count, last.rowCount()));
+        }
+        waitingBytes = WindowTask.sizeBytes(waiting);
+        return ended;
     }
 
-    private RangeKey rangeKey(Batch rows) {
-        OrderColumn key = node.orderBy().getFirst();
-        return new RangeKey(sorted(key.slot(), rows), key.slot().type(), key.descending());
-    }
-
-    private Column sorted(Bound expression, Batch rows) {
-        Column column = Allowance.leaving(_ -> 0, () -> ColumnShapes
-                .withoutDictionary(Columns.full(new Evaluator(rows).evaluate(expression).gather(order, order.length))));
-        hold(heldBytes + column.sizeBytes());
-        return column;
-    }
-
-    private void hold(long bytes) {
-        run.allowance().hold(bytes - heldBytes);
-        heldBytes = bytes;
+    private void account() {
+        room.hold(waitingBytes + computedBytes);
     }
 
     @Override
     public void close() {
-        held.clear();
-        results.clear();
-        all = null;
-        order = new int[0];
-        hold(0);
-        source.close();
+        try (sorted; room) {
+            results.close();
+        }
+        waiting.clear();
+        computed.clear();
     }
 }

@@ -54,7 +54,7 @@ public sealed interface PlanNode
             case RecursionNode n -> new RecursionNode(n.name(), first, others.getLast(), n.planner());
             case SetFilterNode n -> new SetFilterNode(first, others.getLast(), n.keepsMatched());
             case SettingsNode n -> new SettingsNode(first, n.settings());
-            case SortNode n -> new SortNode(first, n.keys(), n.limit());
+            case SortNode n -> new SortNode(first, n.keys(), n.limit(), n.readsInOrder());
             case TiesNode n -> new TiesNode(first, n.keys(), n.limit(), n.offset());
             case UnionNode n -> new UnionNode(others, n.layout());
             case WindowNode n -> new WindowNode(first, n.partitionBy(), n.orderBy(), n.calls(), layoutOver(others));

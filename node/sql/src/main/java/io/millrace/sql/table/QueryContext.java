@@ -97,10 +97,6 @@ public final class QueryContext implements FunctionContext {
         return this;
     }
 
-    public ReadAhead readAhead() {
-        return new ReadAhead(workers());
-    }
-
     /** As many as {@code max_threads} allows. Ask when the query runs, not while it is planned. */
     public Workers workers() {
         long most = made.isOnOneThread ? 1 : settings.get(QuerySettings.MAX_THREADS).orElse(0);
@@ -111,6 +107,15 @@ public final class QueryContext implements FunctionContext {
     /** For a query with a function that only the query's own thread may call. Say so while it is planned. */
     public void stayOnOneThread() {
         made.isOnOneThread = true;
+    }
+
+    /** The client will see how many rows there were before LIMIT, and may page by that. So a sort counts even those that it could skip. */
+    public void showRowsBeforeLimit() {
+        made.showsRowsBeforeLimit = true;
+    }
+
+    public boolean showsRowsBeforeLimit() {
+        return made.showsRowsBeforeLimit;
     }
 
     /** Empty where nothing may be spilled. */
@@ -244,6 +249,7 @@ public final class QueryContext implements FunctionContext {
         private Allowance allowance = Allowance.unlimited();
         private Crew crew = new Crew(WorkerPool.NONE);
         private boolean isOnOneThread;
+        private boolean showsRowsBeforeLimit;
         private @Nullable TemporaryFiles temporaryFiles;
         private @Nullable TableResolver dictionaries;
 
