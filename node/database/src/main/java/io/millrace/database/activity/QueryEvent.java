@@ -11,9 +11,10 @@ import java.util.List;
  * @param errorCode 0 without an error
  */
 public record QueryEvent(Stage stage, Instant time, QueryFacts query, QueryProgress progress,
-        List<QualifiedName> tables, int errorCode, String error) {
+        List<QualifiedName> tables, List<String> projections, int errorCode, String error) {
     public QueryEvent {
         tables = List.copyOf(tables);
+        projections = List.copyOf(projections);
     }
 
     /** Named as in the setting {@code log_queries_min_type}. */
@@ -34,6 +35,6 @@ public record QueryEvent(Stage stage, Instant time, QueryFacts query, QueryProgr
 
     /** An upper estimate of its memory. */
     long sizeBytes() {
-        return query.sizeBytes() + 160L * (1 + tables.size()) + 2L * error.length();
+        return query.sizeBytes() + 160L * (1 + tables.size() + projections.size()) + 2L * error.length();
     }
 }

@@ -10,7 +10,6 @@ import io.millrace.sql.parser.SqlWords;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.ParsedStatement;
-import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.QueryUsage;
@@ -91,7 +90,7 @@ public final class TrackedQuery {
         if (!hasStarted && running != null) {
             hasStarted = true;
             append(new QueryEvent(QueryEvent.Stage.QUERY_START, startedAt, running.facts(), QueryProgress.NONE,
-                    running.context().usage().tables(), 0, ""));
+                    running.context().usage().tables(), List.of(), 0, ""));
         }
     }
 
@@ -99,7 +98,7 @@ public final class TrackedQuery {
     public void end(QueryProgress result, @Nullable Throwable failure) {
         Activity.RunningQuery query = running;
         if (query == null) {
-            report(facts(), result, List.of(), failure);
+            report(facts(), result, new QueryUsage(), failure);
             return;
         }
         try {
@@ -113,16 +112,17 @@ public final class TrackedQuery {
                             Math.max(result.writtenRows(), usage.writtenRows()),
                             Math.max(result.writtenBytes(), usage.writtenBytes()), result.resultRows(),
                             result.resultBytes(), context.elapsedNs(), context.allowance().peakBytes()),
-                    usage.tables(), failure);
+                    usage, failure);
         } finally {
             activity.remove(query); // last: whoever waits for the end finds it in the log
         }
     }
 
-    private void report(QueryFacts facts, QueryProgress progress, List<QualifiedName> tables,
+    private void report(QueryFacts facts, QueryProgress progress, QueryUsage usage,
             @Nullable Throwable failure) {
         if (failure == null) {
-            append(new QueryEvent(QueryEvent.Stage.QUERY_FINISH, Instant.now(), facts, progress, tables, 0,
+            append(new QueryEvent(QueryEvent.Stage.QUERY_FINISH, Instant.now(), facts, progress, usage.tables(),
+                    usage.projections(), 0,
                     ""));
             return;
         }
@@ -133,7 +133,7 @@ public final class TrackedQuery {
         activity.count(error.code(), message, facts);
         append(new QueryEvent(
                 hasStarted ? QueryEvent.Stage.EXCEPTION_WHILE_PROCESSING : QueryEvent.Stage.EXCEPTION_BEFORE_START,
-                Instant.now(), facts, progress, tables,
+                Instant.now(), facts, progress, usage.tables(), usage.projections(),
                 error.code().number(), new UserException(error.code(), message).describe()));
     }
 

@@ -66,7 +66,8 @@ record ColumnMentions(TableEntry table, String column) {
                         .stream()
                         .map(c -> new DdlStatement.ConstraintDefinition(c.name(), c.assume(),
                                 renamed(c.condition(), to)))
-                        .toList());
+                        .toList(),
+                old.projections());
     }
 
     /** Whether an index, a constraint or a TTL other than its own uses the column. */

@@ -121,8 +121,7 @@ public final class Completion {
 
     private DdlStatement.TableElements typed(DdlStatement.TableElements written) {
         DdlStatement.TableElements definition = DictionaryUses.qualify(written, database);
-        return new DdlStatement.TableElements(new ColumnCompletion(types, List.of()).complete(definition.columns()),
-                definition.indexes(), definition.constraints());
+        return definition.withColumns(new ColumnCompletion(types, List.of()).complete(definition.columns()));
     }
 
     private DdlStatement table(DdlStatement.CreateTable s) {
@@ -148,7 +147,9 @@ public final class Completion {
                             has(s.storage().engine(), TableKind.Feature.PARTS, true) ? source.elements().indexes()
                                     : List.of(),
                             has(s.storage().engine(), TableKind.Feature.STREAM, false) ? List.of()
-                                    : source.elements().constraints());
+                                    : source.elements().constraints(),
+                            has(s.storage().engine(), TableKind.Feature.PARTS, true) ? source.elements().projections()
+                                    : List.of());
                 }
                 storage = CopiedStorage.of(s, source);
                 comment = comment != null || source.comment().isEmpty() ? comment : source.comment();

@@ -65,8 +65,7 @@ public final class NestedColumns {
     }
 
     private TableElements elements(TableElements written) {
-        return new TableElements(written.columns().stream().flatMap(c -> columns(c).stream()).toList(),
-                written.indexes(), written.constraints());
+        return written.withColumns(written.columns().stream().flatMap(c -> columns(c).stream()).toList());
     }
 
     private static boolean isNested(ColumnDefinition column) {

@@ -17,9 +17,8 @@ final class TableEdits {
     }
 
     static TableEntry withColumns(TableEntry table, List<CatalogColumn> columns, int nextColumnId) {
-        DdlStatement.TableElements old = elementsOf(table);
-        return edited(table, new DdlStatement.TableElements(columns.stream().map(CatalogColumn::written).toList(),
-                old.indexes(), old.constraints()), table.storage(), columns, nextColumnId);
+        return edited(table, elementsOf(table).withColumns(columns.stream().map(CatalogColumn::written).toList()),
+                table.storage(), columns, nextColumnId);
     }
 
     /** @param elements with the same columns as before */

@@ -58,6 +58,7 @@ final class PreviousRelease {
     /** By the name of their system table. */
     private static final Map<String, Set<String>> NEW_COLUMNS = Map.of(
             "kafka_outboxes", Set.of("restamped_messages", "last_restamped"),
+            "parts", Set.of("projections"), "query_log", Set.of("projections"),
             "kafka_consumers", Set.of("num_dates_changed"));
     private static final Pattern EDITION = Pattern.compile("(?m)^\\s*edition\\s*=\\s*[\"']");
     private static final Pattern MAPPED = Pattern.compile("_(key|timestamp|tombstone|headers.*)");
@@ -100,6 +101,7 @@ final class PreviousRelease {
             case DdlStatement _,AlterAction _ -> statement(node.getClass().getSimpleName());
             case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
             case DdlStatement.IndexDefinition index -> unlisted("index type", index.typeName());
+            case DdlStatement.ProjectionDefinition _ -> Stream.of("PROJECTION");
             case DdlStatement.CollectionEntry entry -> setting(entry.key(), entry.value());
             case DdlStatement.TtlElement rule -> rule.assignments()
                     .stream()

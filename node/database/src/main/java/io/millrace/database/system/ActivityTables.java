@@ -112,6 +112,7 @@ final class ActivityTables {
                 query_kind LowCardinality(String)
                 databases Array(LowCardinality(String))
                 tables Array(LowCardinality(String))
+                projections Array(LowCardinality(String))
                 exception_code Int32
                 exception String
                 is_initial_query UInt8
@@ -148,7 +149,8 @@ final class ActivityTables {
                                 .distinct()
                                 .sorted()
                                 .toList()),
-                        RowSink.lazy(() -> e.tables().stream().map(SqlText::name).sorted().toList()), e.errorCode(),
+                        RowSink.lazy(() -> e.tables().stream().map(SqlText::name).sorted().toList()),
+                        RowSink.lazy(() -> e.projections().stream().sorted().toList()), e.errorCode(),
                         e.error(), true, q.user(), q.id(), client.address(), q.user(), q.id(), client.address(),
                         q.startedAt(), client.door().number(), client.osUser(), client.hostName(), client.name(),
                         client.userAgent(), q.settings().get(QuerySettings.LOG_COMMENT),

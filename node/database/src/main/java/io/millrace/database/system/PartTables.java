@@ -8,6 +8,8 @@ import io.millrace.storage.detached.DetachedParts;
 import io.millrace.storage.detached.PartFolder;
 import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.part.ProjectionRecipe;
+import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartEvents;
 import io.millrace.storage.store.PartRecord;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -75,6 +78,7 @@ final class PartTables {
                 secondary_indices_uncompressed_bytes UInt64
                 secondary_indices_marks_bytes UInt64
                 has_lightweight_delete UInt8
+                projections Array(String)
                 bytes UInt64 ALIAS bytes_on_disk
                 marks_size UInt64 ALIAS marks_bytes
                 part_name String ALIAS name
@@ -84,7 +88,8 @@ final class PartTables {
                 Set<String> frozen = scan.request().columns().contains("is_frozen")
                         ? new Backups(storage.files(), t.uuid()).partNames()
                         : Set.of();
-                new PartRows(t, new PartitionValues(node, storage, t, scan), frozen, sink)
+                new PartRows(t, new PartitionValues(node, storage, t, scan), frozen, replica.get().storage().layout(),
+                        sink)
                         .addAll(replica.get().storage(), storage.store().events());
             }
         }));
@@ -139,15 +144,33 @@ final class PartTables {
     }
 
     private static long indexBytes(VisiblePart part) {
+        return directory(part).indexes()
+                .stream()
+                .filter(listed -> !listed.isProjection())
+                .mapToLong(IndexDirectory.Listed::sizeBytes)
+                .sum();
+    }
+
+    private static List<String> projections(VisiblePart part, TableLayout layout) {
+        IndexDirectory stored = layout.projections().isEmpty() ? IndexDirectory.EMPTY : directory(part);
+        return layout.projections()
+                .stream()
+                .filter(each -> stored.find(each).isPresent())
+                .map(ProjectionRecipe::name)
+                .toList();
+    }
+
+    private static IndexDirectory directory(VisiblePart part) {
         try {
-            return part.stored().readIndexes().indexes().stream().mapToLong(IndexDirectory.Listed::sizeBytes).sum();
+            return part.stored().readIndexes();
         } catch (CorruptionException e) {
             LOG.debug("Part {} is damaged and cannot tell its indexes", part.name(), e);
-            return 0;
+            return IndexDirectory.EMPTY;
         }
     }
 
-    private record PartRows(TableEntry table, PartitionValues partitions, Set<String> frozen, RowSink sink) {
+    private record PartRows(TableEntry table, PartitionValues partitions, Set<String> frozen, TableLayout layout,
+            RowSink sink) {
         /** Inactive parts come first: one that leaves the table in between is then left out, not listed twice. */
         void addAll(TableStorage storage, PartEvents events) {
             for (PartEvents.Outdated part : events.outdated(table.uuid())) {
@@ -181,7 +204,8 @@ final class PartTables {
                     Math.max(f.minBlock(), f.dataVersion()), "default", range.minDate(), range.maxDate(),
                     range.minTime(), range.maxTime(), Instant.ofEpochMilli(removedAtMs), otherReferences,
                     frozen.contains(part.name()), isActive, 1, stored.markBytes(), stored.markBytes(),
-                    stored.markBytes(), indexBytes, indexBytes, 0, false);
+                    stored.markBytes(), indexBytes, indexBytes, 0, false,
+                    RowSink.lazy(() -> projections(part, layout)));
         }
     }
 }

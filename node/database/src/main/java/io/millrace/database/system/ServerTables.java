@@ -71,7 +71,7 @@ final class ServerTables {
             }
             kinds.forEach((name, kind) -> {
                 int parts = kind.has(TableKind.Feature.PARTS) ? 1 : 0;
-                sink.row(name, kind.has(TableKind.Feature.SETTINGS) ? 1 : 0, parts, parts, parts, parts, 0, parts);
+                sink.row(name, kind.has(TableKind.Feature.SETTINGS) ? 1 : 0, parts, parts, parts, parts, parts, parts);
             });
         });
     }

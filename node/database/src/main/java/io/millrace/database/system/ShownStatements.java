@@ -111,7 +111,7 @@ public final class ShownStatements {
         return switch (table.create()) {
             case DdlStatement.CreateTable s ->
                 new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, s.temporary(), false, s.name(), null, null,
-                        new TableElements(columns(table), s.definition().indexes(), s.definition().constraints()),
+                        s.definition().withColumns(columns(table)),
                         storage(s.storage(), table.kind()),
                         s.as() instanceof DdlStatement.CreateSource.OfDictionary(DictionaryClauses clauses)
                                 ? new DdlStatement.CreateSource.OfDictionary(SecretText.shown(clauses))
@@ -137,8 +137,7 @@ public final class ShownStatements {
                 .flatMap(catalog::entry)
                 .map(TableEntry::elements)
                 .orElse(TableElements.NONE);
-        return new TableElements(view.columns().isEmpty() ? viewColumns.apply(view) : columns(view), inner.indexes(),
-                inner.constraints());
+        return inner.withColumns(view.columns().isEmpty() ? viewColumns.apply(view) : columns(view));
     }
 
     private static List<ColumnDefinition> columns(TableEntry table) {

@@ -41,6 +41,9 @@ final class PreviousReleaseTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            CREATE TABLE t (a Int8, PROJECTION p (SELECT sum(a))) ENGINE = MergeTree ORDER BY a | PROJECTION
+            ALTER TABLE t ADD PROJECTION p (SELECT a ORDER BY a) | PROJECTION
+            CREATE VIEW v AS SELECT projections FROM system.parts | projections
             ALTER TABLE t MODIFY SETTING kafka_sasl_mechanism = 'aws_msk_iam'                | aws_msk_iam
             CREATE TABLE t (a UInt8) ENGINE = Kafka(c, kafka_sasl_mechanism = AWS_MSK_IAM)   | AWS_MSK_IAM
             ALTER TABLE t MODIFY COLUMN a ENUM('x')                                          | the type ENUM

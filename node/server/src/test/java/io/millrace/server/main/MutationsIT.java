@@ -33,7 +33,9 @@ final class MutationsIT {
                 TestNode first = start("n1", zooKeeper)) {
             try (TestNode second = start("n2", zooKeeper)) {
                 first.run(
-                        "CREATE TABLE t (k UInt8, x UInt8, s LowCardinality(String), n Nullable(String)) ENGINE = MergeTree ORDER BY k",
+                        "CREATE TABLE t (k UInt8, x UInt8, s LowCardinality(String), n Nullable(String),"
+                                + " PROJECTION sorted (SELECT * ORDER BY s), PROJECTION grouped (SELECT s, sum(x), max(n) GROUP BY s))"
+                                + " ENGINE = MergeTree ORDER BY k SETTINGS lightweight_mutation_projection_mode = 'rebuild'",
                         "INSERT INTO t VALUES (1, 0, '%1$s', ''), (2, 0, '', '%1$s'), (3, 0, '', '')"
                                 .formatted(SECRET));
                 second.run("SYSTEM SYNC REPLICA t");
@@ -52,6 +54,8 @@ final class MutationsIT {
                 second.run("ALTER TABLE t APPLY DELETED MASK SETTINGS mutations_sync = 2");
                 assertThat(filesWithSecret("n2")).isEmpty();
                 assertThat(second.ask(ROWS)).isEqualTo("[(2,1),(3,1)]");
+                assertThat(second.ask("SELECT sum(x) FROM t SETTINGS force_optimize_projection_name = 'grouped'"))
+                        .isEqualTo("2");
                 assertThat(second.ask("SELECT DISTINCT is_done FROM system.mutations")).isEqualTo("1");
             }
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.storage.part.PartLayout;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -14,12 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Skip indexes read less, and never change an answer. {@code -Dseed} and {@code -Dconditions} vary the random part. */
+/** Skip indexes and projections read less, and never change an answer. {@code -Dseed}, {@code -Dconditions} and {@code -Dchanges} vary the random parts. */
 final class SkipIndexIT {
 
     private static final Pattern READ_ROWS = Pattern.compile("\"read_rows\":\"(\\d+)\"");
     private static final long SEED = Long.getLong("seed", 1);
     private static final int CONDITIONS = Integer.getInteger("conditions", 300);
+    private static final int CHANGES = Integer.getInteger("changes", 16);
     private static final int GRANULE = PartLayout.GRANULE_ROWS;
 
     @TempDir
@@ -70,8 +72,11 @@ final class SkipIndexIT {
 
     /** The rows that indexes save; -1 if the query is invalid. Fails if they change the answer. */
     private static long skippedRows(String table, String condition) throws Exception {
-        String query = "SELECT count(), sum(intHash32(k)) FROM " + table + " WHERE " + condition;
-        HttpResponse<String> without = send(query + " SETTINGS use_skip_indexes = 0");
+        return savedRows("SELECT count(), sum(intHash32(k)) FROM " + table + " WHERE " + condition, "use_skip_indexes");
+    }
+
+    private static long savedRows(String query, String setting) throws Exception {
+        HttpResponse<String> without = send(query + " SETTINGS " + setting + " = 0");
         if (without.statusCode() != 200) {
             return -1;
         }
@@ -131,5 +136,68 @@ final class SkipIndexIT {
             skipping += skippedRows(i % 4 == 0 ? "r FINAL" : "r", cases.condition()) > 0 ? 1 : 0;
         }
         assertThat(skipping).isGreaterThan(CONDITIONS / 3);
+    }
+
+    /** The rows that projections save. Fails if they change the answer. */
+    private static long projectedAway(String query) throws Exception {
+        long saved = savedRows(query, "optimize_use_projections");
+        assertThat(saved).as("seed %d: %s", SEED, query).isNotNegative();
+        return saved;
+    }
+
+    @Test
+    void projectionsKeepTheAnswersThroughRandomChanges() throws Exception {
+        RandomProjectionCases cases = new RandomProjectionCases(SEED);
+        run(RandomProjectionCases.CREATE);
+        for (int partition = 0; partition < RandomProjectionCases.PARTITIONS; partition++) {
+            run(cases.insert(partition, GRANULE));
+        }
+        int[] saving = new int[2];
+        for (int i = 0; i < CHANGES; i++) {
+            for (String statement : cases.change()) {
+                run(statement);
+            }
+            saving[0] += projectedAway(cases.grouping()) > 0 ? 1 : 0;
+            saving[1] += projectedAway(cases.search()) > 0 ? 1 : 0;
+        }
+        assertThat(Arrays.stream(saving)).as("seed %d", SEED).allMatch(count -> count > CHANGES / 3);
+    }
+
+    @Test
+    void theStatesOfProjectionsGiveTheAnswersOfPlainCalls() throws Exception {
+        String calls = """
+                uniq(k), uniq(s), uniq(k, s), uniqExact(n), uniqHLL12(n), count(DISTINCT s), median(k), quantiles(0.1, 0.9)(n),
+                quantileTDigest(k), quantileBFloat16(k), quantileTiming(k % 900), topK(1)(intDiv(k * k, 1000000)), avg(n), sumOrNull(n),
+                sumIf(k, s = ''), minOrDefault(s), argMax(s, k), sumDistinct(k % 7), sumMap(map(k % 2, k)), sumForEach([k, 1]),
+                uniqArray([k, k + 1]), groupBitOr(k), sum(toDecimal64(k, 2)), groupArraySorted(3)(s), groupBitmap(k), sumState(k)""";
+        run("CREATE TABLE calls (k UInt32, g UInt8, s String, n Nullable(Int32), PROJECTION p (SELECT " + calls
+                + " GROUP BY g)) ENGINE = MergeTree PARTITION BY k % 2 ORDER BY k");
+        run("INSERT INTO calls SELECT number, number % 5, toString(number % 9001), if(number % 5 = 1, NULL, number) FROM numbers(20000)");
+        run("ALTER TABLE calls CLEAR PROJECTION p IN PARTITION 1");
+
+        assertThat(projectedAway("SELECT " + calls + " FROM calls")).isEqualTo(10_000 - 5);
+        assertThat(projectedAway("SELECT " + calls + " FROM calls WHERE g < 2 GROUP BY g ORDER BY g")).isPositive();
+        projectedAway("SELECT " + calls + " FROM calls WHERE g % 9 = 8");
+    }
+
+    @Test
+    void aPartIsReadItselfWhileItsProjectionIsOutOfDate() throws Exception {
+        run("CREATE TABLE stale (k UInt8, s String, at DateTime, PROJECTION p (SELECT s, toHour(at), count() GROUP BY s, toHour(at)))"
+                + " ENGINE = MergeTree PARTITION BY k ORDER BY k SETTINGS lightweight_mutation_projection_mode = 'rebuild'");
+        run("INSERT INTO stale SELECT number % 2, '01', 0 FROM numbers(20)");
+        String query = "SELECT s, toHour(at) AS h, count() FROM stale GROUP BY s, h";
+        assertThat(projectedAway(query)).isEqualTo(18);
+        assertThat(run("EXPLAIN " + query).body()).contains("ReadFromMergeTree (p)");
+        run("SYSTEM FLUSH LOGS");
+        assertThat(run("SELECT DISTINCT projections FROM system.query_log WHERE type = 'QueryFinish' AND query = '"
+                + query + "'").body())
+                .isEqualTo("['default.stale.p']\n");
+        assertThat(run(query + " SETTINGS session_timezone = 'Asia/Tokyo'").body()).isEqualTo("01\t9\t20\n");
+
+        run("SYSTEM STOP MERGES stale");
+        run("DELETE FROM stale IN PARTITION 1 WHERE 1 SETTINGS lightweight_deletes_sync = 0");
+        assertThat(projectedAway(query)).isEqualTo(9);
+        run("ALTER TABLE stale MODIFY COLUMN s UInt8 SETTINGS alter_sync = 0, mutations_sync = 0");
+        assertThat(projectedAway(query)).isZero();
     }
 }

@@ -173,7 +173,7 @@ tableElement
 
 indexBody: aliasedExpression TYPE indexType (GRANULARITY NUMBER)?;
 constraintBody: identifier (CHECK | ASSUME) aliasedExpression;
-projectionBody: identifier (LPAREN selectUnion RPAREN | parenthesizedWords);
+projectionBody: identifier (LPAREN selectUnion RPAREN | INDEX aliasedExpression TYPE indexType) (WITH SETTINGS LPAREN settingList RPAREN)?;
 indexType: identifier (LPAREN expressionList? RPAREN)?;
 
 columnDefinition: columnName typeName? columnClause*;
@@ -224,9 +224,9 @@ alterItem: alterAction | LPAREN alterAction RPAREN;
 alterAction
     : ADD INDEX ifNotExists? identifier indexBody columnPlace? # addIndex
     | ADD CONSTRAINT ifNotExists? constraintBody # addConstraint
-    | ADD PROJECTION ifNotExists? identifier LPAREN selectUnion RPAREN columnPlace? # addProjection
-    | DROP (INDEX | CONSTRAINT) ifExists? identifier # dropElement
-    | (MATERIALIZE | CLEAR) INDEX ifExists? identifier (IN PARTITION partition)? # rewriteIndex
+    | ADD PROJECTION ifNotExists? projectionBody columnPlace? # addProjection
+    | DROP (INDEX | CONSTRAINT | PROJECTION) ifExists? identifier # dropElement
+    | (MATERIALIZE | CLEAR) (INDEX | PROJECTION) ifExists? identifier (IN PARTITION partition)? # rewriteIndex
     | ADD COLUMN? ifNotExists? columnDefinition columnPlace? # addColumn
     | DROP COLUMN? ifExists? columnName # dropColumn
     | CLEAR COLUMN? ifExists? columnName (IN PARTITION partition)? # clearColumn
@@ -450,8 +450,6 @@ functionCall
     ;
 
 over: OVER (identifier | window);
-
-parenthesizedWords: LPAREN (~(LPAREN | RPAREN) | parenthesizedWords)* RPAREN;
 
 arguments: (DISTINCT | ALL)? expressionList?;
 

@@ -24,6 +24,7 @@ import io.millrace.sql.plan.TiesNode;
 import io.millrace.sql.plan.UnionNode;
 import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.plan.WindowNode;
+import io.millrace.sql.projection.ProjectedTable;
 import io.millrace.sql.table.TableDefinition;
 import java.util.List;
 import java.util.TreeSet;
@@ -82,7 +83,9 @@ record StepText(String name, String description, String memory, List<String> act
     private static StepText scan(ScanNode node) {
         TableDefinition table = node.table().definition();
         return new StepText(table.engine().endsWith("MergeTree") ? "ReadFromMergeTree" : "ReadFromStorage",
-                table.fullName() + (node.request().isFinal() ? " FINAL" : ""), STREAMS,
+                node.table() instanceof ProjectedTable projected ? projected.projectionName()
+                        : table.fullName() + (node.request().isFinal() ? " FINAL" : ""),
+                STREAMS,
                 "Columns: " + String.join(", ", node.request().columns()));
     }
 

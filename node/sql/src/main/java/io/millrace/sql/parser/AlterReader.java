@@ -116,12 +116,17 @@ final class AlterReader {
                     place(add.columnPlace()));
             case AddConstraintContext add ->
                 new AlterAction.AddConstraint(add.ifNotExists() != null, definitions.constraint(add.constraintBody()));
-            case AddProjectionContext add -> throw ProjectionAdvice.refusal(TreeReader.identifier(add.identifier()),
-                    tree.queries().union(add.selectUnion()));
+            case AddProjectionContext add -> new AlterAction.AddProjection(add.ifNotExists() != null,
+                    ProjectionReader.read(add.projectionBody(), tree), place(add.columnPlace()));
+            case DropElementContext drop when drop.PROJECTION() != null ->
+                new AlterAction.DropProjection(drop.ifExists() != null, TreeReader.identifier(drop.identifier()));
             case DropElementContext drop when drop.INDEX() != null ->
                 new AlterAction.DropIndex(drop.ifExists() != null, TreeReader.identifier(drop.identifier()));
             case DropElementContext drop ->
                 new AlterAction.DropConstraint(drop.ifExists() != null, TreeReader.identifier(drop.identifier()));
+            case RewriteIndexContext rewrite when rewrite.PROJECTION() != null ->
+                new AlterAction.RewriteProjection(rewrite.CLEAR() != null, rewrite.ifExists() != null,
+                        TreeReader.identifier(rewrite.identifier()), partitionOrNull(rewrite.partition()));
             case RewriteIndexContext rewrite ->
                 new AlterAction.RewriteIndex(rewrite.CLEAR() != null, rewrite.ifExists() != null,
                         TreeReader.identifier(rewrite.identifier()), partitionOrNull(rewrite.partition()));

@@ -85,6 +85,7 @@ final class DefinitionReader {
         List<ColumnDefinition> columns = new ArrayList<>();
         List<IndexDefinition> indexes = new ArrayList<>();
         List<ConstraintDefinition> constraints = new ArrayList<>();
+        List<DdlStatement.ProjectionDefinition> projections = new ArrayList<>();
         for (TableElementContext element : context.tableElement()) {
             switch (element) {
                 case ColumnElementContext column -> columns.add(column(column.columnDefinition()));
@@ -93,16 +94,14 @@ final class DefinitionReader {
                 case ConstraintElementContext constraint ->
                     constraints.add(constraint(constraint.constraintBody()));
                 case ProjectionElementContext projection ->
-                    throw projection.projectionBody().selectUnion() == null ? SyntaxErrors.notSupported("PROJECTION")
-                            : ProjectionAdvice.refusal(TreeReader.identifier(projection.projectionBody().identifier()),
-                                    tree.queries().union(projection.projectionBody().selectUnion()));
+                    projections.add(ProjectionReader.read(projection.projectionBody(), tree));
                 case PrimaryKeyElementContext key -> {
                     // With the other clauses of the storage: see storage().
                 }
                 default -> throw LiteralReader.unknown(element);
             }
         }
-        return new TableElements(columns, indexes, constraints);
+        return new TableElements(columns, indexes, constraints, projections);
     }
 
     /** PRIMARY KEY among the columns, or of one or several of them. */

@@ -19,12 +19,11 @@ final class Unsupported {
             "EXPLAIN TABLE OVERRIDE");
 
     private static final List<String> ALTERATIONS = List.of(
-            "ADD PROJECTION", "DROP PROJECTION", "CLEAR PROJECTION", "MATERIALIZE PROJECTION",
             "ADD STATISTICS", "DROP STATISTICS", "MODIFY STATISTICS", "MODIFY SAMPLE BY", "REMOVE SAMPLE BY",
             "MODIFY SQL SECURITY", "FETCH PARTITION", "MOVE PART", "TO DISK", "TO VOLUME",
             "FORGET PARTITION");
 
-    private static final List<String> CLAUSES = List.of("INTO OUTFILE", "FROM INFILE", "PROJECTION",
+    private static final List<String> CLAUSES = List.of("INTO OUTFILE", "FROM INFILE",
             "TO INNER UUID", "CLONE AS",
             "PARALLEL WITH", "IF EMPTY", "UNIQUE KEY", "STATISTICS");
 

@@ -12,6 +12,7 @@ import java.util.List;
 public final class Rules {
     /** In the order in which they run. */
     public static final List<Rule> ALL = List.of(
+            new UseProjections(),
             new DropDependentKeys());
 
     private Rules() {}
@@ -35,6 +36,7 @@ public final class Rules {
                 current = next;
             }
         }
+        UseProjections.requireForced(current, rewrite.context());
         return new Outcome(current, fired);
     }
 

@@ -227,6 +227,15 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> OPTIMIZE_USE_IMPLICIT_PROJECTIONS = bool(
             "optimize_use_implicit_projections", true,
             "min and max of a whole table come from the ranges of its granules.");
+    public static final SettingKey<Boolean> OPTIMIZE_USE_PROJECTIONS = bool("optimize_use_projections", true,
+            "A query reads a projection of its table if that has fewer rows to read.");
+    public static final SettingKey<Boolean> FORCE_OPTIMIZE_PROJECTION = bool("force_optimize_projection", false,
+            "A query that reads parts uses a projection whatever it costs, and fails if it cannot.");
+    public static final SettingKey<String> FORCE_OPTIMIZE_PROJECTION_NAME = text("force_optimize_projection_name", "",
+            "A query that reads parts fails unless it uses the projection of this name.");
+    public static final SettingKey<String> PREFERRED_OPTIMIZE_PROJECTION_NAME = text(
+            "preferred_optimize_projection_name", "",
+            "Of several projections that fit a query, the one of this name is taken.");
     public static final SettingKey<Boolean> QUERY_PLAN_ENABLE_OPTIMIZATIONS = bool("query_plan_enable_optimizations",
             true,
             "Rules rewrite the plan of a query; 0 switches all of them off.");

@@ -77,7 +77,7 @@ public sealed interface AlterAction {
         }
     }
 
-    /** A command about an index or a constraint. */
+    /** A command about an index, a constraint or a projection. */
     sealed interface OfElement extends AlterAction {}
 
     /** @param place among the indexes; null: at the end */
@@ -86,13 +86,30 @@ public sealed interface AlterAction {
 
     record DropIndex(boolean ifExists, String name) implements OfElement {}
 
-    /**
-     * MATERIALIZE INDEX or CLEAR INDEX.
-     *
-     * @param partition null: in all
-     */
+    /** MATERIALIZE or CLEAR of something that parts have beside their rows. */
+    sealed interface Rewrite extends OfElement {
+        boolean clears();
+
+        boolean ifExists();
+
+        String name();
+
+        /** Null: in all. */
+        @Nullable
+        PartitionChoice partition();
+    }
+
     record RewriteIndex(boolean clears, boolean ifExists, String name,
-            @Nullable PartitionChoice partition) implements OfElement {}
+            @Nullable PartitionChoice partition) implements Rewrite {}
+
+    /** @param place among the projections; null: at the end */
+    record AddProjection(boolean ifNotExists, DdlStatement.ProjectionDefinition projection,
+            @Nullable Place place) implements OfElement {}
+
+    record DropProjection(boolean ifExists, String name) implements OfElement {}
+
+    record RewriteProjection(boolean clears, boolean ifExists, String name,
+            @Nullable PartitionChoice partition) implements Rewrite {}
 
     record AddConstraint(boolean ifNotExists, DdlStatement.ConstraintDefinition constraint) implements OfElement {}
 

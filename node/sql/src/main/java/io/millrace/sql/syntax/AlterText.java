@@ -114,8 +114,16 @@ final class AlterText {
                     add.ifNotExists() ? "ADD CONSTRAINT IF NOT EXISTS " : "ADD CONSTRAINT ", add.constraint());
             case AlterAction.DropIndex drop -> named("DROP INDEX ", drop.ifExists(), drop.name());
             case AlterAction.DropConstraint drop -> named("DROP CONSTRAINT ", drop.ifExists(), drop.name());
-            case AlterAction.RewriteIndex rewrite -> {
-                named(rewrite.clears() ? "CLEAR INDEX " : "MATERIALIZE INDEX ", rewrite.ifExists(), rewrite.name());
+            case AlterAction.AddProjection add -> {
+                ddl.projection(add.ifNotExists() ? "ADD PROJECTION IF NOT EXISTS " : "ADD PROJECTION ",
+                        add.projection());
+                place(add.place());
+            }
+            case AlterAction.DropProjection drop -> named("DROP PROJECTION ", drop.ifExists(), drop.name());
+            case AlterAction.Rewrite rewrite -> {
+                named((rewrite.clears() ? "CLEAR " : "MATERIALIZE ")
+                        + (rewrite instanceof AlterAction.RewriteIndex ? "INDEX " : "PROJECTION "),
+                        rewrite.ifExists(), rewrite.name());
                 in(rewrite.partition());
             }
         }

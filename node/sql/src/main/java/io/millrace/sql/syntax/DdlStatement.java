@@ -147,7 +147,7 @@ public sealed interface DdlStatement extends Statement {
 
     /** What stands in the parentheses of CREATE, but for the primary key, which is in {@link Storage}. */
     record TableElements(List<ColumnDefinition> columns, List<IndexDefinition> indexes,
-            List<ConstraintDefinition> constraints) {
+            List<ConstraintDefinition> constraints, List<ProjectionDefinition> projections) {
 
         public static final TableElements NONE = new TableElements(List.of(), List.of(), List.of());
 
@@ -155,6 +155,17 @@ public sealed interface DdlStatement extends Statement {
             columns = List.copyOf(columns);
             indexes = List.copyOf(indexes);
             constraints = List.copyOf(constraints);
+            projections = List.copyOf(projections);
+        }
+
+        /** Without projections. */
+        public TableElements(List<ColumnDefinition> columns, List<IndexDefinition> indexes,
+                List<ConstraintDefinition> constraints) {
+            this(columns, indexes, constraints, List.of());
+        }
+
+        public TableElements withColumns(List<ColumnDefinition> others) {
+            return new TableElements(others, indexes, constraints, projections);
         }
 
         public boolean isEmpty() {
@@ -188,6 +199,13 @@ public sealed interface DdlStatement extends Statement {
 
     enum DefaultKind {
         DEFAULT, MATERIALIZED, ALIAS, EPHEMERAL
+    }
+
+    /** @param select has only WITH, its columns, WHERE and GROUP BY */
+    record ProjectionDefinition(String name, Query.Select select, List<Expression> orderBy) {
+        public ProjectionDefinition {
+            orderBy = List.copyOf(orderBy);
+        }
     }
 
     record IndexDefinition(String name, Expression expression, Expression type, long granularity) {

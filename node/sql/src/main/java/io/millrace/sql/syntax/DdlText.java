@@ -257,6 +257,7 @@ final class DdlText {
         elements.columns().forEach(column -> lines.add(() -> column(column)));
         elements.indexes().forEach(index -> lines.add(() -> index("INDEX ", index)));
         elements.constraints().forEach(constraint -> lines.add(() -> constraint("CONSTRAINT ", constraint)));
+        elements.projections().forEach(projection -> lines.add(() -> projection("PROJECTION ", projection)));
         out.line().text("(");
         out.below(lines, Runnable::run);
         out.line().text(")");
@@ -297,6 +298,18 @@ final class DdlText {
         out.text(" TYPE ");
         expressions.write(index.type());
         out.text(" GRANULARITY ").text(Long.toString(index.granularity()));
+    }
+
+    void projection(String keywords, DdlStatement.ProjectionDefinition projection) {
+        out.text(keywords).text(SqlText.identifier(projection.name())).line().text("(");
+        out.indented(() -> {
+            out.line();
+            queries.write(projection.select());
+            if (!projection.orderBy().isEmpty()) {
+                out.line().lines("ORDER BY", projection.orderBy(), expressions::element);
+            }
+        });
+        out.line().text(")");
     }
 
     void constraint(String keywords, ConstraintDefinition constraint) {

@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 /** The tables that a statement uses, and how much it has written. Thread-safe. */
 public final class QueryUsage {
     private final Set<QualifiedName> tables = ConcurrentHashMap.newKeySet();
+    private final Set<String> projections = ConcurrentHashMap.newKeySet();
     private final AtomicLong expectedRows = new AtomicLong();
     private volatile LongSupplier writtenRows = () -> 0;
     private volatile LongSupplier writtenBytes = () -> 0;
@@ -46,6 +47,15 @@ public final class QueryUsage {
 
     public List<QualifiedName> tables() {
         return List.copyOf(tables);
+    }
+
+    /** @param name after those of its database and table */
+    public void addProjection(String name) {
+        projections.add(name);
+    }
+
+    public List<String> projections() {
+        return List.copyOf(projections);
     }
 
     public long writtenRows() {

@@ -33,6 +33,11 @@ public interface TableSource {
         return Optional.empty();
     }
 
+    /** Those whose expressions have the same values in this query as when they were computed. */
+    default List<TableProjection> projections(QueryContext context) {
+        return List.of();
+    }
+
     /** Whether a scan may be {@linkplain ScanRequest#isFinal final}. */
     default boolean supportsFinal() {
         return false;

@@ -5,7 +5,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.part.IndexDirectory;
-import io.millrace.storage.part.IndexRecipe;
+import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartIndex;
 import io.millrace.storage.table.PartSnapshot;
@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One CLEAR INDEX, on the statement's thread. Each part keeps those other indexes that it has. */
-record IndexClearing(MergeContext context, TableMerges merges, PartIndex index, Set<String> names,
+/** One CLEAR INDEX or CLEAR PROJECTION, on the statement's thread. Each part keeps those others that it has. */
+record IndexClearing(MergeContext context, TableMerges merges, PartIndex index, Set<String> indexNames,
+        Set<String> projectionNames,
         Allowance allowance) {
 
     private static final Duration POLL = Duration.ofMillis(50);
@@ -36,8 +37,11 @@ record IndexClearing(MergeContext context, TableMerges merges, PartIndex index, 
                     nextBlock = part.maxBlock() + 1;
                     deadline = context.deadline(patience);
                 } else if (deadline.isPassed()) {
-                    throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "Cannot clear index " + names + " within "
-                            + patience.toSeconds() + " s: part " + part.name() + " is being merged or fetched");
+                    throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
+                            "Cannot clear "
+                                    + (indexNames.isEmpty() ? "projection " + projectionNames : "index " + indexNames)
+                                    + " within "
+                                    + patience.toSeconds() + " s: part " + part.name() + " is being merged or fetched");
                 } else {
                     context.sleep(POLL);
                 }
@@ -65,13 +69,14 @@ record IndexClearing(MergeContext context, TableMerges merges, PartIndex index, 
             stored = held.parts().getFirst().stored().readIndexes();
         }
         MergeRecipe recipe = merges.recipe();
-        List<IndexRecipe> present = recipe.layout()
-                .indexes()
-                .stream()
-                .filter(each -> stored.find(each).isPresent())
-                .toList();
-        List<IndexRecipe> kept = present.stream().filter(each -> !names.contains(each.name())).toList();
-        return kept.size() == present.size()
-                || merges.rewrite(part, recipe.withLayout(recipe.layout().withIndexes(kept)), allowance);
+        TableLayout all = recipe.layout();
+        TableLayout present = all
+                .withIndexes(all.indexes().stream().filter(each -> stored.find(each).isPresent()).toList())
+                .withProjections(all.projections().stream().filter(each -> stored.find(each).isPresent()).toList());
+        TableLayout kept = present
+                .withIndexes(present.indexes().stream().filter(each -> !indexNames.contains(each.name())).toList())
+                .withProjections(
+                        present.projections().stream().filter(each -> !projectionNames.contains(each.name())).toList());
+        return kept.equals(present) || merges.rewrite(part, recipe.withLayout(kept), allowance);
     }
 }

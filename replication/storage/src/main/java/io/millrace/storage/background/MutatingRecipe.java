@@ -7,6 +7,7 @@ import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.merge.SortedRows;
+import io.millrace.storage.part.ProjectionRecipe;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.table.PartIndex;
 import io.millrace.storage.table.VisiblePart;
@@ -20,6 +21,7 @@ final class MutatingRecipe implements MergeRecipe {
     private final MutationList mutations;
     private final List<Mutation> applied;
     private final long dataVersion;
+    private final TableLayout layout;
     private final Supplier<MergeRule> rules;
 
     /**
@@ -44,6 +46,10 @@ final class MutatingRecipe implements MergeRecipe {
                 .mapToLong(part -> part.fact().dataVersion())
                 .reduce(mutations.lastId(), Math::max);
         requireSchema(base, applied);
+        TableLayout merged = read.size() > 1 ? base.layout().on(ProjectionRecipe.Occasion.MERGE) : base.layout();
+        this.layout = applied.stream().anyMatch(each -> each.command().isLightweight())
+                ? merged.on(ProjectionRecipe.Occasion.LIGHTWEIGHT_DELETE)
+                : merged;
     }
 
     static void requireSchema(MergeRecipe recipe, List<Mutation> mutations) {
@@ -111,7 +117,7 @@ final class MutatingRecipe implements MergeRecipe {
 
     @Override
     public TableLayout layout() {
-        return base.layout();
+        return layout;
     }
 
     @Override

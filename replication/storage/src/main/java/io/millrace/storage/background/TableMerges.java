@@ -98,9 +98,11 @@ public final class TableMerges implements AutoCloseable {
         return recipe.get();
     }
 
-    /** Rewrites the parts that have these skip indexes without them. */
-    public void clearIndexes(Set<String> names, Optional<String> partition, Duration patience, Allowance allowance) {
-        new IndexClearing(context, this, replica.storage().index(), names, allowance).run(partition, patience);
+    /** Rewrites the parts that have these skip indexes or projections without them. */
+    public void clear(Set<String> indexes, Set<String> projections, Optional<String> partition, Duration patience,
+            Allowance allowance) {
+        new IndexClearing(context, this, replica.storage().index(), indexes, projections, allowance).run(partition,
+                patience);
     }
 
     public PartRepairs repairs() {

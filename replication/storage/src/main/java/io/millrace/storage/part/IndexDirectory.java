@@ -4,30 +4,48 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The skip indexes that one part has; the layout is in the package's documentation. */
+/** The skip indexes and projections that one part has; the layout is in the package's documentation. */
 public record IndexDirectory(List<Listed> indexes) {
 
     /** The column id under which, as granule 0, the directory stands. */
     public static final int COLUMN_ID = 0xFFFE;
     static final int FIRST_INDEX_ID = 0xF000;
     public static final int MAX_INDEXES = COLUMN_ID - FIRST_INDEX_ID;
+    public static final int IDS_OF_A_PROJECTION = 2;
     public static final IndexDirectory EMPTY = new IndexDirectory(List.of());
 
     private static final int MAGIC = 0x5849524D; // "MRIX"
     private static final int VERSION = 1;
+    private static final String OF_A_PROJECTION = "PROJECTION ";
 
     /**
-     * @param columnId  the summaries are the chunks of this id
-     * @param sizeBytes of all summaries, before compression
+     * @param columnId  the summaries, or the rows of a projection, are the chunks of this id
+     * @param sizeBytes of all its chunks, before compression
      */
-    public record Listed(String signature, int columnId, long sizeBytes) {}
+    public record Listed(String signature, int columnId, long sizeBytes) {
+        public boolean isProjection() {
+            return signature.startsWith(OF_A_PROJECTION);
+        }
+    }
 
     public IndexDirectory {
         indexes = List.copyOf(indexes);
     }
 
     public Optional<Listed> find(IndexRecipe index) {
-        return indexes.stream().filter(listed -> listed.signature().equals(index.signature())).findFirst();
+        return find(index.signature());
+    }
+
+    public Optional<Listed> find(ProjectionRecipe projection) {
+        return find(signatureOf(projection));
+    }
+
+    private Optional<Listed> find(String signature) {
+        return indexes.stream().filter(listed -> listed.signature().equals(signature)).findFirst();
+    }
+
+    static String signatureOf(ProjectionRecipe projection) {
+        return OF_A_PROJECTION + projection.signature();
     }
 
     byte[] encode() {

@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param columns    in the table's order
  * @param sortingKey the texts of the ORDER BY expressions; a text that is a column's name is that column
  * @param indexes    the skip indexes that new parts get
+ * @param projections likewise
  */
 public record TableLayout(int schemaVersion, List<TableColumn> columns, List<String> sortingKey,
-        List<IndexRecipe> indexes) {
+        List<IndexRecipe> indexes, List<ProjectionRecipe> projections) {
 
     public TableLayout {
         indexes = List.copyOf(indexes);
+        projections = List.copyOf(projections);
         columns = List.copyOf(columns);
         sortingKey = List.copyOf(sortingKey);
         Set<Integer> ids = new HashSet<>();
@@ -34,11 +36,21 @@ public record TableLayout(int schemaVersion, List<TableColumn> columns, List<Str
     }
 
     public TableLayout(int schemaVersion, List<TableColumn> columns, List<String> sortingKey) {
-        this(schemaVersion, columns, sortingKey, List.of());
+        this(schemaVersion, columns, sortingKey, List.of(), List.of());
     }
 
     public TableLayout withIndexes(List<IndexRecipe> others) {
-        return new TableLayout(schemaVersion, columns, sortingKey, others);
+        return new TableLayout(schemaVersion, columns, sortingKey, others, projections);
+    }
+
+    public TableLayout withProjections(List<ProjectionRecipe> others) {
+        return new TableLayout(schemaVersion, columns, sortingKey, indexes, others);
+    }
+
+    /** With only the projections that a part gets which is written for this reason. */
+    public TableLayout on(ProjectionRecipe.Occasion occasion) {
+        return projections.isEmpty() ? this
+                : withProjections(projections.stream().filter(each -> each.isBuiltOn(occasion)).toList());
     }
 
     /** Columns numbered from 0, schema version 0. */

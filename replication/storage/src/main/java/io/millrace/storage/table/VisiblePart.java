@@ -4,7 +4,10 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.ProjectionRecipe;
+import io.millrace.storage.part.ProjectionRows;
 import io.millrace.storage.store.StoredPart;
+import java.util.Optional;
 
 /**
  * A part that queries read.
@@ -26,6 +29,11 @@ public record VisiblePart(StoredPart stored, PartFact fact, String origin, long 
     /** Row counts, columns, and min, max and marks for pruning. */
     public PartManifest manifest() {
         return stored.manifest();
+    }
+
+    /** Empty if the part was written without it. */
+    public Optional<ProjectionRows> readProjection(ProjectionRecipe projection) {
+        return stored.readIndexes().find(projection).map(listed -> new ProjectionRows(listed, stored::readSummary));
     }
 
     /** The rows of some of its granules. It does not need the manifest. */

@@ -19,20 +19,20 @@ import io.millrace.storage.background.TableMerges;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
-/** MATERIALIZE INDEX and CLEAR INDEX. Commands beside them that change the definition run first. */
+/** MATERIALIZE and CLEAR of indexes and projections. Commands beside them that change the definition run first. */
 public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTask<DdlStatement> ddl)
         implements
             StatementTask<DdlStatement.AlterTable> {
     @Override
     public boolean takes(DdlStatement.AlterTable statement, QueryContext context) {
-        return statement.actions().stream().anyMatch(AlterAction.RewriteIndex.class::isInstance);
+        return statement.actions().stream().anyMatch(AlterAction.Rewrite.class::isInstance);
     }
 
     @Override
@@ -40,13 +40,14 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
         QueryContext context = call.context();
         targets.requireOneShard(statement.cluster());
         List<AlterAction> definitions = new ArrayList<>();
-        List<AlterAction.RewriteIndex> rewrites = new ArrayList<>();
+        List<AlterAction.Rewrite> rewrites = new ArrayList<>();
         for (AlterAction action : statement.actions()) {
             switch (action) {
-                case AlterAction.RewriteIndex rewrite -> rewrites.add(rewrite);
+                case AlterAction.Rewrite rewrite -> rewrites.add(rewrite);
                 case AlterAction.OfElement _,AlterAction.AddColumn _ -> definitions.add(action);
                 default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                        "MATERIALIZE INDEX and CLEAR INDEX are not supported together with " + SqlText.format(action)
+                        "MATERIALIZE and CLEAR of an index or a projection are not supported together with "
+                                + SqlText.format(action)
                                 + ": send two statements");
             }
         }
@@ -60,7 +61,18 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
         return call.done();
     }
 
-    private static boolean exists(AlterAction.RewriteIndex rewrite, TableEntry table) {
+    private static boolean exists(AlterAction.Rewrite rewrite, TableEntry table) {
+        if (rewrite instanceof AlterAction.RewriteProjection) {
+            boolean exists = table.elements()
+                    .projections()
+                    .stream()
+                    .anyMatch(each -> each.name().equals(rewrite.name()));
+            if (!exists && !rewrite.ifExists()) {
+                throw new UserException(ErrorCode.NO_SUCH_PROJECTION_IN_TABLE,
+                        "Table " + table.name() + " has no projection " + rewrite.name());
+            }
+            return exists;
+        }
         boolean exists = table.elements().indexes().stream().anyMatch(index -> index.name().equals(rewrite.name()));
         if (!exists && !rewrite.ifExists()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
@@ -69,25 +81,30 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
         return exists;
     }
 
-    private void rewrite(TableEntry table, List<AlterAction.RewriteIndex> rewrites, QueryContext context) {
+    private static Set<String> names(List<AlterAction.Rewrite> rewrites, Class<? extends AlterAction.Rewrite> kind) {
+        return rewrites.stream().filter(kind::isInstance).map(AlterAction.Rewrite::name).collect(Collectors.toSet());
+    }
+
+    private void rewrite(TableEntry table, List<AlterAction.Rewrite> rewrites, QueryContext context) {
         TableMerges merges = targets.mergesOf(table);
         if (!(tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource source)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "Table " + table.name() + " has no indexes: its engine is " + table.engineName());
         }
-        // By table partition. A rewrite builds all indexes, so one is enough.
+        // By table partition. A rewrite builds all indexes and projections, so one is enough.
         Map<Optional<String>, AlterAction> built = new LinkedHashMap<>();
-        Map<Optional<String>, Set<String>> cleared = new LinkedHashMap<>();
-        for (AlterAction.RewriteIndex rewrite : rewrites) {
+        Map<Optional<String>, List<AlterAction.Rewrite>> cleared = new LinkedHashMap<>();
+        for (AlterAction.Rewrite rewrite : rewrites) {
             Optional<String> partition = Optional.ofNullable(rewrite.partition())
                     .flatMap(choice -> new PartitionClause(source.meaning(), context).id(choice));
             if (rewrite.clears()) {
-                cleared.computeIfAbsent(partition, _ -> new HashSet<>()).add(rewrite.name());
+                cleared.computeIfAbsent(partition, _ -> new ArrayList<>()).add(rewrite);
             } else {
                 built.putIfAbsent(partition, rewrite);
             }
         }
-        cleared.forEach((partition, names) -> merges.clearIndexes(names, partition, TargetTables.PATIENCE,
+        cleared.forEach((partition, some) -> merges.clear(names(some, AlterAction.RewriteIndex.class),
+                names(some, AlterAction.RewriteProjection.class), partition, TargetTables.PATIENCE,
                 context.allowance()));
         built.forEach((partition, action) -> {
             long id = merges.mutations()

@@ -5,6 +5,7 @@ import io.millrace.database.ddl.DdlService;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
+import io.millrace.database.table.projection.ProjectionModes;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
@@ -27,6 +28,7 @@ public record LightweightDelete(TargetTables targets,
         }
         TableEntry table = MutationSubmission.find(targets, statement.name(), statement.cluster(),
                 ErrorCode.BAD_ARGUMENTS, context);
+        ProjectionModes.checkLightweightDelete(table);
         MutationSubmission submission = new MutationSubmission(table, targets, ddl, context);
         submission.add(new AlterAction.DeleteRows(statement.partition(), statement.where()));
         // Shown as ClickHouse shows it.

@@ -11,6 +11,7 @@ import io.millrace.database.table.distributed.ShardCheck;
 import io.millrace.database.table.mergetree.DeduplicateRule;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
+import io.millrace.database.table.projection.ProjectionModes;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.DdlStatement;
@@ -44,6 +45,9 @@ public record OptimizeTable(TargetTables targets, LiveTables tables) implements 
         }
         Optional<String> partition = Optional.ofNullable(statement.partition())
                 .flatMap(choice -> new PartitionClause(table.meaning(), context).id(choice));
+        if (statement.deduplicateBy() != null) {
+            ProjectionModes.checkDeduplicate(storing(call.fullName(statement.name())));
+        }
         MergeRule rule = statement.deduplicateBy() == null ? MergeRule.KEEP_ALL
                 : DeduplicateRule.of(columns(statement.deduplicateBy(), table, context), table.meaning(), context);
         if (statement.isCleanup()) {

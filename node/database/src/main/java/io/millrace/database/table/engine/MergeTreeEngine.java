@@ -18,6 +18,8 @@ import io.millrace.database.table.mergetree.MergeTreeMutator;
 import io.millrace.database.table.mergetree.MergeTreeRecipe;
 import io.millrace.database.table.mergetree.MergeTreeRows;
 import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.projection.CompiledProjection;
+import io.millrace.database.table.projection.ProjectionModes;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
@@ -74,7 +76,9 @@ final class MergeTreeEngine implements TableEngine {
         MergeTreeDefinition known = compiledMeaning;
         if (known == null) {
             MergeTreeDefinition plain = MergeTreeDefinition.of(entry, storage.macros());
-            known = plain.withLayout(SkipIndex.addAll(entry, plain.layout(), server.contexts()));
+            known = plain.withLayout(
+                    CompiledProjection.addAll(entry, SkipIndex.addAll(entry, plain.layout(), server.contexts()),
+                            !plain.variant().isPlain(), server.contexts()));
             compiledMeaning = known;
         }
         return known;
@@ -93,6 +97,7 @@ final class MergeTreeEngine implements TableEngine {
         TableDefinition definition = describe();
         meaning.variant().check(compileKeys().keyColumns(), isNew);
         Definitions.checkColumns(definition, server);
+        new ProjectionModes(entry, !meaning.variant().isPlain()).check();
         new AddedColumns(entry, meaning.layout(), server.contexts()).check();
         if (isNew) {
             // The same row must have the same key and partition, always and everywhere.
@@ -138,7 +143,8 @@ final class MergeTreeEngine implements TableEngine {
         }
         AddedColumns added = new AddedColumns(entry, meaning.layout(), server.contexts());
         source = new MergeTreeSource(meaning, describe(), replica, added, this::compileKeys,
-                new MergeTreeMutator(entry, meaning.layout(), added, this::compileKeys, server.contexts()));
+                new MergeTreeMutator(entry, meaning.layout(), added, this::compileKeys, server.contexts()),
+                Optional.empty());
         startMerges(rows());
     }
 

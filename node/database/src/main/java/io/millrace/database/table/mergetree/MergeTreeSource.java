@@ -1,6 +1,7 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.database.table.index.IndexPruner;
+import io.millrace.database.table.projection.CompiledProjection;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.BlockStream;
@@ -10,7 +11,9 @@ import io.millrace.sql.table.ScanEstimate;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableProjection;
 import io.millrace.sql.table.TableSource;
+import io.millrace.storage.part.ProjectionRecipe;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.quorum.SequentialRead;
@@ -22,6 +25,7 @@ import io.millrace.storage.table.TableScan;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,9 +37,11 @@ import org.jspecify.annotations.Nullable;
  * The parts of a table as queries see them. Any thread.
  *
  * @param added values of columns that parts are too old to have
+ * @param only  the parts to read instead of the present ones; its owner closes it
  */
 public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
-        AddedColumns added, Supplier<MergeTreeRows> keys, MergeTreeMutator mutator) implements TableSource {
+        AddedColumns added, Supplier<MergeTreeRows> keys, MergeTreeMutator mutator,
+        Optional<PartSnapshot> only) implements TableSource {
     public MergeTreeSource {
         definition = ScannedColumns.withVirtual(definition);
     }
@@ -127,7 +133,25 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         }
     }
 
-    private PartSnapshot snapshot(QueryContext context) {
+    @Override
+    public List<TableProjection> projections(QueryContext context) {
+        List<TableProjection> valid = new ArrayList<>();
+        for (ProjectionRecipe recipe : meaning.layout().projections()) {
+            if (recipe instanceof CompiledProjection projection && projection.isValidIn(context)) {
+                valid.add(new ProjectedParts(this, projection));
+            }
+        }
+        return valid;
+    }
+
+    MergeTreeSource limitedTo(PartSnapshot parts) {
+        return new MergeTreeSource(meaning, definition, replica, added, keys, mutator, Optional.of(parts));
+    }
+
+    PartSnapshot snapshot(QueryContext context) {
+        if (only.isPresent()) {
+            return only.get().only(_ -> true);
+        }
         return context.settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) == 0 ? replica.storage().snapshot()
                 : SequentialRead.snapshot(definition.fullName(), replica);
     }

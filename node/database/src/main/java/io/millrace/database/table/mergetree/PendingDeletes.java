@@ -45,6 +45,10 @@ final class PendingDeletes {
         return programs.isEmpty();
     }
 
+    boolean changes(VisiblePart part) {
+        return programs.containsKey(part.partId());
+    }
+
     /** Whether the row counts of the parts may be too high. */
     static boolean mayExist(TableReplica replica) {
         return replica.storage()

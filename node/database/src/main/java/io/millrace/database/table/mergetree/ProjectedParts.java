@@ -1,0 +1,209 @@
+package io.millrace.database.table.mergetree;
+
+import io.millrace.coordination.log.PartId;
+import io.millrace.database.table.projection.CompiledProjection;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.Granules;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanEstimate;
+import io.millrace.sql.table.ScanPredicate;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableProjection;
+import io.millrace.sql.table.TableSource;
+import io.millrace.storage.part.ChunkDecoder;
+import io.millrace.storage.part.ProjectionRows;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One projection of a table as queries see it. Any thread. */
+record ProjectedParts(MergeTreeSource table, CompiledProjection projection) implements TableProjection {
+
+    @Override
+    public String name() {
+        return projection.name();
+    }
+
+    @Override
+    public boolean isAggregating() {
+        return projection.isAggregating();
+    }
+
+    @Override
+    public Schema schema() {
+        return projection.namedSchema();
+    }
+
+    @Override
+    public List<String> conditions() {
+        return projection.conditions();
+    }
+
+    private Field stored(String column) {
+        return projection.schema().field(schema().indexOf(column));
+    }
+
+    @Override
+    public Split split(ScanRequest replaced, List<String> columns, QueryContext context) {
+        FillGate.await(table.replica(), table.definition(), context);
+        try (PartSnapshot all = table.snapshot(context)) {
+            PendingDeletes deletes = new PendingDeletes(table, all, context);
+            List<Field> needed = columns.stream().map(this::stored).toList();
+            Map<PartId, ProjectionRows> found = new LinkedHashMap<>();
+            for (VisiblePart part : all.parts()) {
+                context.checkRunning();
+                part.readProjection(projection)
+                        .filter(rows -> rows.has(needed) && !deletes.changes(part))
+                        .ifPresent(rows -> found.put(part.partId(), rows));
+            }
+            return new Halves(this, replaced, List.copyOf(found.values()),
+                    all.only(part -> found.containsKey(part.partId())),
+                    all.only(part -> !found.containsKey(part.partId())));
+        }
+    }
+
+    /** Owned by the query's thread. */
+    private static final class Blocks implements BlockStream {
+        private final Schema schema;
+        private final Granules granules;
+        private final QueryContext context;
+        private int next;
+
+        Blocks(Schema schema, Granules granules, QueryContext context) {
+            this.schema = schema;
+            this.granules = granules;
+            this.context = context;
+        }
+
+        @Override
+        public Schema schema() {
+            return schema;
+        }
+
+        @Override
+        public @Nullable Block next() {
+            context.checkRunning();
+            if (next == granules.count()) {
+                return null;
+            }
+            int granule = next++;
+            Block block = new Block(schema,
+                    IntStream.range(0, schema.size()).mapToObj(c -> granules.read(granule, c)).toList(),
+                    granules.rowCount(granule));
+            context.addRead(block.rowCount(), block.sizeBytes());
+            return block;
+        }
+
+        @Override
+        public void close() {
+            granules.close();
+        }
+    }
+
+    /** It is its own source of projected rows. */
+    private record Halves(ProjectedParts of, ScanRequest replaced, List<ProjectionRows> found, PartSnapshot with,
+            PartSnapshot without) implements Split, TableSource {
+
+        @Override
+        public TableSource projected() {
+            return this;
+        }
+
+        @Override
+        public Optional<TableSource> rest() {
+            return without.parts().isEmpty() ? Optional.empty() : Optional.of(of.table.limitedTo(without));
+        }
+
+        @Override
+        public TableDefinition definition() {
+            TableDefinition table = of.table.definition();
+            return TableDefinition.plain(table.database(), table.name(), table.engine(), of.schema().fields());
+        }
+
+        @Override
+        public Optional<ScanEstimate> estimate(ScanRequest request, QueryContext context) {
+            if (found.isEmpty()) {
+                return Optional.empty();
+            }
+            return Optional.of(new ScanEstimate(amount(chosen(Optional.empty())),
+                    List.of(new ScanEstimate.Stage("Min-Max", amount(chosen(request.predicate()))))));
+        }
+
+        private static ScanEstimate.Amount amount(List<ProjectionGranules.Place> places) {
+            return new ScanEstimate.Amount(places.stream().map(ProjectionGranules.Place::rows).distinct().count(),
+                    places.size(), places.stream().mapToLong(ProjectionGranules.Place::rowCount).sum());
+        }
+
+        private List<ProjectionGranules.Place> chosen(Optional<ScanPredicate> predicate) {
+            List<ProjectionGranules.Place> places = new ArrayList<>();
+            ChunkDecoder decoder = new ChunkDecoder();
+            for (ProjectionRows rows : found) {
+                Allowance.checkCurrent();
+                int count = rows.manifest().granuleCount();
+                predicate.filter(_ -> count > 0)
+                        .map(each -> each.mayMatch(ranges(rows, each.columns(), decoder), count).stream())
+                        .orElseGet(() -> IntStream.range(0, count))
+                        .forEach(granule -> places.add(new ProjectionGranules.Place(rows, granule)));
+            }
+            return places;
+        }
+
+        private Map<String, ScanPredicate.Ranges> ranges(ProjectionRows rows, Set<String> columns,
+                ChunkDecoder decoder) {
+            Map<String, ScanPredicate.Ranges> ranges = new HashMap<>();
+            for (String name : columns.stream().filter(each -> of.schema().indexOf(each) >= 0).toList()) {
+                Field column = of.stored(name);
+                if (rows.has(List.of(column))) {
+                    rows.readBounds(column, false, decoder)
+                            .ifPresent(least -> ranges.put(name,
+                                    new ScanPredicate.Ranges(least,
+                                            rows.readBounds(column, true, decoder).orElseThrow())));
+                }
+            }
+            return ranges;
+        }
+
+        /** They stay readable after this is closed. */
+        @Override
+        public Optional<Granules> granules(ScanRequest request, QueryContext context) {
+            List<VisiblePart> all = Stream.concat(with.parts().stream(), without.parts().stream()).toList();
+            ScanGuards guards = new ScanGuards(of.table, context);
+            guards.requireKeys(replaced, all);
+            guards.checkPartitions(all, MergeTreeSource.pruner(replaced, of.table.meaning().layout(), _ -> true));
+            List<Field> columns = request.columns().stream().map(of::stored).toList();
+            List<ProjectionGranules.Place> places = chosen(request.predicate());
+            if (!found.isEmpty()) {
+                context.usage().addProjection(of.table.definition().fullName() + "." + of.name());
+            }
+            return Optional.of(new ProjectionGranules(with.only(_ -> true), columns, places));
+        }
+
+        @Override
+        public BlockStream scan(ScanRequest request, QueryContext context) {
+            Schema schema = new Schema(
+                    request.columns().stream().map(name -> of.schema().field(of.schema().indexOf(name))).toList());
+            return new Blocks(schema, granules(request, context).orElseThrow(), context);
+        }
+
+        @Override
+        public void close() {
+            try (with) {
+                without.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.millrace.sql.aggregate.combinator;
+
+import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.aggregate.AggregateFunction;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.string.StringType;
+
+/**
+ * Cuts a call in two at the states of its own accumulator. Unlike -State and -Merge, which may estimate, the halves give the answer of
+ * the plain call.
+ */
+public final class OwnStates {
+
+    /** Of the column between the halves. */
+    public static final DataType TYPE = StringType.STRING;
+
+    private OwnStates() {}
+
+    /** Takes the function's arguments, and gives states. */
+    public static AggregateFunction making(AggregateFunction function) {
+        return new AggregateFunction(TYPE, function.layout(),
+                () -> new SameStates(function.newAccumulator(), Accumulator::add, Accumulator::states));
+    }
+
+    /** Takes states, and gives the function's result. */
+    public static AggregateFunction merging(AggregateFunction function) {
+        return SameStates.fedBy(function, (inner, arguments, groups, rowCount, groupCount) -> inner
+                .addStates(arguments[0], groups, rowCount, groupCount));
+    }
+}

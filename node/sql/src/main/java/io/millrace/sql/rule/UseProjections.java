@@ -1,0 +1,128 @@
+package io.millrace.sql.rule;
+
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.plan.AggregateNode;
+import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.GroupingNode;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.plan.ProjectNode;
+import io.millrace.sql.plan.ScanNode;
+import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.projection.ProjectedTable;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingKey;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanEstimate;
+import io.millrace.sql.table.TableProjection;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Reads a projection instead of its table, where that gives the same answer from fewer rows. */
+final class UseProjections implements Rule {
+
+    /** @param plan has the scan of the projection at its bottom */
+    private record Choice(String name, PlanNode plan, long rowCount) {}
+
+    @Override
+    public SettingKey<Boolean> setting() {
+        return QuerySettings.OPTIMIZE_USE_PROJECTIONS;
+    }
+
+    @Override
+    public PlanNode apply(PlanNode node, Rewrite rewrite) {
+        return switch (node) {
+            case GroupingNode sets -> sets.withInputs(List.of(apply(sets.input(), rewrite)));
+            case AggregateNode groups -> scanBelow(groups.input())
+                    .flatMap(scan -> best(scan, match -> match.pregrouped(groups), 1, rewrite))
+                    .orElse(node);
+            // The table has its order and its skip indexes, which a small gain is not worth.
+            case ScanNode scan when scan.request().filter().isPresent() || isForced(rewrite.context()) ->
+                best(scan, ProjectionMatch::resorted, 2, rewrite).orElse(node);
+            default -> node;
+        };
+    }
+
+    private static Optional<ScanNode> scanBelow(PlanNode plan) {
+        PlanNode node = plan;
+        while ((node instanceof FilterNode || node instanceof ProjectNode)
+                && node.expressions().stream().noneMatch(Bound::isVolatile)) {
+            node = node.inputs().getFirst();
+        }
+        return node instanceof ScanNode scan ? Optional.of(scan) : Optional.empty();
+    }
+
+    /** @param leastGain the table itself must need so many times the rows */
+    private static Optional<PlanNode> best(ScanNode scan,
+            Function<ProjectionMatch, Optional<? extends PlanNode>> attempt,
+            int leastGain, Rewrite rewrite) {
+        if (scan.request().isFinal()) {
+            return Optional.empty();
+        }
+        QueryContext context = rewrite.context();
+        List<Choice> choices = new ArrayList<>();
+        for (TableProjection projection : scan.table().projections(context)) {
+            attempt.apply(new ProjectionMatch(projection, scan, rewrite.expressions()))
+                    .ifPresent(
+                            plan -> estimate(plan instanceof ScanNode own ? own : (ScanNode) plan.inputs().getFirst(),
+                                    context)
+                                    .ifPresent(read -> choices.add(new Choice(projection.name(), plan, read.rows()))));
+        }
+        String preferred = context.settings().get(QuerySettings.PREFERRED_OPTIMIZE_PROJECTION_NAME);
+        return choices.stream()
+                .min(Comparator.comparing((Choice choice) -> !choice.name().equals(preferred))
+                        .thenComparingLong(Choice::rowCount))
+                .filter(choice -> isForced(context)
+                        || estimate(scan, context).filter(read -> choice.rowCount() * leastGain <= read.rows())
+                                .isPresent())
+                .map(Choice::plan);
+    }
+
+    private static Optional<ScanEstimate.Amount> estimate(ScanNode scan, QueryContext context) {
+        return scan.table().estimate(scan.request(), context).map(ScanEstimate::read);
+    }
+
+    private static boolean isForced(QueryContext context) {
+        return context.guards().get(QuerySettings.FORCE_OPTIMIZE_PROJECTION)
+                || !context.guards().get(QuerySettings.FORCE_OPTIMIZE_PROJECTION_NAME).isEmpty();
+    }
+
+    /** @throws UserException if a part of the finished plan reads rows of parts without the projection that its settings force */
+    static void requireForced(PlanNode plan, QueryContext outside) {
+        Set<String> used = new HashSet<>();
+        List<QueryContext> forcing = new ArrayList<>();
+        collect(plan, outside, used, forcing);
+        for (QueryContext context : forcing) {
+            if (used.isEmpty() && context.guards().get(QuerySettings.FORCE_OPTIMIZE_PROJECTION)) {
+                throw new UserException(ErrorCode.PROJECTION_NOT_USED,
+                        "The query uses no projection, which force_optimize_projection requires");
+            }
+            String name = context.guards().get(QuerySettings.FORCE_OPTIMIZE_PROJECTION_NAME);
+            if (!name.isEmpty() && !used.contains(name)) {
+                throw new UserException(ErrorCode.INCORRECT_DATA,
+                        "The query does not use projection " + name
+                                + ", which force_optimize_projection_name requires");
+            }
+        }
+    }
+
+    private static void collect(PlanNode node, QueryContext context, Set<String> used, List<QueryContext> forcing) {
+        if (node instanceof ScanNode scan) {
+            if (scan.table() instanceof ProjectedTable table) {
+                used.add(table.projectionName());
+            }
+            if (isForced(context) && context.settings().get(QuerySettings.OPTIMIZE_USE_PROJECTIONS)
+                    && estimate(scan, context).filter(read -> read.rows() > 0).isPresent()) {
+                forcing.add(context);
+            }
+        }
+        QueryContext inner = node instanceof SettingsNode clause ? context.withSettings(clause.settings()) : context;
+        node.inputs().forEach(input -> collect(input, inner, used, forcing));
+    }
+}

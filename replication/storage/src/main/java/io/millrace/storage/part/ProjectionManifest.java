@@ -1,0 +1,74 @@
+package io.millrace.storage.part;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a projection in a part says of itself; the layout is in the package's documentation.
+ *
+ * @param failure    why it could not be made; empty if it was
+ * @param pieceRows  the row count of each piece
+ */
+public record ProjectionManifest(String failure, List<Integer> pieceRows, List<Stored> columns) {
+
+    /** Pieces are sorted each by itself, so a search reads a granule of each. Hence they are smaller than a table's. */
+    public static final int GRANULE_ROWS = 2048;
+
+    private static final int MAGIC = 0x4A50524D; // "MRPJ"
+    private static final int VERSION = 1;
+
+    /** @param sizeBytes of the values in memory, roughly */
+    public record Stored(String name, long sizeBytes, boolean hasBounds) {}
+
+    public ProjectionManifest {
+        pieceRows = List.copyOf(pieceRows);
+        columns = List.copyOf(columns);
+    }
+
+    static ProjectionManifest failed(String reason) {
+        return new ProjectionManifest(reason, List.of(), List.of());
+    }
+
+    public long rowCount() {
+        return pieceRows.stream().mapToLong(Integer::longValue).sum();
+    }
+
+    public int granuleCount() {
+        return pieceRows.stream().mapToInt(rows -> Math.ceilDiv(rows, GRANULE_ROWS)).sum();
+    }
+
+    byte[] encode() {
+        ByteWriter out = new ByteWriter(256);
+        out.i32(MAGIC);
+        out.u16(VERSION);
+        out.text(failure);
+        out.i32(pieceRows.size());
+        pieceRows.forEach(out::i32);
+        out.i32(columns.size());
+        for (Stored column : columns) {
+            out.text(column.name());
+            out.i64(column.sizeBytes());
+            out.u8(column.hasBounds() ? 1 : 0);
+        }
+        return out.copyBytes();
+    }
+
+    /** A failed one for another magic or version: a part can always be read without its projections. */
+    static ProjectionManifest decode(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes);
+        if (bytes.length < 6 || in.i32() != MAGIC || in.u16() != VERSION) {
+            return failed("It was written by a later release");
+        }
+        String failure = in.text();
+        List<Integer> pieceRows = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            pieceRows.add(in.i32());
+        }
+        List<Stored> columns = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            columns.add(new Stored(in.text(), in.i64(), in.u8() != 0));
+        }
+        in.expectEnd();
+        return new ProjectionManifest(failure, pieceRows, columns);
+    }
+}
