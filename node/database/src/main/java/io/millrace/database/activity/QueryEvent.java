@@ -2,6 +2,7 @@ package io.millrace.database.activity;
 
 import io.millrace.database.session.QueryProgress;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.QueryUsage;
 import java.time.Instant;
 import java.util.List;
 
@@ -11,7 +12,7 @@ import java.util.List;
  * @param errorCode 0 without an error
  */
 public record QueryEvent(Stage stage, Instant time, QueryFacts query, QueryProgress progress,
-        List<QualifiedName> tables, List<String> projections, int errorCode, String error) {
+        QueryUsage.Spilled spilled, List<QualifiedName> tables, List<String> projections, int errorCode, String error) {
     public QueryEvent {
         tables = List.copyOf(tables);
         projections = List.copyOf(projections);

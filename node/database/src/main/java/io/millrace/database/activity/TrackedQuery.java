@@ -90,7 +90,7 @@ public final class TrackedQuery {
         if (!hasStarted && running != null) {
             hasStarted = true;
             append(new QueryEvent(QueryEvent.Stage.QUERY_START, startedAt, running.facts(), QueryProgress.NONE,
-                    running.context().usage().tables(), List.of(), 0, ""));
+                    QueryUsage.Spilled.NONE, running.context().usage().tables(), List.of(), 0, ""));
         }
     }
 
@@ -121,9 +121,8 @@ public final class TrackedQuery {
     private void report(QueryFacts facts, QueryProgress progress, QueryUsage usage,
             @Nullable Throwable failure) {
         if (failure == null) {
-            append(new QueryEvent(QueryEvent.Stage.QUERY_FINISH, Instant.now(), facts, progress, usage.tables(),
-                    usage.projections(), 0,
-                    ""));
+            append(new QueryEvent(QueryEvent.Stage.QUERY_FINISH, Instant.now(), facts, progress, usage.spilled(),
+                    usage.tables(), usage.projections(), 0, ""));
             return;
         }
         UserException error = UserErrors.of(failure);
@@ -133,7 +132,7 @@ public final class TrackedQuery {
         activity.count(error.code(), message, facts);
         append(new QueryEvent(
                 hasStarted ? QueryEvent.Stage.EXCEPTION_WHILE_PROCESSING : QueryEvent.Stage.EXCEPTION_BEFORE_START,
-                Instant.now(), facts, progress, usage.tables(), usage.projections(),
+                Instant.now(), facts, progress, usage.spilled(), usage.tables(), usage.projections(),
                 error.code().number(), new UserException(error.code(), message).describe()));
     }
 

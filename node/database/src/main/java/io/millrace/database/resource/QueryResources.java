@@ -4,19 +4,18 @@ import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.WorkerPool;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 
 /** Gives each statement its part of the node. Thread-safe. */
-public record QueryResources(MemoryBudget memory, WorkerPool threads, TemporaryDisk disk) {
+public record QueryResources(MemoryBudget memory, QueryThreads threads, TemporaryDisk disk) {
     /** A context with these settings, with memory, threads and temporary files. Close its allowance when the work is done. */
     public QueryContext.Builder newContext(Principal principal, SettingValues settings) {
         return QueryContext.builder(principal)
                 .settings(settings)
                 .allowance(allowance(settings,
                         memory.ofUser(principal.user(), settings.get(QuerySettings.MAX_MEMORY_USAGE_FOR_USER))))
-                .workerPool(threads)
+                .workerPool(threads.forStatement(settings.get(QuerySettings.USE_CONCURRENCY_CONTROL)))
                 .temporaryFiles(disk.forStatement(principal.user(), settings));
     }
 

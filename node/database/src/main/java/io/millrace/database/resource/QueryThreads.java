@@ -10,33 +10,59 @@ import java.util.function.BooleanSupplier;
  * The threads {@code query-<i>}, one for each core. Queries take turns task by task. The queue has at most one entry for each core and
  * statement. Threads end by themselves when idle. Thread-safe.
  */
-public final class QueryThreads implements WorkerPool {
+public final class QueryThreads {
     private static final int IDLE_SECONDS = 10;
 
-    private final int coreCount;
+    private final CpuShare share;
     private final ThreadPoolExecutor threads;
 
-    public QueryThreads(int coreCount) {
-        this.coreCount = coreCount;
-        this.threads = new ThreadPoolExecutor(coreCount, coreCount, IDLE_SECONDS, TimeUnit.SECONDS,
+    public QueryThreads(CpuShare share) {
+        this.share = share;
+        this.threads = new ThreadPoolExecutor(share.coreCount(), share.coreCount(), IDLE_SECONDS, TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(), Thread.ofPlatform().name("query-", 0).daemon().factory());
         threads.allowCoreThreadTimeOut(true);
     }
 
-    @Override
-    public int coreCount() {
-        return coreCount;
+    /** @param yields whether it leaves busy Kafka consumers their cores */
+    WorkerPool forStatement(boolean yields) {
+        return new StatementPool(yields);
     }
 
-    @Override
-    public void offer(BooleanSupplier turn) {
-        threads.execute(() -> {
+    private final class StatementPool implements WorkerPool {
+        private final CpuShare.Pace pace = share.newPace();
+        private final boolean yields;
+
+        StatementPool(boolean yields) {
+            this.yields = yields;
+        }
+
+        @Override
+        public int coreCount() {
+            return share.coreCount();
+        }
+
+        @Override
+        public void offer(BooleanSupplier turn) {
+            threads.execute(() -> serve(turn));
+        }
+
+        private void serve(BooleanSupplier turn) {
             while (turn.getAsBoolean()) {
+                if (yields) {
+                    pace.betweenTasks(false);
+                }
                 if (!threads.getQueue().isEmpty()) {
                     offer(turn);
                     return;
                 }
             }
-        });
+        }
+
+        @Override
+        public void betweenTasks() {
+            if (yields) {
+                pace.betweenTasks(true);
+            }
+        }
     }
 }

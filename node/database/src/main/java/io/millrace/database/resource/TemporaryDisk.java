@@ -12,12 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
 
 /** The directory of a node's temporary files, and who has how many bytes in it. Thread-safe. */
 public final class TemporaryDisk {
+    /** Temporary files leave this part of the disk for the rows that come meanwhile, up to the bytes below. */
+    private static final int SPARED_PART = 20;
+    private static final long MAX_SPARED_BYTES = 1 << 30;
+
     private final Path directory;
-    private final LongFunction<Optional<String>> refusal;
+    private final long keepFreeBytes;
     private final Quota node;
     private final Map<String, AtomicLong> bytesByUser = new ConcurrentHashMap<>();
     private final AtomicLong writtenBytes = new AtomicLong();
@@ -27,21 +30,34 @@ public final class TemporaryDisk {
 
     /**
      * @param limitBytes {@code max_temporary_data_on_disk_size}; 0 for none
-     * @param refusal why so many more bytes must not be written to the disk; empty if they may
+     * @param keepFreeBytes {@code keep_free_space_bytes}
      */
-    public TemporaryDisk(Path directory, long limitBytes, LongFunction<Optional<String>> refusal) {
+    public TemporaryDisk(Path directory, long limitBytes, long keepFreeBytes) {
         this.directory = directory;
-        this.refusal = refusal;
+        this.keepFreeBytes = keepFreeBytes;
         this.node = new Quota("max_temporary_data_on_disk_size", limitBytes, new AtomicLong());
     }
 
     /** Returns this. */
     public TemporaryDisk shownIn(Meters meters) {
         meters.gauge("millrace_temporary_data_bytes", "Bytes that queries have in temporary files.",
-                node.usedBytes()::get);
+                this::usedBytes);
         meters.gauge("millrace_temporary_data_written_bytes_total",
                 "Bytes that queries have written to temporary files.", writtenBytes::get);
         return this;
+    }
+
+    long usedBytes() {
+        return node.usedBytes().get();
+    }
+
+    private Optional<String> refusal(long moreBytes) {
+        long totalBytes = directory.toFile().getTotalSpace(); // 0 if the directory is missing, which is another error
+        long freeBytes = directory.toFile().getUsableSpace();
+        long sparedBytes = keepFreeBytes + Math.min(MAX_SPARED_BYTES, totalBytes / SPARED_PART);
+        return totalBytes == 0 || freeBytes - sparedBytes >= moreBytes ? Optional.empty()
+                : Optional.of("No space left in " + directory + ": " + freeBytes + " bytes are free, and " + sparedBytes
+                        + " must stay free for new rows");
     }
 
     TemporaryFiles forStatement(String user, SettingValues settings) {
@@ -52,7 +68,7 @@ public final class TemporaryDisk {
                         settings.get(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_USER),
                         bytesByUser.computeIfAbsent(user, _ -> new AtomicLong())),
                 node);
-        return () -> new CountedFile(new UnnamedFile(directory, "query", refusal), quotas);
+        return () -> new CountedFile(new UnnamedFile(directory, "query", this::refusal), quotas);
     }
 
     private final class CountedFile implements TemporaryFiles.TemporaryFile {

@@ -11,6 +11,7 @@ import io.millrace.database.session.QueryProgress;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.QueryUsage;
 import io.millrace.values.allowance.Allowance;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -84,7 +85,7 @@ final class ActivityTables {
                         RowSink.lazy(q.text()::shapeHash), q.kind(), pairs(q.settings().texts()), q.database(),
                         profileEvents(new QueryProgress(context.readRows(), context.readBytes(),
                                 context.usage().writtenRows(), context.usage().writtenBytes(), 0, 0,
-                                context.elapsedNs(), 0)));
+                                context.elapsedNs(), 0), context.usage().spilled()));
             }
         });
     }
@@ -154,8 +155,9 @@ final class ActivityTables {
                         e.error(), true, q.user(), q.id(), client.address(), q.user(), q.id(), client.address(),
                         q.startedAt(), client.door().number(), client.osUser(), client.hostName(), client.name(),
                         client.userAgent(), q.settings().get(QuerySettings.LOG_COMMENT),
-                        RowSink.lazy(() -> q.settings().get(QuerySettings.LOG_PROFILE_EVENTS) ? profileEvents(p)
-                                : List.of()),
+                        RowSink.lazy(
+                                () -> q.settings().get(QuerySettings.LOG_PROFILE_EVENTS) ? profileEvents(p, e.spilled())
+                                        : List.of()),
                         RowSink.lazy(
                                 () -> q.settings().get(QuerySettings.LOG_QUERY_SETTINGS) ? pairs(q.settings().texts())
                                         : List.of()));
@@ -163,10 +165,13 @@ final class ActivityTables {
         });
     }
 
-    private static List<List<Object>> profileEvents(QueryProgress p) {
+    private static List<List<Object>> profileEvents(QueryProgress p, QueryUsage.Spilled spilled) {
         Map<String, Long> events = new HashMap<>(
                 Map.of("SelectedRows", p.readRows(), "SelectedBytes", p.readBytes(), "InsertedRows", p.writtenRows(),
-                        "InsertedBytes", p.writtenBytes(), "RealTimeMicroseconds", p.elapsedNs() / 1000));
+                        "InsertedBytes", p.writtenBytes(), "RealTimeMicroseconds", p.elapsedNs() / 1000,
+                        "ExternalProcessingFilesTotal", spilled.fileCount(),
+                        "ExternalProcessingCompressedBytesTotal", spilled.sizeBytes(),
+                        "ExternalProcessingUncompressedBytesTotal", spilled.sizeBytes()));
         events.values().removeIf(count -> count == 0);
         return pairs(events);
     }

@@ -20,7 +20,9 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
+import io.millrace.database.resource.QueryThreads;
 import io.millrace.database.resource.TemporaryDisk;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.TableLifecycle;
@@ -38,7 +40,6 @@ import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
-import io.millrace.sql.table.WorkerPool;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
 import io.millrace.storage.medium.IncomingFile;
@@ -107,8 +108,10 @@ final class RefreshNode implements AutoCloseable {
                 new KafkaServices(() -> KafkaSection.EMPTY, null, 100, null, Meters.NONE)));
         TableLifecycle lifecycle = new TableLifecycle(tables);
         pieces = List.of(lifecycle, merges, replicas, ephemerals, znodes, store);
-        shared = RefreshServices.of(tables, current, new QueryResources(MemoryBudget.ofHeap(), WorkerPool.NONE,
-                new TemporaryDisk(Path.of("unused"), 0, _ -> Optional.of("This node has no disk"))), Meters.NONE);
+        shared = RefreshServices.of(tables, current,
+                new QueryResources(MemoryBudget.ofHeap(), new QueryThreads(CpuShare.ofMachine(Meters.NONE)),
+                        new TemporaryDisk(Path.of("unused"), 0, 0)),
+                Meters.NONE);
         task = new RefreshTask(shared, Catalogs.table(catalog, "v"), catalog);
         peers.put(name, this);
         members.register(

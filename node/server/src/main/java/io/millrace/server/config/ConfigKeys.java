@@ -47,7 +47,7 @@ public final class ConfigKeys {
 
     /** Whether a key such as {@code listen_try} or {@code users.bob.quota} is one of ClickHouse's that has no effect here. */
     static boolean isWithoutEffect(String key) {
-        if ((StorageSection.KEEP_FREE + ".").startsWith(key + ".")) {
+        if ((StorageSection.KEEP_FREE + ".").startsWith(key + ".") || key.equals(StorageSection.MAX_TEMPORARY)) {
             return false;
         }
         String[] steps = key.split("\\.", -1);

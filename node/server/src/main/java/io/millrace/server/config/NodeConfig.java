@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param path the data directory
  * @param formatSchemaPath the directory of schema files
  * @param userFilesPath the directory of the files that dictionaries read
+ * @param temporaryPath the directory that queries spill to
  * @param allowedHosts the hosts whose URLs dictionaries may read
  * @param listenHost address that all faces bind
  * @param advertisedHost host that other nodes reach this one by
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param http what HTTP's clients may ask for
  * @param availability when they are to use this node
  * @param keepFreeBytes disk space that inserts and fetches leave free
+ * @param maxTemporaryBytes what all queries may have in temporary files; 0 for no limit
  * @param ddlTimeout how long DDL waits for the other nodes by default
  * @param prometheus the port for Prometheus alone, if there is one
  * @param merges threads and default settings of merges
@@ -52,6 +54,7 @@ public record NodeConfig(
         Path path,
         Path formatSchemaPath,
         Path userFilesPath,
+        Path temporaryPath,
         AllowedHosts allowedHosts,
         String listenHost,
         String advertisedHost,
@@ -75,6 +78,7 @@ public record NodeConfig(
         Availability availability,
         long blockCacheBytes,
         long keepFreeBytes,
+        long maxTemporaryBytes,
         Duration ddlTimeout,
         Optional<PrometheusSection> prometheus,
         MergeSection merges,
@@ -92,6 +96,7 @@ public record NodeConfig(
                 path,
                 formatSchemaPath,
                 userFilesPath,
+                temporaryPath,
                 next.allowedHosts,
                 listenHost,
                 advertisedHost,
@@ -115,6 +120,7 @@ public record NodeConfig(
                 next.availability,
                 blockCacheBytes,
                 keepFreeBytes,
+                maxTemporaryBytes,
                 ddlTimeout,
                 prometheus,
                 merges,

@@ -4,14 +4,19 @@ import io.millrace.api.configfile.ConfigNode;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** ClickHouse's section {@code storage_configuration}. Only one of its keys has an effect. */
+/** ClickHouse's keys about disk space. Of the section {@code storage_configuration}, only one key has an effect. */
 final class StorageSection {
     static final String KEEP_FREE = "storage_configuration.disks.default.keep_free_space_bytes";
+    static final String MAX_TEMPORARY = "max_temporary_data_on_disk_size";
 
     private StorageSection() {}
 
     static long keepFreeBytes(ConfigNode root) {
         return Optional.ofNullable(root.at(KEEP_FREE)).flatMap(StorageSection::bytes).orElse(0L);
+    }
+
+    static long maxTemporaryBytes(ConfigNode root) {
+        return root.value(MAX_TEMPORARY).flatMap(StorageSection::bytes).orElse(0L);
     }
 
     private static Optional<Long> bytes(String text) {
@@ -20,7 +25,7 @@ final class StorageSection {
 
     /** The keys without an effect at or below {@code key}. */
     static Stream<String> withoutEffect(String key, ConfigNode node) {
-        if (key.equals(KEEP_FREE)) {
+        if (key.equals(KEEP_FREE) || key.equals(MAX_TEMPORARY)) {
             // Reported and not refused: earlier releases started with any value.
             return bytes(node.text()).isPresent() ? Stream.empty()
                     : Stream.of(key + " ('" + node.text() + "' is not a number of bytes)");

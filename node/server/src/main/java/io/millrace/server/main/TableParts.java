@@ -21,6 +21,7 @@ import io.millrace.database.gauge.KafkaGauges;
 import io.millrace.database.gauge.TableGauges;
 import io.millrace.database.meter.MeterList;
 import io.millrace.database.refresh.Refreshes;
+import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.resource.QueryThreads;
 import io.millrace.database.resource.TemporaryDisk;
@@ -105,8 +106,8 @@ final class TableParts {
         CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
         retention = new Retention(storage.context(), storage.merges(), current);
         live = new LiveTables(services(schemas));
-        resources = new QueryResources(storage.memory(), new QueryThreads(Runtime.getRuntime().availableProcessors()),
-                new TemporaryDisk(config.path().resolve("tmp"), 0, start.store().room()::refusalOfTemporaryData)
+        resources = new QueryResources(storage.memory(), new QueryThreads(CpuShare.ofMachine(meters)),
+                new TemporaryDisk(config.temporaryPath(), config.maxTemporaryBytes(), config.keepFreeBytes())
                         .shownIn(meters));
         refreshes = new Refreshes(live, current, resources, meters);
         shards = new ShardWatch(

@@ -3,6 +3,7 @@ package io.millrace.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.configfile.ConfigNode;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,16 @@ class StorageSectionTest {
     @CsvSource({"much", "-1", "99999999999999999999999"})
     void namesAWrongValue(String text) {
         assertThat(ConfigKeys.withoutEffect(root("default", text)).getLast()).contains("keep_free_space_bytes", text);
+    }
+
+    @Test
+    void readsTheKeysOfTemporaryFiles() {
+        ConfigNode root = section("clickhouse", new ConfigNode("tmp_path", "/mnt/fast/", List.of()),
+                new ConfigNode("max_temporary_data_on_disk_size", "1000", List.of()));
+        NodeConfig config = NodeConfigParser.parse(root);
+        assertThat(config.temporaryPath()).isEqualTo(Path.of("/mnt/fast").toAbsolutePath());
+        assertThat(config.maxTemporaryBytes()).isEqualTo(1000);
+        assertThat(ConfigKeys.withoutEffect(root)).isEmpty();
     }
 
     @Test

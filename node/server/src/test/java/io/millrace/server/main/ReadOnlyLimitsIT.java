@@ -105,6 +105,15 @@ final class ReadOnlyLimitsIT {
     }
 
     @Test
+    void theLogShowsWhatAQueryHasSpilled() throws Exception {
+        assertThat(node.ask("SELECT count() FROM numbers(5000) a JOIN numbers(5000) b USING number"
+                + " SETTINGS max_bytes_before_external_join = 1, log_comment = 'spills'")).isEqualTo("5000");
+        assertThat(node.ask("SELECT ProfileEvents['ExternalProcessingFilesTotal'],"
+                + " ProfileEvents['ExternalProcessingUncompressedBytesTotal'] > 80000"
+                + " FROM system.query_log WHERE log_comment = 'spills' AND notEmpty(ProfileEvents)")).isEqualTo("1\t1");
+    }
+
+    @Test
     void aLimitWithoutEffectCausesAWarning() throws Exception {
         node.run("SET max_rows_to_transfer = 0");
         assertThat(node.ask("SELECT 1 SETTINGS max_network_bytes = 1")).isEqualTo("1");

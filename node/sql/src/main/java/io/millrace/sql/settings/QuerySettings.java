@@ -111,6 +111,8 @@ public final class QuerySettings {
     public static final SettingKey<String> TIMEOUT_OVERFLOW_MODE = oneOf("timeout_overflow_mode",
             "throw", List.of("throw", "break"),
             "When exceeding max_execution_time: fail, or return a partial result.");
+    public static final SettingKey<Boolean> USE_CONCURRENCY_CONTROL = bool("use_concurrency_control", true,
+            "A query slows down while busy Kafka consumers need the cores.");
 
     // Guards, which hold only for what clients send: read them from QueryContext.guards
 

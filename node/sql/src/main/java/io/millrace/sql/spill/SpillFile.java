@@ -1,6 +1,7 @@
 package io.millrace.sql.spill;
 
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.QueryUsage;
 import io.millrace.sql.table.TemporaryFiles.TemporaryFile;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
@@ -15,6 +16,7 @@ import java.util.zip.CRC32C;
  */
 public final class SpillFile implements AutoCloseable {
     private final TemporaryFile file;
+    private final QueryUsage usage;
 
     /** What one {@link #append} has written. */
     public record Extent(long position, int lengthBytes, int checksum, int rowCount) {
@@ -24,13 +26,15 @@ public final class SpillFile implements AutoCloseable {
         }
     }
 
-    private SpillFile(TemporaryFile file) {
+    private SpillFile(TemporaryFile file, QueryUsage usage) {
+        this.usage = usage;
         this.file = file;
     }
 
     /** Only after a {@link Room} has said no, or if it {@link Room#canSpill}. */
     public static SpillFile open(QueryContext context) {
-        return new SpillFile(context.temporaryFiles().orElseThrow().create());
+        context.usage().addSpilled(1, 0);
+        return new SpillFile(context.temporaryFiles().orElseThrow().create(), context.usage());
     }
 
     /**
@@ -43,6 +47,7 @@ public final class SpillFile implements AutoCloseable {
         return Allowance.leaving(_ -> 0, () -> {
             SpillCodec encoded = SpillCodec.encode(columns);
             int length = encoded.length();
+            usage.addSpilled(0, length);
             return new Extent(file.append(encoded.bytes(), 0, length), length, checksum(encoded.bytes(), length),
                     rowCount);
         });

@@ -109,6 +109,9 @@ final class Crew {
 
         /** The result of the first task that has not been taken. Runs that task, or later ones while a helper has it. */
         <T> T take(Task<T> task) {
+            if (!caller.isTask()) {
+                pool.betweenTasks();
+            }
             for (Task<?> own = nextUntilEnded(task); own != null; own = nextUntilEnded(task)) {
                 own.run(own != task);
                 synchronized (Crew.this) {

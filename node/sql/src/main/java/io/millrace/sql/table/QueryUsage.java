@@ -2,9 +2,11 @@ package io.millrace.sql.table;
 
 import io.millrace.sql.syntax.QualifiedName;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -13,9 +15,23 @@ public final class QueryUsage {
     private final Set<QualifiedName> tables = ConcurrentHashMap.newKeySet();
     private final Set<String> projections = ConcurrentHashMap.newKeySet();
     private final AtomicLong expectedRows = new AtomicLong();
+    private final AtomicReference<Spilled> spilled = new AtomicReference<>(Spilled.NONE);
     private volatile LongSupplier writtenRows = () -> 0;
     private volatile LongSupplier writtenBytes = () -> 0;
     private volatile Consumer<QualifiedName> beforeFirstUse = _ -> {};
+
+    /** What a statement has written to temporary files. */
+    public record Spilled(long fileCount, long sizeBytes) {
+        public static final Spilled NONE = new Spilled(0, 0);
+    }
+
+    public void addSpilled(long fileCount, long sizeBytes) {
+        spilled.updateAndGet(sum -> new Spilled(sum.fileCount() + fileCount, sum.sizeBytes() + sizeBytes));
+    }
+
+    public Spilled spilled() {
+        return Objects.requireNonNull(spilled.get());
+    }
 
     /** @param table with its database */
     public void addTable(QualifiedName table) {

@@ -2,7 +2,7 @@ package io.millrace.sql.table;
 
 import java.util.function.BooleanSupplier;
 
-/** The threads that all queries of a node share. Thread-safe. */
+/** One statement's access to the threads that all queries of a node share. Thread-safe. */
 public interface WorkerPool {
     WorkerPool NONE = new WorkerPool() {
         @Override
@@ -24,4 +24,7 @@ public interface WorkerPool {
      * it may serve other queries.
      */
     void offer(BooleanSupplier turn);
+
+    /** Called by the query's own thread while it runs no task. It may be paused here for a moment, in favour of other work. */
+    default void betweenTasks() {}
 }

@@ -9,7 +9,6 @@ import java.util.Optional;
  */
 public final class DiskRoom {
     private static final long LARGEST_DEFAULT_RESERVE_BYTES = 64 << 20;
-    private static final long LARGEST_ROOM_FOR_ROWS_BYTES = 1 << 30;
 
     private final Medium medium;
     private volatile long keepFreeBytes;
@@ -35,11 +34,6 @@ public final class DiskRoom {
     /** Without what is kept free. */
     public long freeBytes() {
         return Math.max(0, medium.freeBytes() - keepFreeBytes);
-    }
-
-    /** As {@link #refusal}. Temporary data also leave a twentieth of the disk, at most 1 GiB, for the rows that come meanwhile. */
-    public Optional<String> refusalOfTemporaryData(long sizeBytes) {
-        return refusal(sizeBytes + Math.min(LARGEST_ROOM_FOR_ROWS_BYTES, medium.totalBytes() / 20), 0);
     }
 
     /**

@@ -64,6 +64,10 @@ public final class Allowance implements AutoCloseable {
         return new Allowance(account.in(memory), 0, false, this);
     }
 
+    public boolean isTask() {
+        return statement != null;
+    }
+
     /** The allowance that this thread works under, if there is one. */
     public static Allowance currentOr(Allowance other) {
         return CURRENT.isBound() ? CURRENT.get() : other;
