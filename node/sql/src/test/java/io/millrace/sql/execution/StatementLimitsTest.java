@@ -112,20 +112,20 @@ class StatementLimitsTest {
         assertThat(budget.takenBytes()).isZero();
     }
 
-    /** Each of them tries more than 10^18 ways to match. */
+    /** Each of them tries more than 10^18 ways to match: a look-ahead needs Java's engine. */
     @ParameterizedTest
     @ValueSource(strings = {
-        "match(s, 'a*a*a*a*a*a*b')",
-        "match(s, materialize('a*a*a*a*a*a*b'))",
-        "extract(s, 'a*a*a*a*a*a*b')",
-        "extractAll(s, 'a*a*a*a*a*a*b')",
-        "extractAllGroupsVertical(s, '(a*a*a*a*a*a*b)')",
-        "extractGroups(s, '(a*a*a*a*a*a*b)')",
-        "regexpExtract(s, '(a*a*a*a*a*a*b)')",
-        "countMatches(s, 'a*a*a*a*a*a*b')",
-        "multiMatchAny(s, ['a*a*a*a*a*a*b'])",
-        "replaceRegexpAll(s, 'a*a*a*a*a*a*b', '')",
-        "splitByRegexp('a*a*a*a*a*a*b', s)",
+        "match(s, 'a*a*a*a*a*a*(?=b)')",
+        "match(s, materialize('a*a*a*a*a*a*(?=b)'))",
+        "extract(s, 'a*a*a*a*a*a*(?=b)')",
+        "extractAll(s, 'a*a*a*a*a*a*(?=b)')",
+        "extractAllGroupsVertical(s, '(a*a*a*a*a*a*(?=b))')",
+        "extractGroups(s, '(a*a*a*a*a*a*(?=b))')",
+        "regexpExtract(s, '(a*a*a*a*a*a*(?=b))')",
+        "countMatches(s, 'a*a*a*a*a*a*(?=b)')",
+        "multiMatchAny(s, ['a*a*a*a*a*a*(?=b)'])",
+        "replaceRegexpAll(s, 'a*a*a*a*a*a*(?=b)', '')",
+        "splitByRegexp('a*a*a*a*a*a*(?=b)', s)",
     })
     void regularExpressionsEndWhenTimeIsUp(String call) {
         String sql = "SELECT " + call + " FROM (SELECT materialize(repeat('a', 2000)) AS s)";

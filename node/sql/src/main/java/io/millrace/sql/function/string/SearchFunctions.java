@@ -161,6 +161,12 @@ public final class SearchFunctions implements FunctionFamily {
             return new Resolved(NumberType.UINT64, (columns, n) -> {
                 StringInput text = StringInput.of(columns[0]);
                 StringInput part = StringInput.of(columns[1]);
+                if (a.size() == 2 && part.isConstant() && letters == Letters.BYTES) {
+                    return positions(text, part.copy(0), n);
+                }
+                if (a.size() == 2 && part.isConstant() && letters == Letters.ASCII_ANY_CASE) {
+                    return positions(AsciiCase.lower(text, n), AsciiCase.lower(part, 1).copy(0), n);
+                }
                 LongInput start = a.size() == 3 ? Kernels.integers(columns, a, 2) : null;
                 return Kernels.longs(NumberType.UINT64, n, row -> {
                     long from = start == null ? 0 : Math.max(0, start.at(row) - 1);
@@ -178,6 +184,13 @@ public final class SearchFunctions implements FunctionFamily {
                 });
             });
         }, Trait.ANY_CASE);
+    }
+
+    private static Column positions(StringInput text, byte[] part, int rowCount) {
+        long[] positions = new long[rowCount];
+        TextSearch.forRowsWith(text, rowCount, part, row -> positions[row] = 1L - text.start(row)
+                + TextSearch.indexOf(text.bytes(), text.start(row), text.end(row), part, 0, part.length));
+        return ColumnShapes.ofLongs(NumberType.UINT64, positions, rowCount);
     }
 
     private static void count(FunctionRegistry.Registration r, Letters letters) {
@@ -272,8 +285,9 @@ public final class SearchFunctions implements FunctionFamily {
                     (text, pattern, row) -> new RegularExpression(pattern.string(row)).in(text, row).find() ? 1 : 0);
         }
         RegularExpression pattern = RegularExpression.of(name, a, 1);
-        return Kernels.measureString(name, a.subList(0, 1), Kernels.UINT8,
-                (b, from, end) -> pattern.in(b, from, end).find() ? 1 : 0);
+        Signatures.string(name, a, 0);
+        return new Resolved(Kernels.UINT8,
+                (columns, n) -> ColumnShapes.ofBytes(pattern.matches(StringInput.of(columns[0]), n), n));
     }
 
     private static Resolved extract(List<Argument> a) {

@@ -1,0 +1,275 @@
+package io.millrace.sql.function.string;
+
+import io.millrace.sql.function.string.RegexpProgram.Step;
+import io.millrace.values.allowance.Allowance;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link RegexpProgram} over the bytes of one text, by backtracking. When it has done more work than there are pairs of a step and a
+ * place, it begins to note the pairs that it has tried, and tries none twice. So a search takes linear time, and the usual one pays nothing
+ * for that. Not thread-safe.
+ */
+final class ByteSearch implements RegularExpression.Search {
+    private static final int NONE = -1;
+    private static final int WORK_BETWEEN_CHECKS = 1 << 20;
+    /** Beyond it, only the limits of the statement end a search that takes too long. */
+    private static final long MOST_NOTED_PAIRS = 1 << 28;
+    /** Ints of one entry of {@link #choices}. */
+    private static final int ENTRY = 3;
+
+    private final RegexpProgram program;
+    private final byte[] text;
+    private final int from;
+    private final int end;
+    /** Start and end of each group. */
+    private final int[] marks;
+    /**
+     * What to try after a failure: a step, and the places from the last down to the first. Or what to undo: the complement of a mark's
+     * number, and its former value.
+     */
+    private int[] choices = new int[8 * ENTRY];
+    private int choicesEnd;
+    /** A bit for each pair of a step and a place. */
+    private long @Nullable [] tried;
+    private long work;
+    private long workAtNextCheck;
+    private int nextStart;
+    private int taken;
+
+    ByteSearch(RegexpProgram program, byte[] text, int from, int end) {
+        this.program = program;
+        this.text = text;
+        this.from = from;
+        this.end = end;
+        this.marks = new int[2 * program.groupCount() + 2];
+        this.nextStart = from;
+        this.taken = from;
+    }
+
+    @Override
+    public boolean find() {
+        int start = nextStart;
+        int lastStart = program.isAnchored() ? from : end;
+        nextStart = Integer.MAX_VALUE;
+        byte[] required = program.requiredText();
+        if (start > lastStart
+                || (!program.isAnchored() && TextSearch.indexOf(text, start, end, required, 0, required.length) < 0)) {
+            return false;
+        }
+        Arrays.fill(marks, NONE);
+        tried = null;
+        work = 0;
+        workAtNextCheck = Math.min(pairCount(), WORK_BETWEEN_CHECKS);
+        for (; start <= lastStart; start++) {
+            if ((start == end || program.mayStartWith(text[start])) && isBetweenCharacters(start) && matchesAt(start)) {
+                nextStart = isEmpty() ? start + 1 : marks[1];
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private long pairCount() {
+        return program.stepCount() * (end - from + 1L);
+    }
+
+    private boolean matchesAt(int start) {
+        choicesEnd = 0;
+        int matchEnd = follow(0, start);
+        while (matchEnd == NONE && choicesEnd > 0) {
+            if (work > workAtNextCheck) {
+                check();
+            }
+            matchEnd = takeChoice();
+        }
+        if (work > workAtNextCheck) {
+            check();
+        }
+        marks[0] = start;
+        marks[1] = matchEnd;
+        return matchEnd != NONE;
+    }
+
+    private void check() {
+        Allowance.checkCurrent();
+        workAtNextCheck = work + WORK_BETWEEN_CHECKS;
+        if (tried == null && work > pairCount() && pairCount() <= MOST_NOTED_PAIRS) {
+            tried = new long[Allowance.arrayLength(pairCount() / Long.SIZE + 1, Long.BYTES)];
+        }
+    }
+
+    private int takeChoice() {
+        int top = choicesEnd - ENTRY;
+        int step = choices[top];
+        int place = choices[top + 1];
+        if (step >= 0 && place > choices[top + 2]) {
+            choices[top + 1] = place - 1;
+        } else {
+            choicesEnd = top;
+        }
+        if (step < 0) {
+            marks[~step] = place;
+            return NONE;
+        }
+        return isBetweenCharacters(place) ? follow(step, place) : NONE;
+    }
+
+    /** Goes the first way from a step on, and notes the others. Returns where the match ends, or {@link #NONE}. */
+    private int follow(int firstStep, int firstPlace) {
+        int at = firstPlace;
+        for (int number = firstStep; at != NONE; number++) {
+            Step step = program.step(number);
+            work++;
+            if (tried != null && !isFirstTry(tried, number, at)) {
+                return NONE;
+            }
+            switch (step.kind()) {
+                case TEXT -> at = afterText(step.bytes(), at);
+                case ONE -> at = at < end && step.bytes()[text[at] & 0xFF] != 0 ? at + characterLength(at) : NONE;
+                case MANY -> at = afterMany(number, step, at);
+                case TRY_NEXT -> push(number + step.number(), at, at);
+                case TRY_OTHER -> {
+                    push(number + 1, at, at);
+                    number += step.number() - 1;
+                }
+                case JUMP -> number += step.number() - 1;
+                case MARK -> {
+                    push(~step.number(), marks[step.number()], NONE);
+                    marks[step.number()] = at;
+                }
+                case START -> at = at == from ? at : NONE;
+                case END -> at = at == end ? at : NONE;
+                case END_OF_LAST_LINE -> at = at == end || (at == end - 1 && text[at] == '\n') ? at : NONE;
+                case WORD_EDGE -> at = isWordEdge(at) ? at : NONE;
+                case NO_WORD_EDGE -> at = isWordEdge(at) ? NONE : at;
+                case MATCH -> {
+                    return at;
+                }
+            }
+        }
+        return NONE;
+    }
+
+    private boolean isFirstTry(long[] pairs, int step, int at) {
+        long pair = step * (end - from + 1L) + (at - from);
+        long before = pairs[(int) (pair >>> 6)];
+        pairs[(int) (pair >>> 6)] = before | 1L << pair;
+        return (before & 1L << pair) == 0;
+    }
+
+    private int afterText(byte[] wanted, int at) {
+        if (wanted.length > end - at) {
+            return NONE;
+        }
+        for (int i = 0; i < wanted.length; i++) {
+            if (text[at + i] != wanted[i]) {
+                return NONE;
+            }
+        }
+        return at + wanted.length;
+    }
+
+    private int afterMany(int number, Step step, int start) {
+        long[] pairs = tried;
+        byte[] set = step.bytes();
+        int at = start;
+        if (pairs == null) {
+            at = step.number() == 1 ? end : afterAll(set, start);
+        } else {
+            // From a place where this step has been, all that follows was tried.
+            while (at < end && set[text[at] & 0xFF] != 0 && isFirstTry(pairs, number, at + characterLength(at))) {
+                at += characterLength(at);
+            }
+        }
+        work += at - start;
+        if (at > start) {
+            push(number + 1, at - 1, start);
+        }
+        return at;
+    }
+
+    private int afterAll(byte[] set, int start) {
+        int at = start;
+        while (at < end && set[text[at] & 0xFF] != 0) {
+            at++;
+        }
+        return at;
+    }
+
+    private void push(int step, int place, int firstPlace) {
+        if (choicesEnd == choices.length) {
+            choices = Arrays.copyOf(choices, Allowance.arrayLength(2L * choicesEnd, Integer.BYTES));
+        }
+        choices[choicesEnd] = step;
+        choices[choicesEnd + 1] = place;
+        choices[choicesEnd + 2] = firstPlace;
+        choicesEnd += ENTRY;
+    }
+
+    static boolean isWord(int character) {
+        return character == '_' || (character >= 0 && Character.isLetterOrDigit(character));
+    }
+
+    private boolean isWordEdge(int at) {
+        return (at > from && isWord(text[at - 1])) != (at < end && isWord(text[at]));
+    }
+
+    private boolean isBetweenCharacters(int at) {
+        for (int start = at; start < end && start > from && at - start < 3 && isContinuation(start); start--) {
+            if (start - 1 + characterLength(start - 1) > at) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isContinuation(int at) {
+        return (text[at] & 0xC0) == 0x80;
+    }
+
+    /** 1 also for a byte that begins no well-formed character. */
+    private int characterLength(int at) {
+        int first = text[at] & 0xFF;
+        int length = first < 0xC2 || first > 0xF4 ? 1 : first < 0xE0 ? 2 : first < 0xF0 ? 3 : 4;
+        if (length == 1 || length > end - at) {
+            return 1;
+        }
+        // The second byte tells overlong forms, surrogates and numbers that are too large.
+        int second = text[at + 1] & 0xFF;
+        boolean isWellFormed = second >= (first == 0xE0 ? 0xA0 : first == 0xF0 ? 0x90 : 0x80)
+                && second <= (first == 0xED ? 0x9F : first == 0xF4 ? 0x8F : 0xBF);
+        for (int i = 2; i < length; i++) {
+            isWellFormed &= isContinuation(at + i);
+        }
+        return isWellFormed ? length : 1;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return marks[0] == marks[1];
+    }
+
+    @Override
+    public boolean startsAtEnd() {
+        return marks[0] == end;
+    }
+
+    @Override
+    public byte[] group(int group) {
+        return marks[2 * group] == NONE ? new byte[0]
+                : Arrays.copyOfRange(text, marks[2 * group], marks[2 * group + 1]);
+    }
+
+    @Override
+    public byte[] takeBefore() {
+        byte[] before = Arrays.copyOfRange(text, taken, marks[0]);
+        taken = marks[1];
+        return before;
+    }
+
+    @Override
+    public byte[] rest() {
+        return Arrays.copyOfRange(text, taken, end);
+    }
+}

@@ -1,0 +1,141 @@
+package io.millrace.sql.function.string;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import io.millrace.values.column.ByteText;
+import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringInput;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ByteSearchTest {
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final int ROUNDS = Integer.getInteger("rounds", 1500);
+    private static final List<String> ATOMS = List.of("a", "a", "b", "ab", "K", "/", "-", "é", "字", ".", ".", "\\.",
+            "\\n", "[ab]", "[^/]", "[^a-c]", "[\\w.-]", "[+-/]", "[^\\W7]", "\\d", "\\w", "\\W", "\\s", "\\S");
+    private static final List<String> ANCHORS = List.of("^", "$", "\\A", "\\z", "\\b", "\\B");
+    private static final List<String> REPEATS = List.of("", "", "", "", "*", "*", "+", "?", "*?", "+?", "??", "{2}",
+            "{0,2}", "{1,}", "{1,3}?");
+    private static final List<String> ASCII = List.of("a", "a", "a", "a", "b", "ab", "A", "k", "/", ".", "-", "7", " ");
+    private static final List<String> LETTERS = concat(ASCII, "é", "字", "\u212A");
+    /** Stray bytes, as {@link ByteText} has them: a start, continuations, a surrogate, an overlong form and a cut character. */
+    private static final List<String> BYTES = concat(LETTERS, "\n", "\uDCC3", "\uDCA9", "\uDCED\uDCA0\uDC80",
+            "\uDCE0\uDC80\uDC80", "\uDCF0\uDC9F");
+
+    private final Random random = new Random(SEED);
+
+    private static List<String> concat(List<String> first, String... more) {
+        return Stream.concat(first.stream(), Stream.of(more)).toList();
+    }
+
+    private String any(List<String> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    /** Short, because Java may take exponential time. */
+    private String text(List<String> letters) {
+        List<String> chosen = random.nextBoolean() ? ASCII : letters;
+        return Stream.generate(() -> any(chosen)).limit(random.nextInt(9)).collect(Collectors.joining());
+    }
+
+    private String regexp() {
+        return Stream.generate(() -> (random.nextInt(6) == 0 ? "(?i)" : "") + regexp(2))
+                .filter(regexp -> regexp.length() < 50 && RegexpCompiler.compile(regexp).isPresent())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String regexp(int depth) {
+        String sequence = Stream.generate(() -> switch (random.nextInt(depth == 0 ? 7 : 10)) {
+            case 0 -> any(ANCHORS);
+            case 7, 8, 9 -> any(List.of("(", "(", "(?:")) + regexp(depth - 1) + ")" + any(REPEATS);
+            default -> any(ATOMS) + any(REPEATS);
+        }).limit(random.nextInt(1, 4)).collect(Collectors.joining());
+        return random.nextInt(5) == 0 ? sequence + "|" + regexp(depth) : sequence;
+    }
+
+    /** Between other bytes, which would complete its stray ones. */
+    private static RegularExpression.Search search(RegularExpression pattern, String text) {
+        byte[] bytes = ByteText.encode("a\uDCC3" + text + "\uDCA9a");
+        return pattern.in(bytes, 2, bytes.length - 2);
+    }
+
+    private static List<String> pieces(RegularExpression.Search search) {
+        List<String> pieces = new ArrayList<>();
+        while (search.find()) {
+            pieces.add(ByteText.decode(search.takeBefore()));
+            pieces.add(ByteText.decode(search.group(0)) + search.isEmpty() + search.startsAtEnd());
+        }
+        pieces.add(ByteText.decode(search.rest()));
+        return pieces;
+    }
+
+    @Test
+    void findsWhatJavaFinds() {
+        int matchCount = 0;
+        for (int round = 0; round < ROUNDS; round++) {
+            String regexp = regexp();
+            RegularExpression quick = new RegularExpression(regexp);
+            // The compiler gives up at a flag that changes nothing.
+            RegularExpression plain = new RegularExpression("(?s)" + regexp);
+            StringColumnBuilder texts = new StringColumnBuilder(8);
+            byte[] truths = new byte[8];
+            for (int row = 0; row < truths.length; row++) {
+                String text = text(BYTES);
+                List<String> expected = pieces(search(plain, text));
+                assertThat(pieces(search(quick, text))).as("seed %d: %s in %s", SEED, regexp, text).isEqualTo(expected);
+                texts.append(text);
+                truths[row] = (byte) (expected.size() > 1 ? 1 : 0);
+                matchCount += search(quick, text) instanceof ByteSearch ? truths[row] : 0;
+            }
+            assertThat(quick.matches(StringInput.of(texts.build()), truths.length)).as("seed %d: %s", SEED, regexp)
+                    .isEqualTo(truths);
+        }
+        assertThat(matchCount).isGreaterThan(ROUNDS);
+    }
+
+    /** Java keeps some groups of a repetition that has failed. */
+    @Test
+    void groupsAreThoseOfRe2() {
+        int groupCount = 0;
+        for (int round = 0; round < ROUNDS; round++) {
+            String regexp = regexp();
+            RegularExpression pattern = new RegularExpression(regexp);
+            String text = text(LETTERS);
+            RegularExpression.Search search = search(pattern, text);
+            Matcher expected = Pattern.compile(regexp, Pattern.DOTALL).matcher(text);
+            if (!(search instanceof ByteSearch) || !expected.find()) {
+                continue;
+            }
+            assertThat(search.find()).isTrue();
+            for (int group = 1; group <= expected.groupCount(); group++, groupCount++) {
+                assertThat(ByteText.decode(search.group(group))).as("seed %d: %s in %s", SEED, regexp, text)
+                        .isEqualTo(expected.group(group) == null ? "" : expected.group(group));
+            }
+        }
+        assertThat(groupCount).isGreaterThan(ROUNDS / 20);
+    }
+
+    @Test
+    void aLongCharacterIsOne() {
+        assertThat(pieces(search(new RegularExpression("^.*(.)[^a]$"), "a🦔🦔"))).hasSize(3);
+        assertThat(pieces(search(new RegularExpression("^.*.[^a]$"), "🦔"))).containsExactly("🦔");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a*a*a*a*a*a*[bc]", "(a|aa)+[bc]", "(a+)+[bc]", ".*.*.*?.*[bc]"})
+    void hopelessWaysAreTriedOnce(String regexp) {
+        RegularExpression.Search search = search(new RegularExpression(regexp + "|(x)"), "a".repeat(20_000) + "x");
+
+        assertThat(search.find()).isTrue();
+        assertThat(search.group(0)).containsExactly('x');
+    }
+}
