@@ -78,7 +78,11 @@ public final class KeyIndex {
             if (adds && rowCount > 0) {
                 table.size = 1;
             }
-            return new int[Allowance.arrayLength(rowCount, Integer.BYTES)];
+            int[] numbers = new int[Allowance.arrayLength(rowCount, Integer.BYTES)];
+            if (table.size == 0) {
+                Arrays.fill(numbers, -1);
+            }
+            return numbers;
         }
         DenseCodes codes = DenseCodes.of(values, rowCount, layout.stringCount() > 0);
         if (codes == null) {
