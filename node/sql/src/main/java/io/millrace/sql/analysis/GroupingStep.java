@@ -64,7 +64,7 @@ final class GroupingStep {
     }
 
     /** Whether the aggregation by all keys is all there is to do. */
-    boolean isPlain() {
+    private boolean isPlain() {
         return !clause.hasSets() && !clause.withTotals() && windows.groupings().isEmpty();
     }
 

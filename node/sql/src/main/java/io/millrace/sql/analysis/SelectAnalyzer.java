@@ -156,32 +156,22 @@ final class SelectAnalyzer {
         boolean streams = filter == null && !aggregated && order.isEmpty() && !select.distinct() && limitKeys.isEmpty()
                 && unfoldings.isEmpty() && qualify == null && binder.windows().calls().isEmpty();
 
-        // Only a scan checks that the replica is up to date.
-        boolean mustScan = analyzer.context().settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) != 0;
-        PlanNode known = aggregated && grouping.isPlain() && !mustScan && filter == null && having == null
-                ? new CountShortcut(scope, grouping.keys()).plan()
-                : null;
-        PlanNode node;
-        if (known != null) {
-            node = known;
-        } else {
-            node = scope.from().build().apply(filter, streams ? reach : Long.MAX_VALUE);
-            for (int i = 0; i < Math.min(unfoldingsBeforeFilter, unfoldings.size()); i++) {
-                node = unfoldings.get(i).of(node);
-            }
-            if (filter != null) {
-                node = draw(node, filter);
-                node = new FilterNode(node, overRows.apply(filter));
-            }
-            for (int i = unfoldingsBeforeFilter; i < unfoldings.size(); i++) {
-                if (!grouping.needsGroups(unfoldings.get(i).array())) {
-                    node = new SelectScope.Unfolding(overRows.apply(unfoldings.get(i).array()),
-                            unfoldings.get(i).slot())
-                            .of(node);
-                }
-            }
-            node = aggregated ? grouping.plan(aggregate(node), groupFilter) : node;
+        PlanNode node = scope.from().build().apply(filter, streams ? reach : Long.MAX_VALUE);
+        for (int i = 0; i < Math.min(unfoldingsBeforeFilter, unfoldings.size()); i++) {
+            node = unfoldings.get(i).of(node);
         }
+        if (filter != null) {
+            node = draw(node, filter);
+            node = new FilterNode(node, overRows.apply(filter));
+        }
+        for (int i = unfoldingsBeforeFilter; i < unfoldings.size(); i++) {
+            if (!grouping.needsGroups(unfoldings.get(i).array())) {
+                node = new SelectScope.Unfolding(overRows.apply(unfoldings.get(i).array()),
+                        unfoldings.get(i).slot())
+                        .of(node);
+            }
+        }
+        node = aggregated ? grouping.plan(aggregate(node), groupFilter) : node;
         for (SelectScope.Unfolding u : unfoldings) {
             if (grouping.needsGroups(u.array())) {
                 node = unfoldLate(u, node);

@@ -20,7 +20,7 @@ final class LimitOperator implements Operator {
 
     @Override
     public @Nullable Batch next() {
-        long end = node.limit() > Long.MAX_VALUE - node.offset() ? Long.MAX_VALUE : node.offset() + node.limit();
+        long end = node.reach();
         if (node.limit() == 0) {
             // Nobody looks at what is below, which may be endless.
             run.countBeforeLimit(seen);

@@ -16,6 +16,14 @@ public record AggregateNode(PlanNode input, List<Bound> keys, List<AggregateCall
         calls = List.copyOf(calls);
     }
 
+    /** The same groups with other aggregates. */
+    public AggregateNode withCalls(List<AggregateCall> others) {
+        return new AggregateNode(input, keys, others, new Layout(
+                Stream.concat(layout.slots().stream().limit(keys.size()), others.stream().map(AggregateCall::slot))
+                        .toList()),
+                oneGroup);
+    }
+
     @Override
     public List<Bound> expressions() {
         return Stream.concat(keys.stream(), calls.stream().flatMap(call -> call.arguments().stream())).toList();

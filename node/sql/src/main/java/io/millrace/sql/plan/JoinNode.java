@@ -31,6 +31,15 @@ public record JoinNode(PlanNode left, PlanNode right, List<Bound> leftKeys, List
             return this == LEFT || this == LEFT_ANY || this == LEFT_ANTI || this == FULL;
         }
 
+        /** Whether rows of the left side may go before the join that a filter behind it refuses. */
+        public boolean takesFilterOfLeft() {
+            return !isSwapped() && this != INNER_ANY && this != FULL;
+        }
+
+        public boolean takesFilterOfRight() {
+            return isSwapped() || this == INNER || this == CROSS;
+        }
+
         /** The same, seen from the side that streams by. */
         public Kind fromStream() {
             return switch (this) {

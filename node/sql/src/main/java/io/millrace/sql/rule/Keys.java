@@ -12,7 +12,11 @@ final class Keys {
 
     /** Whether no function can tell two equal keys apart, as division does with the floats 0 and -0. */
     static boolean isExact(DataType type) {
-        return !TypeTraits.contains(type,
-                part -> NumberRules.isFloating(part) || part instanceof MixedType || SchemalessType.isIn(part));
+        return !TypeTraits.contains(type, NumberRules::isFloating) && !hasAnyType(type);
+    }
+
+    /** Whether each value may have a type of its own. */
+    static boolean hasAnyType(DataType type) {
+        return SchemalessType.isIn(type) || TypeTraits.contains(type, MixedType.class::isInstance);
     }
 }

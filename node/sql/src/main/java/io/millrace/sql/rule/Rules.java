@@ -12,8 +12,18 @@ import java.util.List;
 public final class Rules {
     /** In the order in which they run. */
     public static final List<Rule> ALL = List.of(
+            new PushFilters(),
+            new HoldSmallerSide(),
+            new DropUnusedColumns(),
+            new CountFromParts(),
+            new ExtremesFromGranules(),
+            new PushLimit(),
             new UseProjections(),
-            new DropDependentKeys());
+            new DropDependentKeys(),
+            new PullConstantsFromSums(),
+            new MergeExpressions(),
+            new ComputeAfterLimit(),
+            new OrderConditions());
 
     private Rules() {}
 

@@ -22,6 +22,15 @@ public record ScanRequest(List<String> columns, Optional<ScanPredicate> predicat
         }
     }
 
+    public ScanRequest withColumns(List<String> others) {
+        return new ScanRequest(others, predicate, limitHint, isFinal, filter);
+    }
+
+    /** @param ranges what the filter says about the ranges of columns */
+    public ScanRequest withFilter(ScanFilter other, Optional<ScanPredicate> ranges) {
+        return new ScanRequest(columns, ranges, OptionalLong.empty(), isFinal, Optional.of(other));
+    }
+
     public static ScanRequest of(List<String> columns) {
         return new ScanRequest(columns, Optional.empty(), OptionalLong.empty(), false, Optional.empty());
     }

@@ -1,5 +1,9 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.explain.Explanation;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.allowance.Allowance;
@@ -18,6 +22,15 @@ public final class Answers {
 
     public static List<String> rows(String sql, QueryContext context, TableResolver tables) {
         return blocks(sql, context, tables).stream().flatMap(block -> text(block).stream()).toList();
+    }
+
+    /** @param sql what follows EXPLAIN */
+    public static List<String> explain(String sql, QueryContext context) {
+        Statement.Explain explain = (Statement.Explain) SqlParser.parse("EXPLAIN " + sql).statement();
+        try (Allowance allowance = context.allowance();
+                BlockStream lines = allowance.during(() -> Explanation.of(explain, context, new MemoryTables()))) {
+            return text(lines.next());
+        }
     }
 
     public static List<Block> blocks(String sql, QueryContext context) {

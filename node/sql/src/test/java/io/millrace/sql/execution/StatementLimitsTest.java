@@ -47,7 +47,7 @@ class StatementLimitsTest {
         "SELECT count() FROM (SELECT DISTINCT number FROM numbers(10000000))",
         "SELECT count() FROM numbers(10) WHERE number IN (SELECT number FROM numbers(10000000))",
         "SELECT count() FROM numbers(10) a JOIN (SELECT number, toString(number) AS s FROM numbers(10000000)) b"
-                + " ON a.number = b.number",
+                + " ON a.number = b.number SETTINGS query_plan_join_swap_table = 0",
     })
     void doesNotTakeMoreMemoryThanThereIs(String sql) {
         assertThatThrownBy(() -> rowCount(sql, new Allowance(budget, 0, 0, false)))

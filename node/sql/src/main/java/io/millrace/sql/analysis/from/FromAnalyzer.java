@@ -311,7 +311,7 @@ public final class FromAnalyzer {
                     () -> new Bound.Slot(slot.id(), slot.declaredType(), name)));
         }
         ScopeTable table = new ScopeTable("subquery", qualifiers, alias == null ? "" : alias, columns);
-        return FromClause.of(table, (filter, limit) -> new FilterPushdown(binder).into(planned.node(), filter),
+        return FromClause.of(table, (filter, limit) -> planned.node(),
                 id -> planned.outputs().stream().anyMatch(o -> o.id() == id), null);
     }
 
@@ -332,8 +332,7 @@ public final class FromAnalyzer {
             PlanNode input = left.build().apply(null, Long.MAX_VALUE);
             List<Bound.Slot> all = new ArrayList<>(input.layout().slots());
             all.addAll(slots);
-            return new FilterPushdown(binder).into(new ArrayJoinNode(input, arrays, new Layout(all), a.keepEmpty()),
-                    filter);
+            return new ArrayJoinNode(input, arrays, new Layout(all), a.keepEmpty());
         }, id -> left.owns().test(id) || slots.stream().anyMatch(s -> s.id() == id), null);
     }
 

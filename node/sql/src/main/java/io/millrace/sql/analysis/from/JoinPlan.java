@@ -24,7 +24,7 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
     PlanNode build(@Nullable Bound filter, long limit) {
         JoinCondition condition = on.copy();
         if (filter != null) {
-            condition.addFilter(filter, keepsFilteredLeft(), keepsFilteredRight());
+            condition.addFilter(filter, kind.takesFilterOfLeft(), kind.takesFilterOfRight());
         }
         if (!dropsLeft()) {
             condition.keysOfLeftConditions(on.onLeft());
@@ -58,27 +58,12 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
         return filtered(side.build().apply(JoinCondition.all(conditions, binder), Long.MAX_VALUE), conditions);
     }
 
-    static PlanNode filtered(PlanNode input, List<Bound> conditions) {
+    private static PlanNode filtered(PlanNode input, List<Bound> conditions) {
         PlanNode node = input;
         for (Bound condition : conditions) {
             node = new FilterNode(node, condition);
         }
         return node;
-    }
-
-    /** Whether rows of the left side may go before the join that a filter behind it refuses. */
-    private boolean keepsFilteredLeft() {
-        return switch (kind) {
-            case INNER, CROSS, LEFT, LEFT_ANY, LEFT_SEMI, LEFT_ANTI -> true;
-            case INNER_ANY, RIGHT, RIGHT_ANY, RIGHT_SEMI, RIGHT_ANTI, FULL -> false;
-        };
-    }
-
-    private boolean keepsFilteredRight() {
-        return switch (kind) {
-            case INNER, CROSS, RIGHT, RIGHT_ANY, RIGHT_SEMI, RIGHT_ANTI -> true;
-            case INNER_ANY, LEFT, LEFT_ANY, LEFT_SEMI, LEFT_ANTI, FULL -> false;
-        };
     }
 
     /** Whether a left row without a match is not in the result, so that what ON refuses of it alone may go before the join. */

@@ -11,6 +11,7 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ScanNode;
+import io.millrace.sql.rule.RangePredicate;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.table.ColumnDefinition;

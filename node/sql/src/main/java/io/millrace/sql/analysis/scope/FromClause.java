@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *        filter (or null), of which it may use what makes it read and join less, and the row limit that suffices (or
  *        {@code Long.MAX_VALUE})
  * @param owns whether a slot comes out of this
- * @param only the table when FROM is just one, for shortcuts; else null
+ * @param only the table when FROM is just one, for joins with a table of the Join engine; else null
  */
 public record FromClause(List<ScopeTable> tables, List<StarColumn> star, Map<String, Bound> using,
         Map<String, Bound> overlay,

@@ -1,6 +1,5 @@
-package io.millrace.sql.analysis.from;
+package io.millrace.sql.rule;
 
-import io.millrace.sql.analysis.binding.CallBinder;
 import io.millrace.sql.bulk.ClockChanges;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * What a filter says about ranges of columns. A comparison with a constant is looked at where a function of one column that
  * never decreases within the range stands on the other side; everything else may match.
  */
-final class RangePredicate implements ScanPredicate {
+public final class RangePredicate implements ScanPredicate {
     /**
      * But for clocks that were put back over midnight, which {@link ClockChanges} allows for. Not toYYYYMMDDhhmmss: clocks are put back
      * each autumn.
@@ -92,7 +91,8 @@ final class RangePredicate implements ScanPredicate {
     }
 
     /** @param names the table's columns by slot */
-    static Optional<ScanPredicate> of(Bound filter, Map<Integer, String> names, CallBinder calls, ZoneId zone) {
+    public static Optional<ScanPredicate> of(Bound filter, Map<Integer, String> names, ExpressionFactory calls,
+            ZoneId zone) {
         Map<String, Column> required = new HashMap<>();
         collectRequired(filter, names, required, zone);
         Condition condition = condition(filter, names, calls);
@@ -100,7 +100,7 @@ final class RangePredicate implements ScanPredicate {
                 : Optional.of(new RangePredicate(condition, names, required, zone));
     }
 
-    private static Condition condition(Bound filter, Map<Integer, String> names, CallBinder calls) {
+    private static Condition condition(Bound filter, Map<Integer, String> names, ExpressionFactory calls) {
         if (filter instanceof Bound.Membership m && !m.negated() && m.values().size() == 1 && m.set()
                 .values(0)
                 .rowCount() <= MAX_MEMBERS) {
@@ -131,7 +131,7 @@ final class RangePredicate implements ScanPredicate {
         };
     }
 
-    private static Condition comparison(Bound.Call call, Map<Integer, String> names, CallBinder calls) {
+    private static Condition comparison(Bound.Call call, Map<Integer, String> names, ExpressionFactory calls) {
         Bound left = call.arguments().get(0);
         Bound right = call.arguments().get(1);
         boolean columnLeft = right instanceof Bound.Constant;

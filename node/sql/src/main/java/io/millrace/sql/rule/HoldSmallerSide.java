@@ -1,0 +1,78 @@
+package io.millrace.sql.rule;
+
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Layout;
+import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.JoinNode;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingKey;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.table.QueryContext;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Turns a join round if the side that it would hold is the larger one. That changes the order of its rows, so by default it is done only
+ * where it saves much. ANY, SEMI, ANTI and ASOF joins choose among the matches of a row, and are left alone.
+ */
+final class HoldSmallerSide implements Rule {
+    private static final long MIN_HELD_ROWS = 100_000;
+    private static final long MIN_RATIO = 4;
+
+    @Override
+    public SettingKey<Boolean> setting() {
+        return QuerySettings.QUERY_PLAN_JOIN_SWAP_TABLE;
+    }
+
+    @Override
+    public PlanNode apply(PlanNode node, Rewrite rewrite) {
+        if (!(node instanceof JoinNode join) || !canTurn(join, rewrite.context().settings())) {
+            return node;
+        }
+        boolean isRight = join.kind().isSwapped();
+        PlanNode held = isRight ? join.left() : join.right();
+        PlanNode streamed = isRight ? join.right() : join.left();
+        if (!pays(held, streamed, rewrite.context())) {
+            return node;
+        }
+        // Only FULL gives the held rows without a match. A mark on them tells the streamed rows without one, which must go.
+        boolean isOneSided = isRight || join.kind() == JoinNode.Kind.LEFT;
+        Bound.Slot mark = rewrite.expressions().newSlot(Slots.ONE.type(), "present");
+        PlanNode small = isOneSided ? Slots.adding(streamed, Map.of(mark, Slots.ONE)) : streamed;
+        Stream<Bound.Slot> joinedKeys = join.layout()
+                .slots()
+                .stream()
+                .skip((long) held.layout().size() + streamed.layout().size());
+        Layout layout = new Layout(
+                Stream.of(held.layout().slots().stream(), small.layout().slots().stream(), joinedKeys)
+                        .flatMap(slots -> slots)
+                        .toList());
+        PlanNode turned = new JoinNode(held, small, isRight ? join.leftKeys() : join.rightKeys(),
+                isRight ? join.rightKeys() : join.leftKeys(), join.pairCondition(), null,
+                isOneSided ? JoinNode.Kind.FULL : join.kind(), layout);
+        return Slots.picking(isOneSided ? new FilterNode(turned, mark) : turned, join.layout().slots());
+    }
+
+    private static boolean canTurn(JoinNode join, SettingValues settings) {
+        return switch (join.kind()) {
+            // The limits are those of the side that the query names.
+            case INNER, LEFT, RIGHT, FULL, CROSS -> settings.get(QuerySettings.MAX_ROWS_IN_JOIN) == 0
+                    && settings.get(QuerySettings.MAX_BYTES_IN_JOIN) == 0 && !Effects.isVolatile(join)
+                    && join.leftKeys().stream().allMatch(key -> Keys.isExact(key.type()));
+            default -> false;
+        };
+    }
+
+    private boolean pays(PlanNode held, PlanNode streamed, QueryContext context) {
+        boolean isAuto = context.settings().text(setting()).equalsIgnoreCase("auto");
+        // First without asking the indexes: most joins end here.
+        if (isAuto && !(new RowCounts(context, false).likely(held) >= MIN_HELD_ROWS)) {
+            return false;
+        }
+        RowCounts counts = new RowCounts(context, true);
+        double heldRows = counts.likely(held);
+        return heldRows > (isAuto ? Math.max(MIN_HELD_ROWS, MIN_RATIO * counts.atMost(streamed))
+                : counts.atMost(streamed));
+    }
+}
