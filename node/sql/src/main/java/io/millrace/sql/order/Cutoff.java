@@ -39,21 +39,21 @@ public record Cutoff(BatchOrder order, Batch row) {
         return found.count == batch.rowCount() ? batch : batch.gather(found.rows, found.count);
     }
 
-    /** One comparison of longs rejects nearly all rows. The other keys are looked at only where the first is equal. */
+    /** One comparison of longs rejects nearly all rows. The keys are compared only where the codes are equal. */
     private void findByCodes(Batch batch, SortColumn first, SortColumn own, Found found) {
         long[] codes = new long[Math.clamp(batch.rowCount(), 1, ROWS_AT_ONCE)];
         own.loadCodes(codes);
         long last = codes[0];
-        int keyCount = order.keys().size();
-        RowComparator others = new BatchOrder(order.keys().subList(1, keyCount)).between(batch, row);
+        BatchOrder undecided = new BatchOrder(order.keys().subList(first.hasExactCodes() ? 1 : 0, order.keys().size()));
+        RowComparator ties = undecided.between(batch, row);
         for (int from = 0; from < batch.rowCount(); from += codes.length) {
             int count = Math.min(codes.length, batch.rowCount() - from);
             new SortColumn(first.type(), first.column().slice(from, from + count), first.descending(),
                     first.nullsFirst()).loadCodes(codes);
-            if (keyCount == 1) {
+            if (undecided.keys().isEmpty()) {
                 findBelow(codes, count, last, from, found);
             } else {
-                findBelow(codes, count, last, from, others, found);
+                findBelow(codes, count, last, from, ties, found);
             }
         }
     }

@@ -5,6 +5,7 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.Shape;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
@@ -87,14 +88,26 @@ public record SortColumn(DataType type, Column column, boolean descending, boole
         return TypeTraits.plain(type).shape() instanceof Shape.OfFloat;
     }
 
-    /** Whether {@link #loadCodes} works: for plain numbers of up to eight bytes. */
+    /** Whether {@link #loadCodes} works: for plain strings, and plain numbers of up to eight bytes. */
     public boolean hasCodes() {
-        return OrderedCodes.isSupported(type) && Cells.plain(column).equals(column);
+        return column instanceof StringColumn || (OrderedCodes.isSupported(type) && Cells.plain(column).equals(column));
+    }
+
+    /** Whether equal codes mean equal values. The code of a string has only its first eight bytes. */
+    public boolean hasExactCodes() {
+        return !(column instanceof StringColumn);
     }
 
     /** Fills {@code out[0, rowCount)} with longs that ascend as this key sorts. */
     public void loadCodes(long[] out) {
-        OrderedCodes.load(type, column, out);
+        if (column instanceof StringColumn strings) {
+            for (int i = 0; i < strings.rowCount(); i++) {
+                out[i] = SortWords.BigEndian.word(strings.bytes(), strings.startAt(i), strings.lengthAt(i))
+                        ^ Long.MIN_VALUE;
+            }
+        } else {
+            OrderedCodes.load(type, column, out);
+        }
         // One more turns the code of NaN from the greatest into the least.
         long shift = isNullLeast() && isFloat() ? 1 : 0;
         long flip = descending ? -1 : 0;

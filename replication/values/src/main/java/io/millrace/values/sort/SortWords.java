@@ -20,6 +20,11 @@ sealed interface SortWords {
     /** How many words tell apart the values of {@code rows[from, to)}, which are equal in the words before {@code word}. */
     int wordCount(int word, int[] rows, int from, int to);
 
+    /** A word from {@code word} on, such that those before it are equal in all of {@code rows[from, to)}. */
+    default int skipEqual(int word, int[] rows, int from, int to) {
+        return word;
+    }
+
     /** Fills {@code out[0, to - from)} with word {@code word} of {@code rows[from, to)}. */
     void load(int word, int[] rows, int from, int to, long[] out);
 
@@ -114,6 +119,11 @@ sealed interface SortWords {
     /** The same words the other way round. */
     record Descending(SortWords ascending) implements SortWords {
         @Override
+        public int skipEqual(int word, int[] rows, int from, int to) {
+            return ascending.skipEqual(word, rows, from, to);
+        }
+
+        @Override
         public int wordCount(int word, int[] rows, int from, int to) {
             return ascending.wordCount(word, rows, from, to);
         }
@@ -145,6 +155,24 @@ sealed interface SortWords {
 
     /** Eight bytes a word, zeros after the end, and the length as the last word: "a" comes before "a\0". */
     record Strings(StringColumn column) implements SortWords {
+        /** One pass finds the beginning that all share, however long it is. */
+        @Override
+        public int skipEqual(int word, int[] rows, int from, int to) {
+            byte[] bytes = column.bytes();
+            int first = column.startAt(rows[from]);
+            int end = column.lengthAt(rows[from]) / 8;
+            for (int i = from + 1; i < to && end > word; i++) {
+                int start = column.startAt(rows[i]);
+                int most = Math.min(end, column.lengthAt(rows[i]) / 8);
+                end = word;
+                while (end < most
+                        && BigEndian.word(bytes, start + 8 * end, 8) == BigEndian.word(bytes, first + 8 * end, 8)) {
+                    end++;
+                }
+            }
+            return Math.max(word, end);
+        }
+
         @Override
         public int wordCount(int word, int[] rows, int from, int to) {
             int longest = 0;

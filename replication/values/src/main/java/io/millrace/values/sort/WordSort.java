@@ -75,6 +75,7 @@ public final class WordSort {
                 }
                 break;
             }
+            next = words.skipEqual(next, rows, from, to);
             int wordCount = words.wordCount(next, rows, from, to);
             while (next < wordCount) {
                 words.load(next, rows, from, to, word);
@@ -160,18 +161,14 @@ public final class WordSort {
         // The deeper sorts use the same arrays, so the ties are noted first: pairs of start and end.
         int[] ties = new int[16];
         int size = 0;
-        int start = 0;
-        for (int i = 1; i <= count; i++) {
-            if (i == count || sorted[i] >>> rowBits != sorted[start] >>> rowBits) {
-                if (i - start > 1) {
-                    if (size == ties.length) {
-                        ties = Arrays.copyOf(ties, size * 2);
-                    }
-                    ties[size++] = from + start;
-                    ties[size++] = from + i;
-                }
-                start = i;
+        for (int start = RadixSort.nextTie(sorted, 0, count, rowBits); start < count;) {
+            int end = RadixSort.endOfTie(sorted, start, count, rowBits);
+            if (size == ties.length) {
+                ties = Arrays.copyOf(ties, size * 2);
             }
+            ties[size++] = from + start;
+            ties[size++] = from + end;
+            start = RadixSort.nextTie(sorted, end, count, rowBits);
         }
         for (int i = 0; i < size; i += 2) {
             sort(ties[i], ties[i + 1], column, w);
