@@ -105,6 +105,8 @@ final class SortOperator implements Operator {
                 rowCount += sorted.rowCount;
                 sorted.ended.forEach(runs::add);
                 run.allowance().nextBatch();
+                // A task copies its rows twice, and the next may be like this one.
+                runs.leaveFree(3 * sorted.sizeBytes());
                 if (!most.allows(runs.rowCount(), runs.sizeBytes())) {
                     break;
                 }

@@ -61,11 +61,17 @@ public final class SortedRuns implements AutoCloseable {
             return;
         }
         held.add(rows);
-        boolean isWorthCutting = held.rowCount() / (cutoff == null ? 1 : 2) >= limit;
-        if (isWorthCutting && room.tryHold(heldBytes() + held.sizeBytes())) {
+        if (held.rowCount() / 2 >= limit && room.tryHold(heldBytes() + held.sizeBytes())) {
             cutAtLimit();
         }
         if (!room.tryHold(heldBytes())) {
+            spill();
+        }
+    }
+
+    /** Spills, if it can, when less than this is free for the partial steps. */
+    public void leaveFree(long bytes) {
+        if (held.rowCount() > 0 && room.canSpill() && context.allowance().freeBytes() < bytes) {
             spill();
         }
     }
