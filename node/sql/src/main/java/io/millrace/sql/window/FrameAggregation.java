@@ -5,6 +5,7 @@ import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * in common, its <i>core</i>, are aggregated once, from the core of the whole. For n rows that adds O(n log n) rows and merges O(n) states,
  * and O(log n) states are alive at a time.
  *
- * <p>Used once, by the thread that runs the query.
+ * <p>Used once, by one thread.
  */
 final class FrameAggregation {
     /** Frames with no more rows outside their core, on average, are not split further. */
@@ -44,7 +45,8 @@ final class FrameAggregation {
         this.results = function.type().newBuilder(0);
     }
 
-    Column compute(boolean isGrowing) {
+    /** @param isCheapToMerge whether a state is one value, which a merge changes as its rows would */
+    Column compute(boolean isGrowing, boolean isCheapToMerge) {
         RowSpans frames = rows.frames();
         for (int row = 0; row < frameOfRow.length; row++) {
             if (row == 0 || frames.start(row) != frames.start(row - 1) || frames.end(row) != frames.end(row - 1)) {
@@ -53,10 +55,14 @@ final class FrameAggregation {
             frameOfRow[row] = frameCount - 1;
         }
         try {
-            if (isGrowing) {
-                grow();
-            } else {
+            if (!isGrowing) {
                 slide(0, frameCount, null);
+            } else if (IntStream.range(0, frameCount).allMatch(this::beginsPartition)) {
+                computeApart();
+            } else if (isCheapToMerge) {
+                growByMerging();
+            } else {
+                grow();
             }
             return frameCount == frameOfRow.length ? results.build()
                     : results.build().gather(frameOfRow, frameOfRow.length);
@@ -84,6 +90,68 @@ final class FrameAggregation {
                 added = end(frame++);
                 emit(state, 1, 0);
             }
+        }
+    }
+
+    /** Of frames that only grow. */
+    private boolean beginsPartition(int frame) {
+        return frame == 0 || start(frame) != start(frame - 1);
+    }
+
+    /** Each partition has one frame. */
+    private void computeApart() {
+        for (int from = 0; from < frameCount; from += MAX_FRAMES_AT_ONCE) {
+            int to = Math.min(frameCount, from + MAX_FRAMES_AT_ONCE);
+            emit(statesOfNewRows(from, to), to - from, 0);
+        }
+    }
+
+    /** As {@link #grow}, but rows are added and results are made for many frames at once. */
+    private void growByMerging() {
+        Accumulator running = newStates(1);
+        int current = 0;
+        for (int from = 0; from < frameCount; from += MAX_FRAMES_AT_ONCE) {
+            int count = Math.min(frameCount - from, MAX_FRAMES_AT_ONCE);
+            Accumulator added = statesOfNewRows(from, from + count);
+            Accumulator states = newStates(count);
+            Accumulator before = running;
+            running = newStates(count + 1);
+            running.merge(0, before, current);
+            current = 0;
+            for (int group = 0; group < count; group++) {
+                current += beginsPartition(from + group) ? 1 : 0;
+                running.merge(current, added, group);
+                states.merge(group, running, current);
+            }
+            emit(states, count, 0);
+        }
+    }
+
+    /** A group for each of these frames that only grow, with the rows that the frame before it lacks. */
+    private Accumulator statesOfNewRows(int from, int to) {
+        Accumulator states = newStates(to - from);
+        int[] picked = new int[Math.min(BATCH_ROWS,
+                end(to - 1) - (beginsPartition(from) ? start(from) : end(from - 1)))];
+        int[] groups = new int[picked.length];
+        int count = 0;
+        for (int frame = from; frame < to; frame++) {
+            for (int row = beginsPartition(frame) ? start(frame) : end(frame - 1); row < end(frame); row++) {
+                picked[count] = row;
+                groups[count++] = frame - from;
+                if (count == picked.length) {
+                    addPicked(states, picked, groups, count, to - from);
+                    account(states.sizeBytes(to - from));
+                    count = 0;
+                }
+            }
+        }
+        addPicked(states, picked, groups, count, to - from);
+        return states;
+    }
+
+    private void addPicked(Accumulator states, int[] picked, int[] groups, int rowCount, int groupCount) {
+        if (rowCount > 0) {
+            states.add(arguments(column -> column.gather(picked, rowCount)), groups, rowCount, groupCount);
         }
     }
 
@@ -152,10 +220,7 @@ final class FrameAggregation {
                 groups[count++] = frame - from;
             }
         }
-        int rowCount = count;
-        if (rowCount > 0) {
-            states.add(arguments(column -> column.gather(picked, rowCount)), groups, rowCount, to - from);
-        }
+        addPicked(states, picked, groups, count, to - from);
     }
 
     private void add(Accumulator state, int fromRow, int endRow, long otherBytes) {

@@ -1,7 +1,6 @@
 package io.millrace.sql.window;
 
 import io.millrace.values.type.RowComparator;
-import java.util.Arrays;
 
 /** For each row, a run of rows: its partition, its peers or its frame. Immutable. */
 public final class RowSpans {
@@ -20,13 +19,13 @@ public final class RowSpans {
     public static RowSpans ofEqual(int rowCount, RowComparator order) {
         int[] starts = new int[rowCount];
         int[] ends = new int[rowCount];
-        int start = 0;
-        for (int row = 1; row <= rowCount; row++) {
-            if (row == rowCount || order.compare(row - 1, row) != 0) {
-                Arrays.fill(starts, start, row, start);
-                Arrays.fill(ends, start, row, row);
-                start = row;
-            }
+        for (int row = 1; row < rowCount; row++) {
+            starts[row] = order.compare(row - 1, row) == 0 ? starts[row - 1] : row;
+        }
+        int end = rowCount;
+        for (int row = rowCount - 1; row >= 0; row--) {
+            ends[row] = end;
+            end = starts[row] == row ? row : end;
         }
         return new RowSpans(starts, ends);
     }

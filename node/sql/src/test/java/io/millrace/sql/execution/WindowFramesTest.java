@@ -51,6 +51,20 @@ class WindowFramesTest {
         }
     }
 
+    /** More frames than are computed at once. The expected values come from groupArray, which adds row after row. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ORDER BY n", "ORDER BY intDiv(n, 3)",
+        "ORDER BY n ROWS BETWEEN UNBOUNDED PRECEDING AND 2 PRECEDING",
+        "ORDER BY n ROWS BETWEEN UNBOUNDED PRECEDING AND 2 FOLLOWING", ""})
+    void growingFramesOfManyPartitions(String frame) {
+        assertThat(answer("""
+                SELECT count(), countIf(c != length(a) OR s != arraySum(a) OR m != arrayMax(a))
+                FROM (SELECT n, v, count() OVER w AS c, sum(v) OVER w AS s, max(v) OVER w AS m, groupArray(v) OVER w AS a
+                    FROM (SELECT number AS n, intHash32(n) % 1000 AS v FROM numbers(4000))
+                    WINDOW w AS (PARTITION BY if(n < 2500, intDiv(n, 2), 2500 + intDiv(n, 300)) $))"""
+                .replace("$", frame), PATIENCE_NS)).isEqualTo("4000\t0\n");
+    }
+
     private static String edge(int offset) {
         return Math.abs(offset) + (offset < 0 ? " PRECEDING" : " FOLLOWING");
     }

@@ -199,7 +199,7 @@ public final class WindowCalls {
                 .map(Bound::type)
                 .map(type -> NothingType.isNothing(type) ? type : TypeTraits.plain(type))
                 .toList();
-        return WindowFunction.of(CallBinder.function(implementation, parameters, arguments),
+        return WindowFunction.of(implementation, CallBinder.function(implementation, parameters, arguments),
                 AggregateRegistry.builtIn().bind(implementation, parameters, plain), call.frame());
     }
 
