@@ -56,7 +56,7 @@ class SortingTest {
         String sql = "SELECT count(), countIf(n != rowNumberInAllBlocks()), sum(length(s)) FROM (SELECT n, leftPad(toString(n), 200) AS s"
                 + " FROM " + SHUFFLED + " ORDER BY s) SETTINGS max_block_size = 5000";
 
-        assertThat(rows(sql, "max_memory_usage = 28000000")).containsExactly("140000|0|28000000");
+        assertThat(rows(sql, "max_threads = 1, max_memory_usage = 28000000")).containsExactly("140000|0|28000000");
         assertThat(machine.spilledBytes()).isPositive();
     }
 
