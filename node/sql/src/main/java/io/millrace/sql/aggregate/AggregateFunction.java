@@ -9,7 +9,12 @@ import java.util.function.Supplier;
  * @param declaredType of the result, by the name that the user sees
  * @param layout equal for functions that can use each other's states
  */
-public record AggregateFunction(DataType declaredType, String layout, Supplier<Accumulator> accumulator) {
+public record AggregateFunction(DataType declaredType, String layout, Supplier<Accumulator> accumulator,
+        Division division) {
+    public AggregateFunction(DataType declaredType, String layout, Supplier<Accumulator> accumulator) {
+        this(declaredType, layout, accumulator, Division.ROWS);
+    }
+
     public DataType type() {
         return declaredType.valueType();
     }

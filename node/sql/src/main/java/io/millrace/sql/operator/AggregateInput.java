@@ -2,36 +2,80 @@ package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
-import io.millrace.sql.plan.AggregateCall;
+import io.millrace.sql.group.Aggregator;
+import io.millrace.sql.group.Batches;
+import io.millrace.sql.group.GroupBy;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.table.SizeLimit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The open input of an aggregation. Over granules, keys and arguments are computed with the scan, where spare threads can help.
- *
- * @param node its keys and arguments are expressions over the batches of the source
+ * The open input of an aggregation. Keys and arguments are computed with it, so inside the tasks if they are pure. Owned by the thread that
+ * runs the query.
  */
-record AggregateInput(AggregateNode node, Operator source) {
-    static AggregateInput open(AggregateNode node, Run run) {
+final class AggregateInput implements AutoCloseable {
+    private final GroupBy groupBy;
+    private final SizeLimit limit;
+    /** Exactly one of the two is there. */
+    private final @Nullable Operator inOrder;
+    private final @Nullable RowRanges ranges;
+
+    AggregateInput(AggregateNode node, Run run) {
         Map<Bound, Bound.Slot> slots = new LinkedHashMap<>();
-        UnaryOperator<Bound> slotOf = value -> slots.computeIfAbsent(value,
+        Function<Bound, Bound.Slot> slotOf = value -> slots.computeIfAbsent(value,
                 _ -> new Bound.Slot(slots.size(), value.type(), "input"));
-        List<Bound> keys = node.keys().stream().map(slotOf).toList();
-        List<AggregateCall> calls = node.calls()
+        this.groupBy = new GroupBy(node.keys().stream().map(slotOf).toList(), node.calls()
                 .stream()
-                .map(call -> new AggregateCall(call.function(), call.arguments().stream().map(slotOf).toList(),
-                        call.slot()))
-                .toList();
+                .map(call -> new GroupBy.Call(call.function(), call.arguments().stream().map(slotOf).toList()))
+                .toList());
         PlanNode computed = new ProjectNode(node.input(), List.copyOf(slots.keySet()),
                 new Layout(List.copyOf(slots.values())));
-        return GranuleOperator.open(computed, run)
-                .map(source -> new AggregateInput(
-                        new AggregateNode(computed, keys, calls, node.layout(), node.oneGroup()), source))
-                .orElseGet(() -> new AggregateInput(node, Operator.open(node.input(), run)));
+        this.limit = SizeLimit.of(SizeLimit.Kind.GROUP_BY, run.context());
+        boolean isOneTable = (limit.isSet() && !node.keys().isEmpty())
+                || run.context().settings().get(QuerySettings.GROUP_BY_TWO_LEVEL_THRESHOLD) == 0;
+        int rangeRows = rangeRows(run);
+        this.inOrder = isOneTable ? Operator.open(computed, run) : null;
+        this.ranges = isOneTable ? null : RowRanges.open(computed, new RowRanges.Cut(rangeRows, rangeRows, true), run);
+    }
+
+    static int rangeRows(Run run) {
+        long threshold = run.context().settings().get(QuerySettings.GROUP_BY_TWO_LEVEL_THRESHOLD);
+        return threshold > 0 && threshold < RowRanges.FULL_ROWS ? (int) threshold : RowRanges.FULL_ROWS;
+    }
+
+    static @Nullable Batches nextOf(RowRanges ranges) {
+        RowRanges.Range range = ranges.next();
+        return range == null ? null : range::forEach;
+    }
+
+    GroupBy groupBy() {
+        return groupBy;
+    }
+
+    /** @param enoughGroups any this many groups will do */
+    void feed(Aggregator aggregator, long enoughGroups) {
+        if (inOrder != null) {
+            aggregator.readInOrder(inOrder::next, limit);
+        } else {
+            aggregator.read(() -> nextOf(Objects.requireNonNull(ranges)), enoughGroups);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (inOrder != null) {
+            inOrder.close();
+        }
+        if (ranges != null) {
+            ranges.close();
+        }
     }
 }

@@ -1,44 +1,48 @@
 package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.group.Aggregator;
+import io.millrace.sql.group.GroupRows;
 import io.millrace.sql.plan.AggregateNode;
 import org.jspecify.annotations.Nullable;
 
 /** Reads all input, then gives the groups. */
 final class AggregateOperator implements Operator {
-    private static final int BATCH_ROWS = 65_536;
-
-    private final Run run;
-    private final Operator source;
-    private final Aggregation aggregation;
-    private @Nullable Batch result;
-    private int at;
+    private final AggregateNode node;
+    private final AggregateInput input;
+    private final Aggregator aggregator;
+    private final GroupBatches batches;
+    private boolean hasRead;
 
     AggregateOperator(AggregateNode node, Run run) {
-        this.run = run;
-        AggregateInput input = AggregateInput.open(node, run);
-        this.source = input.source();
-        this.aggregation = new Aggregation(input.node(), run);
+        this.node = node;
+        this.input = new AggregateInput(node, run);
+        this.aggregator = new Aggregator(input.groupBy(), run.context());
+        this.batches = new GroupBatches(run.allowance());
     }
 
     @Override
     public @Nullable Batch next() {
-        if (result == null) {
-            result = aggregation.of(source);
+        return batches.next(this::nextGroups);
+    }
+
+    private @Nullable Batch nextGroups() {
+        boolean isFirst = !hasRead;
+        if (isFirst) {
+            hasRead = true;
+            input.feed(aggregator, Long.MAX_VALUE);
         }
-        if (at >= result.rowCount()) {
-            return null;
+        GroupRows rows = aggregator.next();
+        if (rows == null && isFirst && node.oneGroup()) {
+            rows = input.groupBy().resultOfNoRows();
         }
-        run.allowance().nextBatch();
-        int from = at;
-        at = Math.min(result.rowCount(), at + BATCH_ROWS);
-        return result.slice(from, at);
+        return rows == null ? null : new Batch(node.layout(), rows.columns(), rows.rowCount());
     }
 
     @Override
     public void close() {
-        result = null;
-        aggregation.release();
-        source.close();
+        batches.clear();
+        aggregator.close();
+        input.close();
     }
 }

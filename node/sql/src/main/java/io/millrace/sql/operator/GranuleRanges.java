@@ -14,14 +14,20 @@ import org.jspecify.annotations.Nullable;
 final class GranuleRanges implements RowRanges {
     private final GranuleSteps steps;
     private final Layout layout;
+    private final Cut cut;
     private final QueryContext context;
     private final ReadLimits limits;
     private int nextGranule;
 
     /** Takes ownership of the granules. */
     GranuleRanges(GranuleSteps steps, Layout layout, QueryContext context) {
+        this(steps, layout, Cut.USUAL, context);
+    }
+
+    GranuleRanges(GranuleSteps steps, Layout layout, Cut cut, QueryContext context) {
         this.steps = steps;
         this.layout = layout;
+        this.cut = cut;
         this.context = context;
         this.limits = new ReadLimits(context);
     }
@@ -37,7 +43,7 @@ final class GranuleRanges implements RowRanges {
         }
         long rowCount = 0;
         long sizeBytes = 0;
-        while (nextGranule < granules.count() && rowCount < FULL_ROWS && sizeBytes < FULL_BYTES) {
+        while (nextGranule < granules.count() && rowCount < cut.scannedRows() && sizeBytes < FULL_BYTES) {
             rowCount += granules.rowCount(nextGranule);
             sizeBytes += granules.estimatedBytes(nextGranule++);
         }
@@ -61,7 +67,7 @@ final class GranuleRanges implements RowRanges {
 
     /** Returns the bytes that were read. */
     private long readOne(int granule, Consumer<Batch> action) {
-        var piece = steps.apply(granule, layout.slots(), null);
+        var piece = steps.apply(granule, layout.slots(), null, cut.keepsCodes());
         if (piece.rowCount() > 0) {
             action.accept(new Batch(layout, piece.columns(), piece.rowCount()));
         }

@@ -89,6 +89,11 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
 
     /** @param picked the wanted rows, numbered among those that pass the filters; null for all of these */
     Piece apply(int granule, List<Bound.Slot> outputs, int @Nullable [] picked) {
+        return apply(granule, outputs, picked, false);
+    }
+
+    /** @param keepsCodes see {@link Evaluator#evaluateCoded} */
+    Piece apply(int granule, List<Bound.Slot> outputs, int @Nullable [] picked, boolean keepsCodes) {
         for (IntPredicate search : searches) {
             if (!search.test(granule)) {
                 return new Piece(List.of(), 0, 0);
@@ -105,7 +110,7 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
         Evaluator rows = through(picked == null ? passed : RowFilter.pick(passed, picked), split, steps.size());
         List<Column> columns = new ArrayList<>();
         for (int c = 0; rows.rowCount() > 0 && c < outputs.size(); c++) {
-            columns.add(rows.evaluate(outputs.get(c)));
+            columns.add(keepsCodes ? rows.evaluateCoded(outputs.get(c)) : rows.evaluate(outputs.get(c)));
         }
         return new Piece(columns, rows.rowCount(), readBytes[0]);
     }

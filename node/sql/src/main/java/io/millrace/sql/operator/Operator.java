@@ -36,7 +36,7 @@ public interface Operator extends AutoCloseable {
             case FillNode node -> new FillOperator(node, run);
             case TiesNode node -> new TiesOperator(node, run);
             case FilterNode node -> GranuleOperator.open(node, run).orElseGet(() -> new FilterOperator(node, run));
-            case LimitByNode node -> new LimitByOperator(node, run);
+            case LimitByNode node -> DistinctOperator.open(node, run).orElseGet(() -> new LimitByOperator(node, run));
             case LimitNode node -> new LimitOperator(node, run);
             case ProjectNode node -> GranuleOperator.open(node, run).orElseGet(() -> new ProjectOperator(node, run));
             case ScanNode node -> GranuleOperator.open(node, run).orElseGet(() -> new ScanOperator(node, run));

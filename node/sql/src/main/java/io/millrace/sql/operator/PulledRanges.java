@@ -1,6 +1,7 @@
 package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,10 +10,16 @@ import org.jspecify.annotations.Nullable;
 /** Ranges of the batches of an operator, which the query's thread pulls. */
 final class PulledRanges implements RowRanges {
     private final Operator source;
+    private final int fullRows;
     private boolean isAtEnd;
 
     /** Takes ownership of the operator. */
     PulledRanges(Operator source) {
+        this(source, FULL_ROWS);
+    }
+
+    PulledRanges(Operator source, int fullRows) {
+        this.fullRows = fullRows;
         this.source = source;
     }
 
@@ -21,7 +28,7 @@ final class PulledRanges implements RowRanges {
         List<Batch> batches = new ArrayList<>();
         long rowCount = 0;
         long sizeBytes = 0;
-        while (!isAtEnd && rowCount < FULL_ROWS && sizeBytes < FULL_BYTES) {
+        while (!isAtEnd && rowCount < fullRows && sizeBytes < FULL_BYTES) {
             Batch batch = source.next();
             if (batch == null) {
                 isAtEnd = true;
@@ -33,7 +40,10 @@ final class PulledRanges implements RowRanges {
                 }
             }
         }
-        return batches.isEmpty() ? null : batches::forEach;
+        return batches.isEmpty() ? null : action -> batches.forEach(batch -> Allowance.leaving(_ -> 0, () -> {
+            action.accept(batch);
+            return batch;
+        }));
     }
 
     @Override

@@ -39,25 +39,42 @@ interface RowRanges extends AutoCloseable {
         }
     }
 
+    /**
+     * @param scannedRows in place of {@link #FULL_ROWS} for a scan
+     * @param pulledRows the same for other operators
+     * @param keepsCodes whether strings may come as codes into a dictionary, although their type has none
+     */
+    record Cut(int scannedRows, int pulledRows, boolean keepsCodes) {
+        static final Cut USUAL = new Cut(FULL_ROWS, FULL_ROWS, false);
+
+        Cut withoutCodes() {
+            return new Cut(scannedRows, pulledRows, false);
+        }
+    }
+
     /** The caller closes them. */
     static RowRanges open(PlanNode plan, Run run) {
+        return open(plan, Cut.USUAL, run);
+    }
+
+    static RowRanges open(PlanNode plan, Cut cut, Run run) {
         // A limit on what is read ends a scan at an exact granule, which only a reader that goes in order can find.
         GranuleSteps steps = new ReadLimits(run.context()).limitsSize() ? null
                 : GranuleSteps.open(plan, run.context()).orElse(null);
         if (steps != null) {
-            return new GranuleRanges(steps, plan.layout(), run.context());
+            return new GranuleRanges(steps, plan.layout(), cut, run.context());
         }
         return switch (plan) {
             case FilterNode node when !node.condition().isVolatile() ->
-                open(node.input(), run).map(batch -> FilterOperator.filter(node, batch));
+                open(node.input(), cut.withoutCodes(), run).map(batch -> FilterOperator.filter(node, batch));
             case ProjectNode node when node.expressions().stream().noneMatch(Bound::isVolatile) ->
-                open(node.input(), run).map(batch -> ProjectOperator.project(node, batch));
+                open(node.input(), cut.withoutCodes(), run).map(batch -> ProjectOperator.project(node, batch));
             case JoinNode node -> {
                 Operator join = run.join(node);
-                yield join instanceof HashJoin own ? own.asRanges() : new PulledRanges(join);
+                yield join instanceof HashJoin own ? own.asRanges() : new PulledRanges(join, cut.pulledRows());
             }
-            case SettingsNode node -> open(node.input(), run.withSettings(node.settings()));
-            default -> new PulledRanges(Operator.open(plan, run));
+            case SettingsNode node -> open(node.input(), cut, run.withSettings(node.settings()));
+            default -> new PulledRanges(Operator.open(plan, run), cut.pulledRows());
         };
     }
 

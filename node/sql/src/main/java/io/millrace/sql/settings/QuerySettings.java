@@ -190,6 +190,9 @@ public final class QuerySettings {
             "Reads every table that supports FINAL with FINAL.");
     public static final SettingKey<String> FORCE_DATA_SKIPPING_INDICES = text("force_data_skipping_indices", "",
             "A query fails unless it uses each of these skip indexes.");
+    public static final SettingKey<Long> GROUP_BY_TWO_LEVEL_THRESHOLD = unsigned("group_by_two_level_threshold",
+            100_000,
+            "Groups from which on GROUP BY and DISTINCT work by partitions; 0 keeps one table, in memory and on one thread.");
     public static final SettingKey<Boolean> GROUP_BY_USE_NULLS = bool("group_by_use_nulls", false,
             "ROLLUP, CUBE and GROUPING SETS give NULL for the keys that they leave out.");
     public static final SettingKey<String> IGNORE_DATA_SKIPPING_INDICES = text("ignore_data_skipping_indices", "",
@@ -219,6 +222,9 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> OPTIMIZE_ARITHMETIC_OPERATIONS_IN_AGGREGATE_FUNCTIONS = bool(
             "optimize_arithmetic_operations_in_aggregate_functions", true,
             "sum(x + 1) of integers is computed from sum(x) and count(x).");
+    public static final SettingKey<Boolean> OPTIMIZE_TRIVIAL_GROUP_BY_LIMIT_QUERY = bool(
+            "optimize_trivial_group_by_limit_query", true,
+            "GROUP BY with LIMIT, and without ORDER BY and HAVING, keeps only the first groups.");
     public static final SettingKey<Boolean> OPTIMIZE_GROUP_BY_FUNCTION_KEYS = bool("optimize_group_by_function_keys",
             true,
             "Keys of GROUP BY that follow from other keys are computed after grouping.");

@@ -125,7 +125,10 @@ public final class AggregateRegistry {
 
     /** Binds the function of a state type. Unlike a plain call, it may estimate. */
     public AggregateFunction bind(AggregateName function, List<DataType> types) {
-        return bindUse(new AggregateUse(requireName(function.name()), function.parameters(), types));
+        AggregateUse use = new AggregateUse(requireName(function.name()), function.parameters(), types);
+        AggregateFunction bound = bindUse(use);
+        return new AggregateFunction(bound.declaredType(), bound.layout(), bound.accumulator(),
+                Divisions.of(use, innermost(use.name()).name(), isPlain));
     }
 
     private static String literal(Argument parameter) {

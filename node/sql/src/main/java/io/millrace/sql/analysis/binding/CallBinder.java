@@ -364,7 +364,8 @@ public final class CallBinder implements ExpressionFactory {
                 .bind(name, constants, arguments.stream().map(Bound::type).toList());
         boolean keepsName = CHOOSING.contains(name) && function.type().equals(arguments.getFirst().type());
         return keepsName
-                ? new AggregateFunction(arguments.getFirst().declaredType(), function.layout(), function.accumulator())
+                ? new AggregateFunction(arguments.getFirst().declaredType(), function.layout(), function.accumulator(),
+                        function.division())
                 : function;
     }
 

@@ -1,0 +1,201 @@
+package io.millrace.sql.group;
+
+import io.millrace.sql.spill.Room;
+import io.millrace.sql.spill.SpillFile;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.Workers;
+import io.millrace.values.allowance.Allowance;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Steps 2 to 4: takes what the ranges gave, in their order, and then gives tables of whole groups. Owned by the query's thread. */
+final class Exchange implements AutoCloseable {
+    /** Tables cannot be spilled. So those of all partitions, and that of one being finished, each get only this part of the room. */
+    private static final int TABLE_PART = 4;
+    /** Less than this part of the room is not worth spilling. */
+    private static final int SPILL_PART = 16;
+
+    private final GroupBy groupBy;
+    private final Thresholds thresholds;
+    private final QueryContext context;
+    private final Room room;
+    private final List<Partition> partitions = new ArrayList<>();
+    private final List<Partial> waiting = new ArrayList<>();
+    private GroupTable front;
+    private long waitingBytes;
+    private long tableBytes;
+    private long absorbAtBytes;
+    /** Guarded by this, since tasks ask for it. */
+    private @Nullable SpillFile file;
+    private boolean hasSpilled;
+
+    Exchange(GroupBy groupBy, Thresholds thresholds, QueryContext context) {
+        this.groupBy = groupBy;
+        this.thresholds = thresholds;
+        this.context = context;
+        this.room = Room.open(Room.Use.GROUP_BY, context);
+        this.front = new GroupTable(groupBy);
+        this.absorbAtBytes = thresholds.absorbBytes();
+    }
+
+    void add(Partial partial) {
+        context.allowance().nextBatch();
+        if (partial.starts() != null) {
+            handOnFront();
+            enqueue(partial);
+        } else {
+            front.add(partial.piece());
+            if (!groupBy.keys().isEmpty()
+                    && (front.size() > thresholds.frontGroups() || front.sizeBytes() > thresholds.frontBytes())) {
+                handOnFront();
+            }
+        }
+        if (waitingBytes >= absorbAtBytes && !tryAbsorb()) {
+            absorbAtBytes = 2 * waitingBytes;
+        }
+        context.allowance().nextBatch(); // what the front table asked for is held from here on
+        if (!room.tryHold(sizeBytes())) {
+            if (waitingBytes > room.limitBytes() / SPILL_PART && !tryAbsorb()) {
+                spill();
+            }
+            room.hold(sizeBytes());
+        }
+    }
+
+    /**
+     * For an input that all goes into the front table, however large that grows.
+     *
+     * @param addsGroups if not, rows of new groups are left out
+     * @return how many groups there are
+     */
+    int addToFront(GroupPiece piece, boolean addsGroups) {
+        Allowance.leaving(_ -> 0, () -> {
+            if (addsGroups) {
+                front.add(piece);
+            } else {
+                front.addKnown(piece);
+            }
+            return front;
+        });
+        room.hold(sizeBytes());
+        return front.size();
+    }
+
+    private long sizeBytes() {
+        return front.sizeBytes() + tableBytes + waitingBytes;
+    }
+
+    private void handOnFront() {
+        if (front.size() > 0) {
+            GroupPiece piece = front.toPiece();
+            front = new GroupTable(groupBy);
+            enqueue(Partial.scattered(piece, Partial.hashesOf(piece, groupBy), 0, thresholds.partitionBits()));
+        }
+    }
+
+    private void enqueue(Partial partial) {
+        while (partitions.size() < thresholds.partitionCount()) {
+            partitions.add(new Partition(groupBy, partitions.size(), thresholds.partitionBits()));
+        }
+        waiting.add(partial);
+        waitingBytes += partial.sizeBytes();
+    }
+
+    /** Step 3: one partition of middling size shows whether the waiting pieces would shrink. */
+    private boolean tryAbsorb() {
+        if (hasSpilled) {
+            return false;
+        }
+        long[] inputBytes = partitions.stream().mapToLong(partition -> partition.inputBytes(waiting)).toArray();
+        List<Integer> fed = IntStream.range(0, inputBytes.length)
+                .filter(p -> inputBytes[p] > 0)
+                .boxed()
+                .sorted(Comparator.comparingLong(p -> inputBytes[p]))
+                .toList();
+        if (fed.isEmpty()) {
+            return false;
+        }
+        int probed = fed.get(fed.size() / 2);
+        Partition probe = partitions.get(probed);
+        long before = probe.tableBytes();
+        probe.absorb(waiting);
+        long growth = probe.tableBytes() - before;
+        tableBytes += growth;
+        if (growth > inputBytes[probed] / 2 || (room.canSpill()
+                && tableBytes + growth * fed.size() > room.limitBytes() / TABLE_PART)) {
+            return false;
+        }
+        context.workers().forEach(partitions.size(), p -> partitions.get(p).absorb(waiting));
+        tableBytes = partitions.stream().mapToLong(Partition::tableBytes).sum();
+        forgetWaiting();
+        absorbAtBytes = Math.max(thresholds.absorbBytes(), tableBytes);
+        return true;
+    }
+
+    private void spill() {
+        hasSpilled = true;
+        context.workers().forEach(waiting.size(), i -> {
+            Partial partial = waiting.get(i);
+            waiting.set(i, new Partial(partial.piece().written(), partial.starts()));
+        });
+        SpillFile out = file();
+        context.workers().forEach(partitions.size(), p -> partitions.get(p).spill(waiting, out));
+        forgetWaiting();
+    }
+
+    private synchronized SpillFile file() {
+        if (file == null) {
+            file = SpillFile.open(context);
+        }
+        return file;
+    }
+
+    private void forgetWaiting() {
+        waiting.clear();
+        waitingBytes = 0;
+        partitions.forEach(Partition::forgetWaiting);
+    }
+
+    /**
+     * Ends the input. The caller closes the results before this exchange.
+     *
+     * @param ending what a task makes of a table, which has at least one group
+     */
+    <T> Workers.Results<T> finish(Function<GroupTable, T> ending, ToLongFunction<T> sizeBytes) {
+        GroupTable only = front;
+        if (partitions.isEmpty()) {
+            Iterator<Supplier<T>> tasks = Stream.<Supplier<T>> of(() -> ending.apply(only))
+                    .limit(only.size() == 0 ? 0 : 1)
+                    .iterator();
+            return context.workers().inOrder(() -> tasks.hasNext() ? tasks.next() : null, sizeBytes);
+        }
+        handOnFront();
+        if (hasSpilled) {
+            spill(); // memory is short, and the operators above need some
+        }
+        room.hold(sizeBytes());
+        long mostBytes = hasSpilled ? Math.max(thresholds.leastTableBytes(), room.limitBytes() / TABLE_PART)
+                : Long.MAX_VALUE;
+        return new FinalStep<>(partitions, waiting, mostBytes, this::file, context.workers(), ending, sizeBytes);
+    }
+
+    /** Idempotent. */
+    @Override
+    public synchronized void close() {
+        front = new GroupTable(groupBy);
+        partitions.clear();
+        waiting.clear();
+        room.close();
+        if (file != null) {
+            file.close();
+        }
+    }
+}

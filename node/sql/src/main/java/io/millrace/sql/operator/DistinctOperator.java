@@ -1,0 +1,40 @@
+package io.millrace.sql.operator;
+
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.group.DistinctRows;
+import io.millrace.sql.plan.LimitByNode;
+import io.millrace.sql.table.SizeLimit;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the first row of each key. */
+final class DistinctOperator implements Operator {
+    private final RowRanges ranges;
+    private final DistinctRows rows;
+
+    private DistinctOperator(LimitByNode node, Run run) {
+        // Another operator is pulled a batch at a time: it may never give the next one, and a LIMIT above may not need that.
+        RowRanges input = RowRanges.open(node.input(), new RowRanges.Cut(AggregateInput.rangeRows(run), 1, false), run);
+        this.ranges = input;
+        this.rows = new DistinctRows(node.keys(), () -> AggregateInput.nextOf(input), run.context());
+    }
+
+    /** Empty for other limits than one row, and under a limit on the size of DISTINCT, which must hold at an exact batch. */
+    static Optional<Operator> open(LimitByNode node, Run run) {
+        return node.limit() == 1 && node.offset() == 0 && !node.keys().isEmpty()
+                && !SizeLimit.of(SizeLimit.Kind.DISTINCT, run.context()).isSet()
+                        ? Optional.of(new DistinctOperator(node, run))
+                        : Optional.empty();
+    }
+
+    @Override
+    public @Nullable Batch next() {
+        return rows.next();
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+        ranges.close();
+    }
+}
