@@ -1,5 +1,6 @@
 package io.millrace.sql.expression;
 
+import java.util.function.Function;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.values.allowance.Allowance;
@@ -51,6 +52,8 @@ public final class Evaluator {
     /** Rows of the outer batch that this one's rows came from; null when they are the same. */
     private final @Nullable Evaluator outer;
     private final int @Nullable [] outerRows;
+    /** What was computed for these rows before a filter picked them; null for anything else. */
+    private Function<Bound, @Nullable Column> earlier = _ -> null;
 
     public Evaluator(Batch batch) {
         this(new SlotValues(batch.rowCount(), slot -> batch.column(slot.id())));
@@ -58,6 +61,11 @@ public final class Evaluator {
 
     public Evaluator(SlotValues batch) {
         this(batch, Map.of(), null, null);
+    }
+
+    Evaluator(SlotValues batch, Function<Bound, @Nullable Column> earlier) {
+        this(batch);
+        this.earlier = earlier;
     }
 
     private Evaluator(SlotValues batch, Map<Integer, Column> parameters, @Nullable Evaluator outer,
@@ -93,10 +101,18 @@ public final class Evaluator {
         }
         Column found = known.get(expression);
         if (found == null) {
-            found = compute(expression);
+            found = expression instanceof Bound.Slot ? null : earlier.apply(expression);
+            found = found == null ? compute(expression) : found;
             known.put(expression, found);
         }
         return found;
+    }
+
+    /** Null unless it has been computed, here or before a filter. */
+    @Nullable
+    Column ifComputed(Bound expression) {
+        Column found = known.get(expression);
+        return found == null ? earlier.apply(expression) : found;
     }
 
     private Column compute(Bound expression) {

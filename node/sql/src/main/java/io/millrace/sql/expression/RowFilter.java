@@ -1,5 +1,6 @@
 package io.millrace.sql.expression;
 
+import io.millrace.values.column.Column;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.function.logic.Truths;
 import java.util.List;
@@ -7,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The rows that meet a condition. Owned by one thread. */
 public final class RowFilter {
+    /** Each copy of the remaining rows keeps the one before it in memory, and asks it for results. So only the first few do. */
+    private static final int MAX_LINKED_COPIES = 8;
+
     private final Evaluator all;
     /** Rows of {@link #all} that {@link #narrowed} has; null for all of them. */
     private int @Nullable [] rows;
@@ -14,6 +18,7 @@ public final class RowFilter {
     /** Of the rows of {@link #narrowed}; null while none of them has failed. */
     private byte @Nullable [] truths;
     private int count;
+    private int copyCount;
 
     private RowFilter(Evaluator all) {
         this.all = all;
@@ -22,7 +27,8 @@ public final class RowFilter {
     }
 
     /**
-     * The terms of an AND are tried from the left until no row remains, so the columns of later terms may never be asked for.
+     * The terms of an AND are tried from the left until no row remains, so the columns of later terms may never be asked for. What
+     * a term has computed is not computed again, by later terms or by the result.
      *
      * @param condition not volatile
      */
@@ -35,12 +41,17 @@ public final class RowFilter {
             }
         }
         return filter.count == all.rowCount() ? all
-                : new Evaluator(new SlotValues(filter.count, slot -> filter.narrow().evaluateCoded(slot)));
+                : new Evaluator(new SlotValues(filter.count, slot -> filter.narrow().evaluateCoded(slot)),
+                        expression -> filter.narrow().ifComputed(expression));
     }
 
     /** Copies a column only when it is asked for. */
     public static Evaluator pick(Evaluator all, int[] rows) {
-        return new Evaluator(new SlotValues(rows.length, slot -> all.evaluateCoded(slot).gather(rows, rows.length)));
+        return new Evaluator(picked(all, rows));
+    }
+
+    private static SlotValues picked(Evaluator all, int[] rows) {
+        return new SlotValues(rows.length, slot -> all.evaluateCoded(slot).gather(rows, rows.length));
     }
 
     private void require(Bound term) {
@@ -58,12 +69,17 @@ public final class RowFilter {
         if (truths != null) {
             int[] kept = Truths.rows(truths, count);
             int[] earlier = rows;
+            int[] ofAll = earlier == null ? kept : new int[kept.length];
             for (int i = 0; earlier != null && i < kept.length; i++) {
-                kept[i] = earlier[kept[i]];
+                ofAll[i] = earlier[kept[i]];
             }
-            rows = kept;
+            rows = ofAll;
             truths = null;
-            narrowed = pick(all, kept);
+            Evaluator before = narrowed;
+            narrowed = ++copyCount > MAX_LINKED_COPIES ? pick(all, ofAll) : new Evaluator(picked(all, ofAll), expression -> {
+                Column computed = before.ifComputed(expression);
+                return computed == null ? null : computed.gather(kept, kept.length);
+            });
         }
         return narrowed;
     }
