@@ -1,8 +1,8 @@
 package io.millrace.sql.expression;
 
-import io.millrace.values.column.Column;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.function.logic.Truths;
+import io.millrace.values.column.Column;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,10 +76,11 @@ public final class RowFilter {
             rows = ofAll;
             truths = null;
             Evaluator before = narrowed;
-            narrowed = ++copyCount > MAX_LINKED_COPIES ? pick(all, ofAll) : new Evaluator(picked(all, ofAll), expression -> {
-                Column computed = before.ifComputed(expression);
-                return computed == null ? null : computed.gather(kept, kept.length);
-            });
+            narrowed = ++copyCount > MAX_LINKED_COPIES ? pick(all, ofAll)
+                    : new Evaluator(picked(all, ofAll), expression -> {
+                        Column computed = before.ifComputed(expression);
+                        return computed == null ? null : computed.gather(kept, kept.length);
+                    });
         }
         return narrowed;
     }

@@ -1,5 +1,7 @@
 package io.millrace.sql.expression;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
@@ -12,8 +14,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import org.junit.jupiter.api.Test;
 
 class RowFilterTest {
@@ -26,7 +26,8 @@ class RowFilterTest {
         FunctionDefinition function = new FunctionDefinition("by" + divisor, Set.of(Trait.MAY_THROW), (_, _) -> null);
         return new Bound.Call(function, List.of(value), NumberType.INT64, (arguments, rowCount) -> {
             calls.add(function.name() + " of " + rowCount);
-            return column(IntStream.range(0, rowCount).mapToLong(LongInput.of(arguments[0], true)::at).map(x -> x / divisor));
+            return column(
+                    IntStream.range(0, rowCount).mapToLong(LongInput.of(arguments[0], true)::at).map(x -> x / divisor));
         });
     }
 
@@ -38,12 +39,14 @@ class RowFilterTest {
     @Test
     void whatATermHasComputedIsNotComputedAgain() {
         Evaluator all = new Evaluator(new SlotValues(10, _ -> column(LongStream.range(0, 10))));
-        Bound both = new Bound.Call(BuiltInFunctions.registry().find("and"), List.of(divided(X, 2), divided(divided(X, 2), 3)),
+        Bound both = new Bound.Call(BuiltInFunctions.registry().find("and"),
+                List.of(divided(X, 2), divided(divided(X, 2), 3)),
                 NumberType.UINT8, (_, _) -> null);
 
         Column halves = RowFilter.where(all, both).evaluate(divided(X, 2));
 
-        assertThat(IntStream.range(0, halves.rowCount()).mapToLong(LongInput.of(halves, true)::at)).containsExactly(3L, 3L, 4L, 4L);
+        assertThat(IntStream.range(0, halves.rowCount()).mapToLong(LongInput.of(halves, true)::at)).containsExactly(3L,
+                3L, 4L, 4L);
         assertThat(calls).containsExactly("by2 of 10", "by3 of 8");
     }
 }
