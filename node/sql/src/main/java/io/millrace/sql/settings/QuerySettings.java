@@ -262,7 +262,7 @@ public final class QuerySettings {
     /** True also for auto. */
     public static final SettingKey<Boolean> QUERY_PLAN_JOIN_SWAP_TABLE = declare("query_plan_join_swap_table",
             new SettingType.Text("BoolAuto"), "auto",
-            "A join holds its left side instead of its right: auto if that is far smaller, 1 wherever it can, 0 never.",
+            "A join holds its left side instead of its right: auto if that is far smaller, 1 if it is smaller at all, 0 never.",
             text -> !text.equals("0") && !text.equalsIgnoreCase("false"));
 
     // Functions and types
