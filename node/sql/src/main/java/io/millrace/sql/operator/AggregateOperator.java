@@ -30,7 +30,7 @@ final class AggregateOperator implements Operator {
         boolean isFirst = !hasRead;
         if (isFirst) {
             hasRead = true;
-            input.feed(aggregator, Long.MAX_VALUE);
+            input.feed(aggregator, node.enoughGroups());
         }
         GroupRows rows = aggregator.next();
         if (rows == null && isFirst && node.oneGroup()) {

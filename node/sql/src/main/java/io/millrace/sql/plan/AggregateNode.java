@@ -8,9 +8,16 @@ import java.util.stream.Stream;
 /**
  * Groups rows by keys. The layout has the keys' slots, then the calls'. Without keys there is one group, also when there are no
  * rows; with keys there are as many as combinations came.
+ *
+ * @param enoughGroups any this many groups will do, each with all its rows
  */
 public record AggregateNode(PlanNode input, List<Bound> keys, List<AggregateCall> calls, Layout layout,
-        boolean oneGroup) implements UnaryNode {
+        boolean oneGroup, long enoughGroups) implements UnaryNode {
+    /** All groups are wanted. */
+    public AggregateNode(PlanNode input, List<Bound> keys, List<AggregateCall> calls, Layout layout, boolean oneGroup) {
+        this(input, keys, calls, layout, oneGroup, Long.MAX_VALUE);
+    }
+
     public AggregateNode {
         keys = List.copyOf(keys);
         calls = List.copyOf(calls);
@@ -21,7 +28,7 @@ public record AggregateNode(PlanNode input, List<Bound> keys, List<AggregateCall
         return new AggregateNode(input, keys, others, new Layout(
                 Stream.concat(layout.slots().stream().limit(keys.size()), others.stream().map(AggregateCall::slot))
                         .toList()),
-                oneGroup);
+                oneGroup, enoughGroups);
     }
 
     @Override

@@ -39,7 +39,8 @@ public sealed interface PlanNode
         }
         PlanNode first = others.getFirst();
         return switch (this) {
-            case AggregateNode n -> new AggregateNode(first, n.keys(), n.calls(), n.layout(), n.oneGroup());
+            case AggregateNode n ->
+                new AggregateNode(first, n.keys(), n.calls(), n.layout(), n.oneGroup(), n.enoughGroups());
             case ArrayJoinNode n -> new ArrayJoinNode(first, n.arrays(), layoutOver(others), n.keepEmpty());
             case FillNode n -> new FillNode(first, n.prefix(), n.keys(), n.axes(), n.interpolations());
             case FilterNode n -> new FilterNode(first, n.condition());

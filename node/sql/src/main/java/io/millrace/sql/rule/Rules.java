@@ -23,6 +23,7 @@ public final class Rules {
             new PullConstantsFromSums(),
             new MergeExpressions(),
             new ComputeAfterLimit(),
+            new KeepFirstGroups(),
             new OrderConditions());
 
     private Rules() {}

@@ -76,4 +76,12 @@ class LargeGroupsTest {
         assertThat(rows("SELECT DISTINCT arrayJoin([1, 2]) FROM system.numbers WHERE number < 5 LIMIT 2", ""))
                 .containsExactly("1", "2");
     }
+
+    @Test
+    void aLimitWithoutAnOrderKeepsWholeFirstGroups() {
+        String sql = "SELECT number % 5000 AS k, count(), sum(number) FROM numbers(10000) GROUP BY k LIMIT 1, 2";
+        assertThat(rows(sql, "max_block_size = 2000, group_by_two_level_threshold = 2000,"
+                + " max_bytes_before_external_group_by = 1")).containsExactly("1|2|5002", "2|2|5004");
+        assertThat(machine.spilledBytes()).isZero();
+    }
 }
