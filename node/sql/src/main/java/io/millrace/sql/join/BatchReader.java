@@ -2,7 +2,6 @@ package io.millrace.sql.join;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.table.Workers;
-import io.millrace.values.column.Column;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -18,7 +17,7 @@ public final class BatchReader implements Workers.Results<Batch> {
         results = workers.inOrder(() -> {
             Supplier<List<Batch>> task = tasks.get();
             return task == null ? null : Workers.PureTask.of(0, task);
-        }, batches -> batches.stream().flatMap(batch -> batch.columns().stream()).mapToLong(Column::sizeBytes).sum());
+        }, batches -> batches.stream().mapToLong(Batch::sizeBytes).sum());
     }
 
     @Override

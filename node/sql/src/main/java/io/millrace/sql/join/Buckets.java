@@ -51,6 +51,14 @@ final class Buckets {
         return starts[bucket + 1] - starts[bucket];
     }
 
+    int maxSize() {
+        int most = 0;
+        for (int bucket = 1; bucket < starts.length; bucket++) {
+            most = Math.max(most, starts[bucket] - starts[bucket - 1]);
+        }
+        return most;
+    }
+
     int[] copyRows(int bucket) {
         return Arrays.copyOfRange(rows, starts[bucket], starts[bucket + 1]);
     }

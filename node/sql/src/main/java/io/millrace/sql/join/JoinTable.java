@@ -1,6 +1,7 @@
 package io.millrace.sql.join;
 
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.order.RowWeight;
 import io.millrace.sql.plan.AsofCondition;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.table.Workers;
@@ -21,6 +22,7 @@ final class JoinTable {
     private final Batch rows;
     private final int rowCount;
     private final long rowsBytes;
+    private final long bytesPerRow;
     private final JoinKeys keys;
     /** Null if the number of a key is also its only row and place. */
     private final @Nullable Buckets byKey;
@@ -38,6 +40,7 @@ final class JoinTable {
         rows = shape.held().concat(batches);
         rowCount = rows.rowCount() - (hasDefaults ? 1 : 0);
         rowsBytes = JoinSide.sizeBytes(rows.columns());
+        bytesPerRow = RowWeight.of(rows) / Math.max(1, rows.rowCount());
         int indexCount = JoinKeys.indexCountFor(rowCount, workers);
         keys = new JoinKeys(shape.held().keyTypes(), indexCount);
         int[] numbers = keys.add(shape.held().keys(rows), rowCount, workers);
@@ -54,9 +57,10 @@ final class JoinTable {
             ClosestRows.sort(asof, shape.held().asofValues(rows), buckets, keys.count(), workers);
         }
         byKey = buckets;
-        maxRowsOfKey = buckets == null ? 1 : IntStream.range(0, keys.count()).map(buckets::size).max().orElse(0);
+        maxRowsOfKey = buckets == null ? 1 : buckets.maxSize();
         used = new boolean[Allowance.arrayLength(
-                shape.kind() == JoinNode.Kind.FULL || shape.kind() == JoinNode.Kind.INNER_ANY ? rowCount : 0, 1)];
+                shape.kind() == JoinNode.Kind.FULL || shape.kind() == JoinNode.Kind.INNER_ANY ? rows.rowCount() : 0,
+                1)];
     }
 
     /** About the most that a table needs while it is built. Columns are copied once, and keys once more. */
@@ -77,7 +81,7 @@ final class JoinTable {
     }
 
     long bytesPerRow() {
-        return rowsBytes / Math.max(1, rows.rowCount());
+        return bytesPerRow;
     }
 
     int maxRowsOfKey() {

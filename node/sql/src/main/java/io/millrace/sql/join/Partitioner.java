@@ -1,11 +1,14 @@
 package io.millrace.sql.join;
 
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.order.RowWeight;
 import io.millrace.sql.spill.SpillFile;
 import io.millrace.sql.spill.SpillFile.Extent;
 import io.millrace.sql.table.Workers;
 import io.millrace.values.allowance.Allowance;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -18,7 +21,7 @@ final class Partitioner {
     private final Supplier<@Nullable Batch> source;
     private final long chunkBytes;
     /** What the last chunk has left of its last batch. */
-    private @Nullable Batch rest;
+    private final Deque<Batch> slices = new ArrayDeque<>();
 
     private record Written(int partition, Extent extent) {}
 
@@ -46,19 +49,15 @@ final class Partitioner {
         List<Batch> chunk = new ArrayList<>();
         long bytes = 0;
         while (bytes < chunkBytes) {
-            Batch batch = rest != null ? rest : source.get();
-            rest = null;
-            if (batch == null) {
-                break;
+            if (slices.isEmpty()) {
+                Batch batch = source.get();
+                if (batch == null) {
+                    break;
+                }
+                slices.addAll(RowWeight.slices(batch, chunkBytes / 4));
             }
-            // A row without columns still has a hash and a partition.
-            long batchBytes = Math.max(JoinSide.sizeBytes(batch.columns()), (long) Long.BYTES * batch.rowCount());
-            int rowCount = Math.clamp(chunkBytes * batch.rowCount() / batchBytes, 1, batch.rowCount());
-            if (rowCount < batch.rowCount()) {
-                rest = batch.slice(rowCount, batch.rowCount());
-            }
-            chunk.add(batch.slice(0, rowCount));
-            bytes += rest == null ? batchBytes : chunkBytes;
+            chunk.add(slices.removeFirst());
+            bytes += RowWeight.of(chunk.getLast());
         }
         return chunk;
     }

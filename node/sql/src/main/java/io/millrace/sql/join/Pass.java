@@ -3,7 +3,6 @@ package io.millrace.sql.join;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.table.Workers;
-import io.millrace.values.column.Column;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -27,12 +26,7 @@ final class Pass implements Workers.Results<Batch> {
         this.table = table;
         this.workers = workers;
         this.probes = workers.inOrder(tasks, some -> some.stream().mapToLong(Probe::sizeBytes).sum());
-        this.rows = workers.inOrder(this::nextPiece, Pass::sizeBytes);
-    }
-
-    /** Gathered columns share their dictionaries with the table, but counting them does no harm: fewer pieces run ahead. */
-    private static long sizeBytes(Batch batch) {
-        return batch.columns().stream().mapToLong(Column::sizeBytes).sum();
+        this.rows = workers.inOrder(this::nextPiece, Batch::sizeBytes);
     }
 
     /** Only batches with rows. */
@@ -44,7 +38,7 @@ final class Pass implements Workers.Results<Batch> {
                 isAfterStream = true;
                 Iterator<Piece> rest = table.unmatched().iterator();
                 rows.close();
-                rows = workers.inOrder(() -> rest.hasNext() ? rest.next() : null, Pass::sizeBytes);
+                rows = workers.inOrder(() -> rest.hasNext() ? rest.next() : null, Batch::sizeBytes);
             } else if (batch == null || batch.rowCount() > 0) {
                 return batch;
             }

@@ -5,6 +5,7 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.SlotValues;
 import io.millrace.sql.function.logic.LogicFunctions;
+import io.millrace.sql.order.RowWeight;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
@@ -25,7 +26,6 @@ final class Probe {
     private final JoinTable table;
     private final JoinShape shape;
     private final Batch batch;
-    private final long batchBytes;
     private final int[] places;
     private final int[] counts;
     private final int mostPairs;
@@ -56,10 +56,9 @@ final class Probe {
         this.table = table;
         this.shape = table.shape();
         this.batch = batch;
-        this.batchBytes = batch.columns().stream().mapToLong(Column::sizeBytes).sum();
         this.counts = new int[Allowance.arrayLength(batch.rowCount(), 4)];
         this.places = table.find(batch, counts);
-        this.mostPairs = Piece.mostRows(batchBytes / Math.max(1, batch.rowCount()) + table.bytesPerRow());
+        this.mostPairs = Piece.mostRows(RowWeight.of(batch) / Math.max(1, batch.rowCount()) + table.bytesPerRow());
         this.emitsUnmatched = shape.kind().keepsUnmatched();
         if (shape.stopsAtFirstMatch() && shape.pairCondition() == null && table.maxRowsOfKey() > 1) {
             Arrays.setAll(counts, row -> Math.min(counts[row], 1));
@@ -67,7 +66,7 @@ final class Probe {
     }
 
     long sizeBytes() {
-        return batchBytes + 8L * counts.length;
+        return batch.sizeBytes() + 8L * counts.length;
     }
 
     /** For INNER_ANY, in the order of the stream: only the first row of each key keeps its match. */
@@ -134,11 +133,26 @@ final class Probe {
     }
 
     private Pairs ofRows(int fromRow, int endRowExclusive, int capacity) {
+        // Without a condition every candidate matches, so one loop does it all.
+        boolean isPlain = shape.pairCondition() == null && shape.kind() != JoinNode.Kind.LEFT_ANTI;
+        boolean addsUnmatched = isPlain && emitsUnmatched;
         Pairs pairs = new Pairs(capacity);
+        int count = 0;
         for (int row = fromRow; row < endRowExclusive; row++) {
-            for (int i = 0; i < counts[row]; i++) {
-                pairs.add(row, table.rowAt(places[row] + i));
+            int candidateCount = counts[row];
+            if (candidateCount > 0 || addsUnmatched) {
+                pairs.streamRows[count] = row;
+                pairs.tableRows[count++] = candidateCount > 0 ? table.rowAt(places[row]) : table.defaultsRow();
             }
+            for (int i = 1; i < candidateCount; i++) {
+                pairs.streamRows[count] = row;
+                pairs.tableRows[count++] = table.rowAt(places[row] + i);
+            }
+        }
+        pairs.count = count;
+        if (isPlain) {
+            mark(pairs);
+            return pairs;
         }
         return decided(passing(pairs), fromRow, endRowExclusive);
     }
@@ -186,9 +200,6 @@ final class Probe {
         mark(matches);
         boolean isAnti = shape.kind() == JoinNode.Kind.LEFT_ANTI;
         boolean isFirstOnly = shape.stopsAtFirstMatch();
-        if (!emitsUnmatched && !isAnti && !(isFirstOnly && shape.pairCondition() != null)) {
-            return matches;
-        }
         Pairs out = new Pairs(matches.count + endRowExclusive - fromRow);
         int at = 0;
         for (int row = fromRow; row < endRowExclusive; row++) {

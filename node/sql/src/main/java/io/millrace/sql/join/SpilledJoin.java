@@ -22,7 +22,7 @@ final class SpilledJoin implements Workers.Results<Batch> {
     /** The room is for the present table, those that are built ahead, and a margin. */
     private static final int TABLES_IN_ROOM = 3;
     private static final long MIN_TABLE_BYTES = 64 << 10;
-    private static final long MAX_CHUNK_BYTES = 4 << 20;
+    private static final long MAX_CHUNK_BYTES = 6 << 20;
     /** Of {@link SpilledRows#tableBytes}: some ten thousand short rows. */
     private static final long MAX_PROBE_BYTES = 1 << 20;
     private static final int BYTES_PER_EXTENT = 48;

@@ -11,16 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What it takes to sort rows, in bytes. Unlike the size in memory, it shrinks with the rows of a slice: a shared dictionary counts only
+ * What it takes to sort or join rows, in bytes. Unlike the size in memory, it shrinks with the rows of a slice: a shared dictionary counts only
  * in part, and a constant for each row.
  */
-final class RowWeight {
-    /** For the arrays of the sort, so that narrow rows do not come in millions. */
+public final class RowWeight {
+    /** For the arrays of the work, so that narrow rows do not come in millions. */
     private static final long BYTES_PER_ROW = 16;
 
     private RowWeight() {}
 
-    static long of(Batch batch) {
+    public static long of(Batch batch) {
         return BYTES_PER_ROW * batch.rowCount() + of(batch.columns());
     }
 
@@ -47,7 +47,7 @@ final class RowWeight {
     }
 
     /** Slices of at most this weight, or of one row. */
-    static List<Batch> slices(Batch batch, long most) {
+    public static List<Batch> slices(Batch batch, long most) {
         List<Batch> slices = new ArrayList<>();
         addSlices(batch, most, slices);
         return slices;

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.SequencedCollection;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -107,8 +108,12 @@ final class Crew {
             }
         }
 
-        /** The result of the first task that has not been taken. Runs that task, or later ones while a helper has it. */
-        <T> T take(Task<T> task) {
+        /**
+         * The result of the first task that has not been taken. Runs that task, or later ones while a helper has it.
+         *
+         * @param later the tasks after it, if they may be {@link Workers.PureTask}s
+         */
+        <T> T take(Task<T> task, SequencedCollection<Task<T>> later) {
             if (!caller.isTask()) {
                 pool.betweenTasks();
             }
@@ -119,7 +124,10 @@ final class Crew {
                 }
             }
             if (task.isWorthRepeating() && maxHelperCount > 0) {
-                awaitUntil(() -> runningCount == 0);
+                synchronized (Crew.this) {
+                    awaitUntil(() -> runningCount == 0);
+                    later.reversed().forEach(this::putBack);
+                }
                 task.run(false);
                 synchronized (Crew.this) {
                     failedCount--;
@@ -127,6 +135,17 @@ final class Crew {
                 }
             }
             return task.handOver();
+        }
+
+        /** Frees the memory of a result that can be made again. */
+        private void putBack(Task<?> task) {
+            if (task.isEnded && task.work instanceof Workers.PureTask) {
+                failedCount -= task.failure == null ? 0 : 1;
+                task.isEnded = false;
+                task.result = null;
+                task.allowance.close();
+                unstarted.addFirst(task);
+            }
         }
 
         /** Null when the awaited task has ended. */

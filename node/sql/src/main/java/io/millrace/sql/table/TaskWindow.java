@@ -49,7 +49,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
             return null;
         }
         inputBytes -= task.inputBytes();
-        T result = job.take(task);
+        T result = job.take(task, window);
         resultBytes = Math.max(task.resultBytes(), resultBytes - resultBytes / 8);
         answeredCount++;
         return result;

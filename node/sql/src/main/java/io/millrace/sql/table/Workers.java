@@ -32,7 +32,7 @@ public final class Workers {
         void close();
     }
 
-    /** A task of {@link #inOrder} without side effects. If it runs out of memory beside others, it is repeated alone. */
+    /** A task of {@link #inOrder} without side effects. If it runs out of memory beside others, it is repeated alone, and the results behind it are dropped. */
     public interface PureTask<T> extends Supplier<T> {
         /** About the size of its input in memory. It limits how far tasks run ahead. */
         long inputBytes();
@@ -79,7 +79,7 @@ public final class Workers {
         }
         try {
             job.add(tasks);
-            tasks.forEach(job::take);
+            tasks.forEach(each -> job.take(each, List.of()));
         } finally {
             job.abandon(tasks);
         }

@@ -135,6 +135,7 @@ final class JoinModelTest {
     @Test
     void aCrossJoinSpills() {
         check("SELECT count(), sum(a.number * b.number) FROM numbers(4) a, numbers(5000) b", List.of("20000|74985000"));
+        assertThat(rows("SELECT count() FROM numbers(0) a, numbers(5000) b", SPILL)).containsExactly("0");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -129,6 +130,22 @@ final class WorkersTest {
         })) {
             assertThat(first(20, results)).isEqualTo(numbers(20));
             assertThat(results.next()).isNull();
+        }
+    }
+
+    @Test
+    void laterResultsMakeRoomForATaskThatIsRepeated() {
+        QueryContext limited = machine.context("max_memory_usage = 30000000");
+        Iterator<Supplier<Integer>> tasks = List.<Supplier<Integer>> of(Workers.PureTask.of(0, () -> {
+            while (limited.allowance().peakBytes() < 20_000_000) {
+                Thread.onSpinWait();
+            }
+            Allowance.ask(20_000_000);
+            return 0;
+        }), Workers.PureTask.of(0, () -> 1)).iterator();
+        try (Workers.Results<Integer> results = limited.workers()
+                .inOrder(() -> tasks.hasNext() ? tasks.next() : null, number -> number * 20_000_000L)) {
+            assertThat(first(2, results)).containsExactly(0, 1);
         }
     }
 
