@@ -19,6 +19,8 @@ import java.util.Optional;
  */
 final class DistinctIntegers extends DistinctCount implements SlidingState.Source {
     private static final int SET_BYTES = 48;
+    private static final int RUN_ROWS = 256;
+    private static final int CACHED_BYTES = 256 << 10;
 
     private final DataType type;
     private final int widthBytes;
@@ -46,7 +48,26 @@ final class DistinctIntegers extends DistinctCount implements SlidingState.Sourc
     @Override
     void insertRows(Column[] arguments, int[] groups, int rowCount) {
         LongInput values = LongInput.of(arguments[0], false);
-        for (int row = 0; row < rowCount; row++) {
+        int[] touched = new int[Math.min(rowCount, RUN_ROWS)];
+        for (int from = 0; from < rowCount; from += RUN_ROWS) {
+            int end = Math.min(rowCount, from + RUN_ROWS);
+            if (tableBytes > CACHED_BYTES) {
+                touch(values, groups, from, end, touched);
+            }
+            insert(values, groups, from, end);
+        }
+    }
+
+    /** What it reads goes to {@code out}, lest the compiler drop the reads. */
+    private void touch(LongInput values, int[] groups, int from, int end, int[] out) {
+        for (int row = from; row < end; row++) {
+            IntegerSet set = sets[groups[row]];
+            out[row - from] = set == null ? 0 : set.touch(values.at(row));
+        }
+    }
+
+    private void insert(LongInput values, int[] groups, int from, int end) {
+        for (int row = from; row < end; row++) {
             tableBytes += of(groups[row]).add(values.at(row));
         }
     }

@@ -35,6 +35,11 @@ final class IntegerSet {
         return grownBytes;
     }
 
+    /** Reads the place of a value, which brings it into the cache. Unlike additions, many such reads wait for memory together. */
+    int touch(long value) {
+        return table.length == 0 ? 0 : table[((int) IntHash.mix64(value) << (isWide ? 1 : 0)) & table.length - 1];
+    }
+
     long addAll(IntegerSet other) {
         // Values that come in the order of a table would pile up in one that has yet to grow.
         long grownBytes = reserve(other.usedSlots);
