@@ -46,7 +46,7 @@ public final class DenseCodes {
             return null;
         }
         int limit = (int) Math.min(MAX_CODES, (long) rowCount * (areLookupsDear ? CODES_PER_DEAR_ROW : 1));
-        IntegerRange[] ranges = ranges(columns, SAMPLE_ROWS, limit) == null ? null : ranges(columns, rowCount, limit);
+        IntegerBounds[] ranges = ranges(columns, SAMPLE_ROWS, limit) == null ? null : ranges(columns, rowCount, limit);
         if (ranges == null) {
             return null;
         }
@@ -66,16 +66,16 @@ public final class DenseCodes {
         return new DenseCodes(codes, codeCount);
     }
 
-    private static IntegerRange @Nullable [] ranges(Column[] columns, int rowCount, int limit) {
-        IntegerRange[] ranges = new IntegerRange[columns.length];
+    private static IntegerBounds @Nullable [] ranges(Column[] columns, int rowCount, int limit) {
+        IntegerBounds[] ranges = new IntegerBounds[columns.length];
         long codeCount = 1;
         for (int c = 0; c < columns.length && codeCount < limit; c++) {
             Column values = values(columns[c]);
             ranges[c] = switch (values) {
-                case ConstColumn _ -> new IntegerRange(0, 0);
-                case DictionaryColumn d -> new IntegerRange(0, d.dictionary().rowCount() - 1);
-                case ByteColumn _,ShortColumn _,IntColumn _,LongColumn _ -> IntegerRange.of(values, true, rowCount);
-                default -> new IntegerRange(Long.MIN_VALUE, Long.MAX_VALUE);
+                case ConstColumn _ -> new IntegerBounds(0, 0);
+                case DictionaryColumn d -> new IntegerBounds(0, d.dictionary().rowCount() - 1);
+                case ByteColumn _,ShortColumn _,IntColumn _,LongColumn _ -> IntegerBounds.of(values, true, rowCount);
+                default -> new IntegerBounds(Long.MIN_VALUE, Long.MAX_VALUE);
             };
             codeCount *= ranges[c].count(limit) * (columns[c] instanceof NullableColumn ? 2L : 1L);
         }

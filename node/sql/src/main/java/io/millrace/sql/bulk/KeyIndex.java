@@ -32,7 +32,7 @@ public final class KeyIndex {
         this.types = types;
         this.layout = new KeyLayout(types);
         this.table = layout.wordCount() <= 1 && layout.stringCount() == 0 ? new LongTable()
-                : new RowTable(layout.wordCount(), layout.stringCount());
+                : new WideKeyTable(layout.wordCount(), layout.stringCount());
         this.originals = new ColumnBuilder[types.size()];
         for (int c = 0; c < originals.length; c++) {
             originals[c] = layout.canUnpack(c) ? null : types.get(c).newBuilder(0);
@@ -102,7 +102,7 @@ public final class KeyIndex {
         long[][] words = layout.words(values, rowCount);
         switch (table) {
             case LongTable longs -> longs.number(words[0], out, adds);
-            case RowTable rows -> rows.number(new RowTable.Rows(words, layout.strings(values, rowCount),
+            case WideKeyTable rows -> rows.number(new WideKeyTable.Rows(words, layout.strings(values, rowCount),
                     hashes == null ? KeyHashes.of(types, values, rowCount) : hashes), out, adds);
         }
         for (int c = 0; c < values.length; c++) {
@@ -147,6 +147,6 @@ public final class KeyIndex {
 
     /** The {@link KeyHashes} of the keys, by number; fresh. Keys of bytes are not hashed again. Only after the last {@code add}. */
     public long[] hashes() {
-        return table instanceof RowTable rows ? rows.copyHashes() : KeyHashes.of(types, keys(), size());
+        return table instanceof WideKeyTable rows ? rows.copyHashes() : KeyHashes.of(types, keys(), size());
     }
 }

@@ -151,8 +151,8 @@ final class KeyLayout {
         }
         Column values = switch (part.plain()) {
             case Shape.OfInteger shape -> integers(part, shape, words, nulls, count);
-            case Shape.OfBytes _ -> ((RowTable) table).strings(part.string());
-            default -> new FixedBytesColumn(((RowTable) table).strings(part.string()).bytes(),
+            case Shape.OfBytes _ -> ((WideKeyTable) table).strings(part.string());
+            default -> new FixedBytesColumn(((WideKeyTable) table).strings(part.string()).bytes(),
                     part.plain().widthBytes(), 0, count);
         };
         Column flat = part.isNullable() ? new NullableColumn(nulls, 0, values) : values;

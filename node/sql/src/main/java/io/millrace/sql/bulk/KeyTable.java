@@ -11,7 +11,7 @@ import io.millrace.values.allowance.Allowance;
  * <p>Rows are looked up in runs. In a large table, loops without a decision first read what the lookups of a run will need: such reads
  * wait for memory together, and lookups would wait one after the other.
  */
-abstract sealed class KeyTable permits LongTable, RowTable {
+abstract sealed class KeyTable permits LongTable, WideKeyTable {
     static final int RUN_ROWS = 256;
     private static final int[] NO_SLOTS = {0};
     /** Up to here a table has twice the slots: they cost little, and each collision is a mispredicted branch. */

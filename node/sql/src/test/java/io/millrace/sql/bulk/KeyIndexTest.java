@@ -133,10 +133,10 @@ class KeyIndexTest {
             int[] partition = IntStream.range(0, all.length).filter(i -> hashes[i] >>> 62 == 0).toArray();
             long[] keys = IntStream.of(partition).mapToLong(i -> all[i]).toArray();
             LongTable longs = new LongTable();
-            RowTable rows = new RowTable(1, 0);
+            WideKeyTable rows = new WideKeyTable(1, 0);
 
             longs.number(keys, new int[keys.length], true);
-            rows.number(new RowTable.Rows(new long[][] {keys}, new KeyBytes[0],
+            rows.number(new WideKeyTable.Rows(new long[][] {keys}, new KeyBytes[0],
                     IntStream.of(partition).mapToLong(i -> hashes[i]).toArray()), new int[keys.length], true);
 
             assertThat(partition.length).isBetween(7800, 8600);

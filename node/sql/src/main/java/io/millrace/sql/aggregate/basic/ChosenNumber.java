@@ -3,7 +3,7 @@ package io.millrace.sql.aggregate.basic;
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.state.OrderedLongs;
 import io.millrace.sql.aggregate.state.StateInput;
-import io.millrace.sql.bulk.IntegerRange;
+import io.millrace.sql.bulk.IntegerBounds;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Shape;
@@ -88,7 +88,7 @@ final class ChosenNumber extends Accumulator {
             int row = choice == ValueChoice.FIRST ? 0 : rowCount - 1;
             offer(group, numbers.keysOf(arguments[0].slice(row, row + 1), 1)[0]);
         } else if (isInteger) {
-            IntegerRange range = IntegerRange.of(arguments[0], type.shape().isSigned(), rowCount);
+            IntegerBounds range = IntegerBounds.of(arguments[0], type.shape().isSigned(), rowCount);
             offer(group, numbers.keyOf(choice == ValueChoice.LEAST ? range.least() : range.greatest()));
         } else {
             long[] rows = numbers.keysOf(arguments[0], rowCount);

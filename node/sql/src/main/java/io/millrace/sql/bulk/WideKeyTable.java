@@ -5,7 +5,7 @@ import io.millrace.values.column.StringColumn;
 import java.util.Arrays;
 
 /** Numbers keys of any count of words and byte strings, by their {@link KeyHashes}. Finding changes nothing. */
-final class RowTable extends KeyTable {
+final class WideKeyTable extends KeyTable {
     /** Rows to look up: an array for each word, and the ranges of each string. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Rows(long[][] words, KeyBytes[] strings, long[] hashes) {}
@@ -36,7 +36,7 @@ final class RowTable extends KeyTable {
     private long[] words = {};
     private long[] hashes = {};
 
-    RowTable(int wordCount, int stringCount) {
+    WideKeyTable(int wordCount, int stringCount) {
         this.wordCount = wordCount;
         this.strings = new Strings[stringCount];
         Arrays.setAll(strings, _ -> new Strings());

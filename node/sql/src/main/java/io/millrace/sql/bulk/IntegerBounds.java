@@ -7,9 +7,9 @@ import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.ShortColumn;
 
 /** The least and the greatest of some integers, extended to 64 bits by their sign. */
-public record IntegerRange(long least, long greatest) {
+public record IntegerBounds(long least, long greatest) {
     /** Of the first rows of a plain column of integers, at least one. */
-    public static IntegerRange of(Column column, boolean isSigned, int rowCount) {
+    public static IntegerBounds of(Column column, boolean isSigned, int rowCount) {
         return switch (column) {
             case ByteColumn c -> of(c.values(), c.offset(), c.offset() + rowCount, isSigned ? -1 : 0xFF);
             case ShortColumn c -> of(c.values(), c.offset(), c.offset() + rowCount, isSigned ? -1 : 0xFFFF);
@@ -19,45 +19,45 @@ public record IntegerRange(long least, long greatest) {
         };
     }
 
-    private static IntegerRange of(byte[] values, int from, int end, int mask) {
+    private static IntegerBounds of(byte[] values, int from, int end, int mask) {
         int least = Integer.MAX_VALUE;
         int greatest = Integer.MIN_VALUE;
         for (int i = from; i < end; i++) {
             least = Math.min(least, values[i] & mask);
             greatest = Math.max(greatest, values[i] & mask);
         }
-        return new IntegerRange(least, greatest);
+        return new IntegerBounds(least, greatest);
     }
 
-    private static IntegerRange of(short[] values, int from, int end, int mask) {
+    private static IntegerBounds of(short[] values, int from, int end, int mask) {
         int least = Integer.MAX_VALUE;
         int greatest = Integer.MIN_VALUE;
         for (int i = from; i < end; i++) {
             least = Math.min(least, values[i] & mask);
             greatest = Math.max(greatest, values[i] & mask);
         }
-        return new IntegerRange(least, greatest);
+        return new IntegerBounds(least, greatest);
     }
 
     /** With the top bit flipped, unsigned numbers have the order of signed ones. */
-    private static IntegerRange of(int[] values, int from, int end, int flip) {
+    private static IntegerBounds of(int[] values, int from, int end, int flip) {
         int least = Integer.MAX_VALUE;
         int greatest = Integer.MIN_VALUE;
         for (int i = from; i < end; i++) {
             least = Math.min(least, values[i] ^ flip);
             greatest = Math.max(greatest, values[i] ^ flip);
         }
-        return new IntegerRange((long) least - flip, (long) greatest - flip);
+        return new IntegerBounds((long) least - flip, (long) greatest - flip);
     }
 
-    private static IntegerRange of(long[] values, int from, int end, long flip) {
+    private static IntegerBounds of(long[] values, int from, int end, long flip) {
         long least = Long.MAX_VALUE;
         long greatest = Long.MIN_VALUE;
         for (int i = from; i < end; i++) {
             least = Math.min(least, values[i] ^ flip);
             greatest = Math.max(greatest, values[i] ^ flip);
         }
-        return new IntegerRange(least ^ flip, greatest ^ flip);
+        return new IntegerBounds(least ^ flip, greatest ^ flip);
     }
 
     /** How many integers it spans, or {@code limit} if they are more. */
