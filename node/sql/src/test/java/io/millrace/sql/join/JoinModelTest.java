@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Joins on one thread, on several and on disk, against nested loops. */
+/** Joins on one thread, on several and on disk, against plain loops. */
 final class JoinModelTest {
     private static final String FIXED = "query_plan_join_swap_table = 0, max_block_size = 500";
     private static final String SPILL = ", max_bytes_before_external_join = 1";
@@ -87,10 +87,13 @@ final class JoinModelTest {
         BiPredicate<Row, Row> condition = (s, h) -> !hasCondition || h.id() - 17 * s.id() > 1500 + h.value();
         List<String> expected = new ArrayList<>();
         List<Row> heldRows = held.rows();
+        Map<Integer, List<Row>> byKey = new HashMap<>();
+        heldRows.forEach(h -> byKey.computeIfAbsent(h.key(), _ -> new ArrayList<>()).add(h));
         Set<Row> matched = new HashSet<>();
         for (Row s : stream.rows()) {
-            List<Row> matches = heldRows.stream()
-                    .filter(h -> s.key() != null && s.key().equals(h.key()) && condition.test(s, h))
+            List<Row> matches = byKey.getOrDefault(s.key(), List.of())
+                    .stream()
+                    .filter(h -> s.key() != null && condition.test(s, h))
                     .limit(kind.contains(" ") ? 1 : Long.MAX_VALUE)
                     .filter(h -> matched.add(h) || !kind.equals("INNER ANY"))
                     .toList();
