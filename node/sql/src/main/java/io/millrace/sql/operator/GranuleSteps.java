@@ -14,8 +14,10 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.Column;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param steps from the scan upwards
  * @param searches a granule that fails one has no row that passes the first filter
+ * @param lengths see {@link MeasuredStrings}
  */
-record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, List<IntPredicate> searches) {
+record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, List<IntPredicate> searches,
+        Map<Integer, IntFunction<Column>> lengths) {
     /** What a granule gave. Without rows it has no columns. */
     record Piece(List<Column> columns, int rowCount, long readBytes) {}
 
@@ -51,8 +55,10 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
             List<SoughtInteger> sought = !steps.isEmpty() && steps.getFirst() instanceof FilterNode first
                     ? SoughtInteger.in(first.condition(), scanned)
                     : List.of();
-            return new GranuleSteps(granules, scanned, steps,
-                    sought.stream().map(each -> granules.search(each.column(), each.value())).toList());
+            MeasuredStrings measured = MeasuredStrings.in(steps, scanned, granules);
+            return new GranuleSteps(granules, scanned, measured.steps(),
+                    sought.stream().map(each -> granules.search(each.column(), each.value())).toList(),
+                    measured.readers());
         } catch (RuntimeException | Error e) {
             granules.close();
             throw e;
@@ -101,7 +107,9 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
         }
         long[] readBytes = {0};
         Evaluator stored = new Evaluator(new SlotValues(granules.rowCount(granule), slot -> {
-            Column column = granules.readCoded(granule, scanned.positionOf(slot.id()));
+            IntFunction<Column> measure = lengths.get(slot.id());
+            Column column = measure != null ? measure.apply(granule)
+                    : granules.readCoded(granule, scanned.positionOf(slot.id()));
             readBytes[0] += column.sizeBytes();
             return column;
         }));

@@ -2,6 +2,7 @@ package io.millrace.sql.table;
 
 import io.millrace.values.column.Column;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
 /**
@@ -21,6 +22,14 @@ public interface Granules extends AutoCloseable {
     /** As {@link #read}, but a column of plain strings may come as a {@code DictionaryColumn}, if it is stored so. */
     default Column readCoded(int granule, int column) {
         return read(granule, column);
+    }
+
+    /**
+     * Reads the lengths of a column of plain strings, by granule, as an {@code IntColumn}. Empty unless that is quicker than reading the
+     * strings.
+     */
+    default Optional<IntFunction<Column>> lengths(int column) {
+        return Optional.empty();
     }
 
     /** A test of granules, for a column of integers. It is far quicker than {@link #read}, and false only if no row has the value. */

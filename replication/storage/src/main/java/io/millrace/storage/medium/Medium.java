@@ -2,6 +2,7 @@ package io.millrace.storage.medium;
 
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.storage.part.ChunkStarts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -111,6 +112,11 @@ public interface Medium extends AutoCloseable {
     /** The chunk itself, which is stream 0. */
     default byte @Nullable [] chunk(PartId part, int columnId, int granule) {
         return chunk(part, columnId, granule, 0);
+    }
+
+    /** Of a part in the database. Opening it reads the index of the file; it needs no closing, and may outlive the medium. */
+    default ChunkStarts chunkStarts(PartId part, int columnId) {
+        return ChunkStarts.NONE;
     }
 
     /**

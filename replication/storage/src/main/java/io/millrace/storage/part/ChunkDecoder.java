@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The reverse of {@link ChunkEncoder}. Owned by one thread. */
 public final class ChunkDecoder {
@@ -43,6 +44,18 @@ public final class ChunkDecoder {
     Column decodeCoded(DataType type, byte[] chunk, int rowCount) {
         return type.shape() instanceof Shape.OfBytes ? whole(chunk, in -> strings(in, rowCount))
                 : decode(type, chunk, rowCount);
+    }
+
+    /** How much of a chunk of strings {@link #decodeLengths} needs: the tags, and the lengths in their longest encoding. */
+    static int lengthsBytes(int rowCount) {
+        return 32 + Integer.BYTES * rowCount;
+    }
+
+    /** The lengths of strings from the start of their chunk; null if they were written with a dictionary, as the codes come last. */
+    @Nullable
+    Column decodeLengths(byte[] start, int rowCount) {
+        ByteReader in = new ByteReader(start);
+        return in.u8() == ChunkEncoder.PLAIN ? ints(in, Integer.BYTES, rowCount) : null;
     }
 
     private static Column whole(byte[] chunk, Function<ByteReader, Column> read) {

@@ -43,6 +43,10 @@ public final class PartLayout {
         return (key[16] & 0xFF) << 8 | (key[17] & 0xFF);
     }
 
+    public static int granuleOf(byte[] key) {
+        return ByteBuffer.wrap(key).getInt(18);
+    }
+
     public static PartId partOf(byte[] key) {
         ByteBuffer b = ByteBuffer.wrap(key);
         return new PartId(b.getLong(), b.getLong());

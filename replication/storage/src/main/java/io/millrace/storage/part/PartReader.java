@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Reads columns of one part, granule by granule. Owned by one thread. */
 public final class PartReader {
@@ -59,6 +60,13 @@ public final class PartReader {
         return column.type() instanceof JsonType ? read(columnId, granule)
                 : fromChunk(column, granule,
                         chunk -> decoder.decodeCoded(column.type(), chunk, manifest.granuleRows(granule)));
+    }
+
+    /** The lengths of plain strings as 4-byte integers; null if the start of the chunk does not tell them. */
+    public @Nullable Column readLengths(int columnId, int granule, ChunkStarts starts) {
+        int rowCount = manifest.granuleRows(granule);
+        byte[] start = starts.read(granule, ChunkDecoder.lengthsBytes(rowCount));
+        return start == null ? null : decoder.decodeLengths(start, rowCount);
     }
 
     /**

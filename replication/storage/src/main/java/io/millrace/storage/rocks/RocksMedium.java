@@ -12,6 +12,7 @@ import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.PartInput;
 import io.millrace.storage.medium.PartOutput;
 import io.millrace.storage.medium.RecordChange;
+import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.PartLayout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -342,6 +343,11 @@ public final class RocksMedium implements Medium {
             }
             throw failures.of(e, "reading part " + part);
         }
+    }
+
+    @Override
+    public ChunkStarts chunkStarts(PartId part, int columnId) {
+        return new SstColumn(files.path(PartDirectory.PARTS, part), failures, part, columnId);
     }
 
     @Override

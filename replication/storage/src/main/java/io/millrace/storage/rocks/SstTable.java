@@ -43,12 +43,12 @@ final class SstTable {
     private static final int SINK_BYTES = 1 << 18;
     /** What a giant block has taken is not kept from file to file, see {@link #trim}. */
     private static final int MAX_KEPT_BYTES = 8 << 20;
-    private static final int TRAILER_BYTES = 5;
-    private static final int NO_COMPRESSION = 0;
-    private static final int LZ4 = 4;
-    private static final int ZSTD = 7;
-    private static final int FOOTER_BYTES_BEFORE_VERSION = 41;
-    private static final int FORMAT_VERSION = 5;
+    static final int TRAILER_BYTES = 5;
+    static final int NO_COMPRESSION = 0;
+    static final int LZ4 = 4;
+    static final int ZSTD = 7;
+    static final int FOOTER_BYTES_BEFORE_VERSION = 41;
+    static final int FORMAT_VERSION = 5;
     private static final long MAGIC = 0x88e241b785f4cff7L;
     private static final long VALUE_OF_SEQUENCE_0 = 1;
     /** Smaller blocks cost nothing to try. */
@@ -186,13 +186,16 @@ final class SstTable {
         pending[start + size] = (byte) type;
         crc.reset();
         crc.update(pending, start, size + 1);
-        int sum = (int) crc.getValue();
-        int masked = Integer.rotateRight(sum, 15) + 0xa282ead8;
+        int masked = masked(crc);
         for (int i = 0; i < Integer.BYTES; i++) {
             pending[start + size + 1 + i] = (byte) (masked >>> 8 * i);
         }
         pendingLength = start + size + TRAILER_BYTES;
         return handle(offset, size);
+    }
+
+    static int masked(CRC32C sum) {
+        return Integer.rotateRight((int) sum.getValue(), 15) + 0xa282ead8;
     }
 
     /** How many bytes it takes at that place; 0 if that is not worth it. */

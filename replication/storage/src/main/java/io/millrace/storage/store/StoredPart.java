@@ -6,6 +6,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.part.ChunkDecoder;
+import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.ManifestCodec;
 import io.millrace.storage.part.PartLayout;
@@ -172,6 +173,12 @@ public final class StoredPart {
         } catch (CorruptionException e) {
             throw damaged(e);
         }
+    }
+
+    /** Use it only while holding a reference. */
+    public ChunkStarts chunkStarts(int columnId) {
+        ChunkStarts starts = store.inside(() -> store.medium().chunkStarts(partId(), columnId));
+        return (granule, sizeBytes) -> isDamaged.get() ? null : starts.read(granule, sizeBytes);
     }
 
     /** Reads which skip indexes the part has; call it while holding a reference. */

@@ -1,6 +1,7 @@
 package io.millrace.storage.table;
 
 import io.millrace.storage.part.ChunkDecoder;
+import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
@@ -8,6 +9,8 @@ import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.IntColumn;
+import io.millrace.values.column.StringInput;
 import io.millrace.values.type.dynamic.PathSource;
 import java.util.Arrays;
 import java.util.List;
@@ -18,10 +21,16 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
 /** The granules of a scan, numbered through all its parts. For any thread; valid while its snapshot is open. */
 public final class GranuleList {
+    /** Smaller chunks are decompressed whole, and then stay in the cache: ZSTD cannot stop before 128 KiB. */
+    private static final int LARGE_CHUNK_BYTES = 192 << 10;
+    /** For fewer, reading the index of the file does not pay. */
+    private static final int MANY_GRANULES = 4;
+
     private final ReadRequest request;
     private final List<TableScan.Task> tasks;
     /** The number of each task's first granule, then the count. */
@@ -110,6 +119,35 @@ public final class GranuleList {
         return wanted.isCurrentIn(partOf(number).manifest())
                 ? withReader(number, reader -> reader.readCoded(wanted.id(), placeInPart(number)))
                 : read(number, column);
+    }
+
+    /** Reads the lengths of a column of plain strings, by the granule's number; empty unless that is quicker than reading the strings. */
+    public Optional<IntFunction<Column>> lengths(int column) {
+        TableColumn wanted = request.columns().get(column);
+        if (tasks.stream().noneMatch(task -> hasLargeChunks(task, wanted))) {
+            return Optional.empty();
+        }
+        List<ChunkStarts> byTask = tasks.stream()
+                .map(task -> hasLargeChunks(task, wanted) ? task.part().stored().chunkStarts(wanted.id())
+                        : ChunkStarts.NONE)
+                .toList();
+        return Optional.of(number -> withReader(number, reader -> {
+            Column lengths = reader.readLengths(wanted.id(), placeInPart(number), byTask.get(taskOf(number)));
+            return lengths != null ? lengths : lengthsOf(request.read(reader, wanted, placeInPart(number)));
+        }));
+    }
+
+    private static boolean hasLargeChunks(TableScan.Task task, TableColumn column) {
+        PartManifest manifest = task.part().manifest();
+        ManifestColumn stored = manifest.column(column.id());
+        return task.granules().length >= MANY_GRANULES && stored != null && column.isCurrentIn(manifest)
+                && stored.encodedBytes() / manifest.granuleCount() >= LARGE_CHUNK_BYTES;
+    }
+
+    private static Column lengthsOf(Column strings) {
+        int[] lengths = new int[strings.rowCount()];
+        Arrays.setAll(lengths, StringInput.of(strings)::length);
+        return new IntColumn(lengths, 0, lengths.length);
     }
 
     private Column withReader(int number, Function<PartReader, Column> read) {

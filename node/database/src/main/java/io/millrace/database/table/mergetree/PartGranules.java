@@ -5,6 +5,7 @@ import io.millrace.storage.table.GranuleList;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.values.column.Column;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
 /** The granules of a scan, and the snapshot that keeps their parts readable. Any thread. */
@@ -32,6 +33,11 @@ record PartGranules(PartSnapshot snapshot, GranuleList list) implements Granules
     @Override
     public Column readCoded(int granule, int column) {
         return list.readCoded(granule, column);
+    }
+
+    @Override
+    public Optional<IntFunction<Column>> lengths(int column) {
+        return list.lengths(column);
     }
 
     @Override
