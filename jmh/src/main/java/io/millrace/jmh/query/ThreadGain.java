@@ -15,10 +15,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code ./jmh/threads}: large queries on one thread and on several. */
-public final class Threads {
+public final class ThreadGain {
     private static final double LEAST_GAIN_OF_TWO = 1.6;
 
-    private Threads() {}
+    private ThreadGain() {}
 
     @Command(name = "./jmh/threads", description = """
             Times large queries in a new node, with max_threads = 1 and with --threads, in turn.
@@ -40,7 +40,7 @@ public final class Threads {
     }
 
     public static void main(String[] args) {
-        Tool.exit(new Options(), args, Threads::run);
+        Tool.exit(new Options(), args, ThreadGain::run);
     }
 
     private static int run(Options options) throws IOException, InterruptedException {
