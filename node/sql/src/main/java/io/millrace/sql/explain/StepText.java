@@ -56,6 +56,8 @@ record StepText(String name, String description, String memory, List<String> act
             case AggregateNode node ->
                 new StepText("Aggregating", "", "holds all groups", "Keys: " + text.list(node.keys()),
                         "Aggregates: " + text.list(node.calls().stream().map(AggregateCall::slot).toList()));
+            case SortNode node when node.readsInOrder() -> new StepText("Sorting", "reads in order",
+                    "holds a granule of each part", "Order: " + order(node.keys(), text));
             case SortNode node ->
                 new StepText("Sorting", "", node.limit() == Long.MAX_VALUE ? "holds all rows" : "holds the first rows",
                         "Order: " + order(node.keys(), text));
@@ -65,7 +67,8 @@ record StepText(String name, String description, String memory, List<String> act
             case TiesNode node -> new StepText("Limit", limit(node.limit(), node.offset()) + " WITH TIES", STREAMS);
             case GroupingNode node -> new StepText("GroupingSets", node.hasTotals() ? "WITH TOTALS" : "",
                     "holds all groups", "Sets: " + node.sets().size());
-            case WindowNode node -> new StepText("Window", "", "holds all rows",
+            case WindowNode node -> new StepText("Window", "",
+                    node.partitionBy().isEmpty() ? "holds all rows" : "sorts all rows, holds a few partitions",
                     "Partition: " + text.list(node.partitionBy().stream().map(OrderColumn::slot).toList()),
                     "Order: " + order(node.orderBy(), text));
             case FillNode node -> new StepText("Filling", "", STREAMS, "Keys: " + text.list(node.keys()));

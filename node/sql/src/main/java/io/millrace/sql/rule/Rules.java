@@ -24,7 +24,8 @@ public final class Rules {
             new MergeExpressions(),
             new ComputeAfterLimit(),
             new KeepFirstGroups(),
-            new OrderConditions());
+            new OrderConditions(),
+            new ReadInOrder());
 
     private Rules() {}
 
