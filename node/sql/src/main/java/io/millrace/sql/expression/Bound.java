@@ -10,6 +10,7 @@ import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.ShortColumn;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.dynamic.MixedType;
@@ -71,6 +72,7 @@ public sealed interface Bound {
                 case ShortColumn c -> c.valueAt(0);
                 case IntColumn c -> c.valueAt(0);
                 case LongColumn c -> Long.hashCode(c.valueAt(0));
+                case StringColumn c -> c.stringAt(0).hashCode();
                 default -> type.hashCode();
             };
         }

@@ -6,6 +6,7 @@ import io.millrace.sql.execution.Answers;
 import io.millrace.sql.table.TestMachine;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,6 +124,15 @@ class RulesTest {
         assertThat(List.of(join.formatted(10, "", 1000), join.formatted(500_000, "", 1_000_000),
                 join.formatted(10, "LEFT ANY", 1_000_000), join.formatted(10, "RIGHT", 1_000_000)))
                 .allSatisfy(query -> assertThat(explain(query)).doesNotContain("HoldSmallerSide"));
+    }
+
+    @Test
+    void thousandsOfConditionsPassASubquery() {
+        String conditions = IntStream.range(0, 5000)
+                .mapToObj(i -> "s != 'x" + i + "'")
+                .collect(Collectors.joining(" AND "));
+        assertThat(rows("SELECT count() FROM (SELECT * FROM $t WHERE k > 0) WHERE " + conditions, ""))
+                .containsExactly("3");
     }
 
     @Test
