@@ -100,6 +100,24 @@ class LazyReadsIT {
         }
     }
 
+    /** For a longer run: {@code -Drounds=4000 -Dseed=2}. */
+    @Test
+    void threadsSpillingRulesAndProjectionsDoNotChangeAnswers() throws Exception {
+        node.run(RandomQueries.tables(Math.clamp(ROUNDS * 200L, 70_000, 300_000)).toArray(String[]::new));
+        RandomQueries queries = new RandomQueries(SEED);
+        EqualAnswers answers = new EqualAnswers(node, SEED);
+        for (int round = 0; round < ROUNDS / 4; round++) {
+            answers.check(queries.next());
+        }
+        for (int round = 0; round < 1000 && !answers.unseen().isEmpty(); round++) {
+            RandomQueries.Query query = queries.next();
+            if (answers.isNew(query)) {
+                answers.check(query);
+            }
+        }
+        assertThat(answers.unseen()).as("never came into play with seed %d", SEED).isEmpty();
+    }
+
     @Test
     void spareThreadsReadAhead() throws Exception {
         assumeTrue(Runtime.getRuntime().availableProcessors() > 1, "there is no spare core");
