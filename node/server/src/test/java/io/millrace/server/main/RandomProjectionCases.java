@@ -25,12 +25,11 @@ final class RandomProjectionCases {
         this.random = new Random(seed);
     }
 
-    /** A tenth of the rows have expired. */
     String insert(int partition, int rowCount) {
         nextKey += rowCount;
         return """
                 INSERT INTO h (k, p, g, n, v, user, s, until) SELECT number AS k, %d, concat('g', toString(k %% 7)), nullIf(k %% 4, 0),
-                    intHash32(k) %% 200 - 50, intHash32(k + 1) %% 5000, toString(k %% 3001), if(k %% 10 = 3, 1000, 4000000000)
+                    intHash32(k) %% 200 - 50, intHash32(k + 1) %% 5000, toString(k %% 3001), 4000000000
                 FROM numbers(%d, %d)""".formatted(partition, nextKey - rowCount, rowCount);
     }
 
@@ -44,7 +43,7 @@ final class RandomProjectionCases {
             case 3 -> List.of("ALTER TABLE h UPDATE " + oneOf("v = v + 1", "g = 'new'", "user = user % 100", "n = NULL")
                     + " WHERE " + some);
             case 4 -> List.of(oneOf("ALTER TABLE h DELETE WHERE ", "DELETE FROM h WHERE ") + some);
-            case 5 -> List.of("ALTER TABLE h MATERIALIZE TTL");
+            case 5 -> List.of("ALTER TABLE h UPDATE until = 1000 WHERE " + some, "ALTER TABLE h MATERIALIZE TTL");
             case 6 -> List.of("ALTER TABLE h CLEAR PROJECTION " + projection + " IN PARTITION " + partition);
             case 7 -> List.of("ALTER TABLE h MODIFY COLUMN " + oneOf("v Int64", "v Int32", "g String", "user UInt64"));
             case 8 -> List.of("ALTER TABLE h ADD COLUMN added" + ++addedCount + " UInt32 DEFAULT k + 1");

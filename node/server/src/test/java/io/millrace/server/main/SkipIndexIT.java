@@ -166,10 +166,10 @@ final class SkipIndexIT {
     @Test
     void theStatesOfProjectionsGiveTheAnswersOfPlainCalls() throws Exception {
         String calls = """
-                uniq(k), uniq(s), uniq(k, s), uniqExact(n), uniqHLL12(n), count(DISTINCT s), median(k), quantiles(0.1, 0.9)(n),
-                quantileTDigest(k), quantileBFloat16(k), quantileTiming(k % 900), topK(1)(intDiv(k * k, 1000000)), avg(n), sumOrNull(n),
+                uniq(k), uniq(s), uniq(k, s), uniqExact(n), uniqHLL12(n), count(DISTINCT s), median(k), quantile(0.2)(k), quantile(0.7)(k), quantiles(0.1, 0.9)(n),
+                quantileExact(k), quantileTiming(k % 900), topK(1)(intDiv(k * k, 1000000)), avg(n), sumOrNull(n),
                 sumIf(k, s = ''), minOrDefault(s), argMax(s, k), sumDistinct(k % 7), sumMap(map(k % 2, k)), sumForEach([k, 1]),
-                uniqArray([k, k + 1]), groupBitOr(k), sum(toDecimal64(k, 2)), groupArraySorted(3)(s), groupBitmap(k), sumState(k)""";
+                uniqArray([k, k + 1]), groupBitOr(k), sum(toDecimal64(k, 2)), length(groupUniqArray(s)), groupBitmap(k), sumState(k)""";
         run("CREATE TABLE calls (k UInt32, g UInt8, s String, n Nullable(Int32), PROJECTION p (SELECT " + calls
                 + " GROUP BY g)) ENGINE = MergeTree PARTITION BY k % 2 ORDER BY k");
         run("INSERT INTO calls SELECT number, number % 5, toString(number % 9001), if(number % 5 = 1, NULL, number) FROM numbers(20000)");
@@ -181,12 +181,32 @@ final class SkipIndexIT {
     }
 
     @Test
+    void aCallThatDependsOnAllItsRowsReadsThem() throws Exception {
+        run("CREATE TABLE deltas (k UInt8, PROJECTION p (SELECT deltaSum(k) GROUP BY k % 2), PROJECTION q (SELECT deltaSum(k)))"
+                + " ENGINE = MergeTree ORDER BY k AS SELECT number AS k FROM numbers(9)");
+
+        assertThat(projectedAway("SELECT deltaSum(k) FROM deltas")).isZero();
+    }
+
+    @Test
+    void aProjectionIsSearchedByTheValuesOfItsKey() throws Exception {
+        run("CREATE TABLE hashed (k UInt32, s String, PROJECTION p (SELECT k ORDER BY intHash32(k)), PROJECTION q (SELECT count() GROUP BY reverse(s)))"
+                + " ENGINE = MergeTree ORDER BY k AS SELECT number AS k, toString(k) AS s FROM numbers(8192)");
+
+        assertThat(projectedAway("SELECT k FROM hashed WHERE intHash32(k) = intHash32(7)")).isEqualTo(GRANULE - 2048);
+        assertThat(projectedAway("SELECT count() FROM hashed WHERE reverse(s) = '71'")).isEqualTo(GRANULE - 2048);
+        assertThat(projectedAway("SELECT k FROM hashed WHERE intHash32(k) > 7")).isZero();
+    }
+
+    @Test
     void aPartIsReadItselfWhileItsProjectionIsOutOfDate() throws Exception {
         run("CREATE TABLE stale (k UInt8, s String, at DateTime, PROJECTION p (SELECT s, toHour(at), count() GROUP BY s, toHour(at)))"
                 + " ENGINE = MergeTree PARTITION BY k ORDER BY k SETTINGS lightweight_mutation_projection_mode = 'rebuild'");
         run("INSERT INTO stale SELECT number % 2, '01', 0 FROM numbers(20)");
         String query = "SELECT s, toHour(at) AS h, count() FROM stale GROUP BY s, h";
         assertThat(projectedAway(query)).isEqualTo(18);
+        run("CREATE TABLE spread AS stale ENGINE = Distributed(default, default, stale)");
+        assertThat(projectedAway(query.replace("stale", "spread"))).isEqualTo(18);
         assertThat(run("EXPLAIN " + query).body()).contains("ReadFromMergeTree (p)");
         run("SYSTEM FLUSH LOGS");
         assertThat(run("SELECT DISTINCT projections FROM system.query_log WHERE type = 'QueryFinish' AND query = '"

@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  */
 public final class Fingerprints {
 
+    /** A set may have millions of values. */
+    private static final int MOST_HELD_BYTES = 1 << 16;
+
     private final Function<Bound.Slot, String> slotNames;
     private final IdentityHashMap<Bound, String> known = new IdentityHashMap<>();
 
@@ -76,6 +79,11 @@ public final class Fingerprints {
         ByteSink bytes = new ByteSink(16);
         for (int row = 0; row < plain.rowCount(); row++) {
             ValueLayout.ROW_BINARY.write(plain, row, bytes);
+            if (bytes.length() > MOST_HELD_BYTES) {
+                String soFar = hash(bytes);
+                bytes.clear();
+                bytes.put(soFar);
+            }
         }
         return hash(bytes);
     }

@@ -8,7 +8,6 @@ import io.millrace.sql.table.Granules;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
-import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableProjection;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.type.Field;
@@ -23,8 +22,12 @@ public final class ResortedTable extends ProjectedTable {
     private final Optional<ScanPredicate> ofKeys;
 
     /** @param ofKeys the filter of the scan over the columns of the projection, which has also the values of expressions */
-    public ResortedTable(TableProjection projection, TableDefinition table, Optional<ScanPredicate> ofKeys) {
-        super(projection, table, projection.schema().fields());
+    public ResortedTable(TableProjection projection, ScanNode scan, Optional<ScanPredicate> ofKeys) {
+        super(projection, scan.table().definition(), scan.request()
+                .columns()
+                .stream()
+                .map(name -> projection.schema().field(projection.schema().indexOf(name)))
+                .toList());
         this.ofKeys = ofKeys;
     }
 

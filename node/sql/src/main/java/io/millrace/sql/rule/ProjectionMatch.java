@@ -18,7 +18,9 @@ import io.millrace.sql.projection.ResortedTable;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableProjection;
+import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,15 +36,17 @@ final class ProjectionMatch {
     private final TableProjection projection;
     private final ScanNode scan;
     private final ExpressionFactory expressions;
+    private final ZoneId zone;
     private final Fingerprints fingerprints;
     /** The columns of the projection that are used, by name. */
     private final Map<String, Bound.Slot> used = new LinkedHashMap<>();
     private final Substitution overColumns = new Substitution(this::column);
 
-    ProjectionMatch(TableProjection projection, ScanNode scan, ExpressionFactory expressions) {
+    ProjectionMatch(TableProjection projection, ScanNode scan, Rewrite rewrite) {
         this.projection = projection;
         this.scan = scan;
-        this.expressions = expressions;
+        this.expressions = rewrite.expressions();
+        this.zone = rewrite.context().serverZone();
         // A slot of another table matches nothing, as no column has an empty name.
         this.fingerprints = new Fingerprints(slot -> scan.layout().has(slot.id())
                 ? scan.request().columns().get(scan.layout().positionOf(slot.id()))
@@ -59,9 +63,9 @@ final class ProjectionMatch {
                 || scan.request().columns().stream().anyMatch(name -> projection.schema().indexOf(name) < 0)) {
             return Optional.empty();
         }
-        Optional<ScanPredicate> ofKeys = scan.request().predicate();
+        Optional<ScanPredicate> ofKeys = predicate(conditions.stream().map(overColumns::apply).toList());
         return Optional
-                .of(new ScanNode(new ResortedTable(projection, scan.table().definition(), ofKeys), scan.request(),
+                .of(new ScanNode(new ResortedTable(projection, scan, ofKeys), scan.request(),
                         scan.layout()));
     }
 
@@ -121,7 +125,7 @@ final class ProjectionMatch {
 
     private boolean isOfProjection(Bound expression) {
         return !expression.isVolatile()
-                && !Parts.any(expression, part -> part instanceof Bound.Slot && !used.containsValue(part));
+                && Slots.readsOnly(expression, used::containsValue);
     }
 
     private @Nullable Bound column(Bound part) {
@@ -134,6 +138,14 @@ final class ProjectionMatch {
         return position < 0 ? null
                 : used.computeIfAbsent(name,
                         _ -> expressions.newSlot(projection.schema().field(position).type(), name));
+    }
+
+    /** @param conditions over the projection */
+    private Optional<ScanPredicate> predicate(List<Bound> conditions) {
+        Map<Integer, String> names = new HashMap<>();
+        used.forEach((name, slot) -> names.put(slot.id(), name));
+        return conditions.isEmpty() ? Optional.empty()
+                : RangePredicate.of(expressions.and(conditions), names, expressions, zone);
     }
 
     /** @param values the keys, then the states, over the projection */
@@ -152,7 +164,7 @@ final class ProjectionMatch {
         Layout layout = new Layout(slots);
 
         PlanNode stored = new ScanNode(scan.table(),
-                new ScanRequest(List.copyOf(used.keySet()), scan.request().predicate(),
+                new ScanRequest(List.copyOf(used.keySet()), predicate(conditions),
                         OptionalLong.empty(), false, Optional.empty()),
                 new Layout(List.copyOf(used.values())));
         if (!conditions.isEmpty()) {

@@ -62,13 +62,14 @@ final class UseProjections implements Rule {
     private static Optional<PlanNode> best(ScanNode scan,
             Function<ProjectionMatch, Optional<? extends PlanNode>> attempt,
             int leastGain, Rewrite rewrite) {
-        if (scan.request().isFinal()) {
+        QueryContext context = rewrite.context();
+        List<TableProjection> projections = scan.request().isFinal() ? List.of() : scan.table().projections(context);
+        if (projections.isEmpty() || readsVirtualColumn(scan)) {
             return Optional.empty();
         }
-        QueryContext context = rewrite.context();
         List<Choice> choices = new ArrayList<>();
-        for (TableProjection projection : scan.table().projections(context)) {
-            attempt.apply(new ProjectionMatch(projection, scan, rewrite.expressions()))
+        for (TableProjection projection : projections) {
+            attempt.apply(new ProjectionMatch(projection, scan, rewrite))
                     .ifPresent(
                             plan -> estimate(plan instanceof ScanNode own ? own : (ScanNode) plan.inputs().getFirst(),
                                     context)
@@ -82,6 +83,10 @@ final class UseProjections implements Rule {
                         || estimate(scan, context).filter(read -> choice.rowCount() * leastGain <= read.rows())
                                 .isPresent())
                 .map(Choice::plan);
+    }
+
+    private static boolean readsVirtualColumn(ScanNode scan) {
+        return scan.request().columns().stream().anyMatch(name -> scan.table().definition().column(name).isEmpty());
     }
 
     private static Optional<ScanEstimate.Amount> estimate(ScanNode scan, QueryContext context) {

@@ -5,6 +5,8 @@
  * A <i>granule</i> is {@value PartLayout#GRANULE_ROWS} rows, the last one fewer. A <i>chunk</i> is one column of one granule,
  * encoded. <i>Marks</i> are the sorting key's values at granule starts. The <i>manifest</i> is what a part says of itself.
  * The <i>content checksum</i> hashes decoded values, so it is the same wherever the same rows make a part.
+ * A <i>projection</i> is rows that a {@link ProjectionRecipe} derives from the part's. They come in <i>pieces</i>, each sorted by itself
+ * and cut into granules of {@value ProjectionManifest#GRANULE_ROWS} rows. The content checksum covers neither indexes nor projections.
  *
  * <h2>Layout</h2>
  * A part is the pairs of one SST file, in this order of keys, numbers in keys big-endian:
@@ -12,7 +14,11 @@
  * partId(16) | columnId(2) | granule(4)     one chunk; column ids are the table's and never used twice
  * partId(16) | columnId(2) | granule(4) | stream(2)     one stream of a split chunk, numbered from 1
  * partId(16) | 0xF000 + i  | number(4)      one summary of skip index i, as its {@link IndexRecipe} made it
- * partId(16) | 0xFFFE      | 0              the index directory, if the part has skip indexes
+ * partId(16) | p           | number(4)      one chunk of a projection; each takes two ids, after those of the indexes. By
+ *                                           piece, then column, then granule. Format level 7
+ * partId(16) | p + 1       | number(4)      its manifest; then for each column with bounds a chunk of the least values of its
+ *                                           granules, and one of the greatest
+ * partId(16) | 0xFFFE      | 0              the index directory, if the part has skip indexes or projections
  * partId(16) | 0xFFFF      | 0              the manifest
  * </pre>
  * All other numbers are little-endian; {@code text} is a length (4) and UTF-8.
@@ -27,6 +33,10 @@
  *            CRC32C of all before(4)
  *
  * directory  "MRIX"(4) version(2) indexCount(4) { signature(text) columnId(2) sizeBytes(8) }
+ *            the signature of a projection begins with "PROJECTION "
+ *
+ * projection "MRPJ"(4) version(2) failure(text) pieceCount(4) { rowCount(4) }
+ *            columnCount(4) { name(text) sizeBytes(8) hasBounds(1) }
  *
  * chunk, by the column's shape; it holds no row count, the manifest knows it:
  *   numbers of width w = 1, 2, 4, 8 (floats as their bits)

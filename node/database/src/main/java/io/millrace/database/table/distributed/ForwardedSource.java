@@ -12,10 +12,12 @@ import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.Granules;
 import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanEstimate;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TablePattern;
+import io.millrace.sql.table.TableProjection;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -97,6 +99,24 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     public Optional<Granules> granules(ScanRequest request, QueryContext context) {
         List<TableSource> chain = chain();
         return isStoredAlike(request, chain) ? chain.getLast().granules(request, context) : Optional.empty();
+    }
+
+    @Override
+    public Optional<ScanEstimate> estimate(ScanRequest request, QueryContext context) {
+        List<TableSource> chain = chain();
+        return isStoredAlike(request, chain) ? chain.getLast().estimate(request, context) : Optional.empty();
+    }
+
+    @Override
+    public List<TableProjection> projections(QueryContext context) {
+        List<TableSource> chain = chain();
+        List<String> stored = definition.columns()
+                .stream()
+                .filter(ColumnDefinition::isStored)
+                .map(ColumnDefinition::name)
+                .toList();
+        return !stored.isEmpty() && isStoredAlike(ScanRequest.of(stored), chain) ? chain.getLast().projections(context)
+                : List.of();
     }
 
     private boolean isStoredAlike(ScanRequest request, List<TableSource> chain) {

@@ -139,7 +139,10 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
             if (found.isEmpty()) {
                 return Optional.empty();
             }
-            return Optional.of(new ScanEstimate(amount(chosen(Optional.empty())),
+            ScanEstimate.Amount all = found.stream()
+                    .map(rows -> new ScanEstimate.Amount(1, rows.manifest().granuleCount(), rows.manifest().rowCount()))
+                    .reduce(ScanEstimate.Amount.NONE, ScanEstimate.Amount::plus);
+            return Optional.of(new ScanEstimate(all,
                     List.of(new ScanEstimate.Stage("Min-Max", amount(chosen(request.predicate()))))));
         }
 
@@ -165,7 +168,7 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
         private Map<String, ScanPredicate.Ranges> ranges(ProjectionRows rows, Set<String> columns,
                 ChunkDecoder decoder) {
             Map<String, ScanPredicate.Ranges> ranges = new HashMap<>();
-            for (String name : columns.stream().filter(each -> of.schema().indexOf(each) >= 0).toList()) {
+            for (String name : columns) {
                 Field column = of.stored(name);
                 if (rows.has(List.of(column))) {
                     rows.readBounds(column, false, decoder)

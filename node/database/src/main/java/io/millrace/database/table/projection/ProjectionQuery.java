@@ -1,11 +1,13 @@
 package io.millrace.database.table.projection;
 
+import io.millrace.sql.aggregate.Division;
 import io.millrace.sql.analysis.QueryPlanner;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
+import io.millrace.sql.expression.Fingerprints;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.expression.RowFilter;
 import io.millrace.sql.plan.AggregateCall;
@@ -32,15 +34,17 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.state.StateType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * The query of a projection, bound to the columns of its table. Immutable.
  *
  * @param keys  of GROUP BY or ORDER BY, without constants
- * @param calls empty if it does not aggregate
+ * @param calls those whose states can stand for their rows
  */
 record ProjectionQuery(ScanNode scan, Optional<Bound> filter, boolean isAggregating, List<Bound> keys,
         List<AggregateCall> calls) {
@@ -102,9 +106,21 @@ record ProjectionQuery(ScanNode scan, Optional<Bound> filter, boolean isAggregat
                         .skip(planned.outputs().size() - orderCount)
                         .map(slot -> outputs.expressions().get(outputs.layout().positionOf(slot.id())))
                         .toList());
+        if (groups.stream().allMatch(node -> node.calls().isEmpty())
+                && keys.stream().allMatch(Bound.Constant.class::isInstance)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "An aggregate, or a column in GROUP BY or ORDER BY, is needed");
+        }
+        // Calls such as quantile(0.5) and quantile(0.9) have the same states.
+        Fingerprints names = new Fingerprints(slot -> Integer.toString(slot.id()));
+        Set<String> seen = new HashSet<>();
         return new ProjectionQuery(scan, filter.map(FilterNode::condition), groups.isPresent(),
-                keys.stream().filter(key -> !(key instanceof Bound.Constant)).distinct().toList(),
-                groups.map(AggregateNode::calls).orElse(List.of()));
+                keys.stream().filter(key -> !(key instanceof Bound.Constant) && seen.add(names.of(key))).toList(),
+                groups.stream()
+                        .flatMap(node -> node.calls().stream())
+                        .filter(call -> call.function().division() != Division.ROWS)
+                        .filter(call -> seen.add(names.ofStates(call.slot().name(), call.function(), call.arguments())))
+                        .toList());
     }
 
     private static <T> Optional<T> take(List<PlanNode> steps, Class<T> kind) {
@@ -114,10 +130,6 @@ record ProjectionQuery(ScanNode scan, Optional<Bound> filter, boolean isAggregat
     private void checkKeys(boolean hasOrder) {
         if (isAggregating && hasOrder) {
             throw new UserException(ErrorCode.ILLEGAL_PROJECTION, "Aggregates and ORDER BY cannot be used together");
-        }
-        if (keys.isEmpty() && calls.isEmpty()) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "An aggregate, or a column in GROUP BY or ORDER BY, is needed");
         }
         for (Bound key : keys) {
             if (SchemalessType.isIn(key.type()) || StateType.isIn(key.type())) {

@@ -140,7 +140,6 @@ final class CompiledProjectionTest {
             assertThat(columns(chunks.rows(sorted), sorted.schema().fields())).containsExactly(
                     "'s0' 's0' 's0' 's1' 's1' 's2' 's2'", "1 2 3 3 NULL 1 NULL", "9 6 3 7 4 5 8");
             assertThat(answers(chunks)).containsExactly("'S0' 'S1' 'S2'", "4 3 3", "6 4 3", "4 3 3", "1 1 1", "4.5 4 5",
-                    "4.5 4 5",
                     "[3] [1] [2]", "2 1 2");
         }
     }

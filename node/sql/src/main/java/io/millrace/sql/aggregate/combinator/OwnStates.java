@@ -2,12 +2,13 @@ package io.millrace.sql.aggregate.combinator;
 
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.AggregateFunction;
+import io.millrace.sql.aggregate.Division;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.string.StringType;
 
 /**
  * Cuts a call in two at the states of its own accumulator. Unlike -State and -Merge, which may estimate, the halves give the answer of
- * the plain call.
+ * the plain call, unless its {@link Division} is by rows.
  */
 public final class OwnStates {
 
@@ -19,12 +20,14 @@ public final class OwnStates {
     /** Takes the function's arguments, and gives states. */
     public static AggregateFunction making(AggregateFunction function) {
         return new AggregateFunction(TYPE, function.layout(),
-                () -> new SameStates(function.newAccumulator(), Accumulator::add, Accumulator::states));
+                () -> new SameStates(function.newAccumulator(), Accumulator::add, Accumulator::states),
+                Division.STATES);
     }
 
     /** Takes states, and gives the function's result. */
     public static AggregateFunction merging(AggregateFunction function) {
-        return SameStates.fedBy(function, (inner, arguments, groups, rowCount, groupCount) -> inner
+        AggregateFunction fed = SameStates.fedBy(function, (inner, arguments, groups, rowCount, groupCount) -> inner
                 .addStates(arguments[0], groups, rowCount, groupCount));
+        return new AggregateFunction(fed.declaredType(), fed.layout(), fed.accumulator(), Division.STATES);
     }
 }

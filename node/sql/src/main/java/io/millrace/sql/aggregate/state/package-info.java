@@ -3,6 +3,7 @@
  *
  * <p>Parts store states exactly as RowBinary sends them, so <b>a layout never changes</b>, and neither does a hash in it. The layouts are
  * those of ClickHouse 26.7, except where they start with the own mark. {@code RecordedStatesTest} holds recorded bytes of each.
+ * Projections also store the states of plain calls, which are exact; {@code CompiledProjectionTest} reads recorded ones.
  *
  * <h2>Terms</h2>
  * Numbers are little-endian. {@code n} is a count as a varint, {@code T} a value as RowBinary has it, {@code flag} a byte 0 or 1. An
