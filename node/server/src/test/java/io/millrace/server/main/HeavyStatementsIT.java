@@ -55,7 +55,8 @@ final class HeavyStatementsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"SELECT length(range(100000000))",
-        "SELECT number FROM numbers(10000000) ORDER BY cityHash64(number)",
+        "SELECT number FROM numbers(10000000) ORDER BY cityHash64(number) "
+                + "SETTINGS max_bytes_ratio_before_external_sort = 0",
         "INSERT INTO parted SELECT number % 100, number, repeat('x', 1000) FROM numbers(2000000) "
                 + "SETTINGS min_insert_block_size_rows = 2000000, min_insert_block_size_bytes = 4000000000, "
                 + "max_memory_usage = 30000000"})
