@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counts distinct integers, for a plain call. It takes a fraction of the memory of {@link UniqExact}, because it keeps no order. So its
- * bytes are never stored in a part.
+ * Counts distinct integers, for a plain call. It takes a fraction of the memory of {@link UniqExact}, because it keeps no order. Only
+ * projections store its bytes.
  */
 final class DistinctIntegers extends DistinctCount implements SlidingState.Source {
     private static final int SET_BYTES = 48;
