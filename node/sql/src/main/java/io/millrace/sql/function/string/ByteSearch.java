@@ -1,5 +1,6 @@
 package io.millrace.sql.function.string;
 
+import io.millrace.sql.function.string.RegexpProgram.Kind;
 import io.millrace.sql.function.string.RegexpProgram.Step;
 import io.millrace.values.allowance.Allowance;
 import java.util.Arrays;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ByteSearch implements RegularExpression.Search {
     private static final int NONE = -1;
+    private static final byte[] EMPTY = {};
     private static final int WORK_BETWEEN_CHECKS = 1 << 20;
     /** Beyond it, only the limits of the statement end a search that takes too long. */
     private static final long MOST_NOTED_PAIRS = 1 << 28;
@@ -124,31 +126,41 @@ final class ByteSearch implements RegularExpression.Search {
             if (tried != null && !isFirstTry(tried, number, at)) {
                 return NONE;
             }
-            switch (step.kind()) {
-                case TEXT -> at = afterText(step.bytes(), at);
-                case ONE -> at = at < end && step.bytes()[text[at] & 0xFF] != 0 ? at + characterLength(at) : NONE;
-                case MANY -> at = afterMany(number, step, at);
-                case TRY_NEXT -> push(number + step.number(), at, at);
-                case TRY_OTHER -> {
-                    push(number + 1, at, at);
-                    number += step.number() - 1;
-                }
-                case JUMP -> number += step.number() - 1;
-                case MARK -> {
-                    push(~step.number(), marks[step.number()], NONE);
-                    marks[step.number()] = at;
-                }
-                case START -> at = at == from ? at : NONE;
-                case END -> at = at == end ? at : NONE;
-                case END_OF_LAST_LINE -> at = at == end || (at == end - 1 && text[at] == '\n') ? at : NONE;
-                case WORD_EDGE -> at = isWordEdge(at) ? at : NONE;
-                case NO_WORD_EDGE -> at = isWordEdge(at) ? NONE : at;
-                case MATCH -> {
-                    return at;
-                }
+            // Not a switch: its jump through a table is guessed worse than these tests.
+            Kind kind = step.kind();
+            if (kind == Kind.TEXT) {
+                at = afterText(step.bytes(), at);
+            } else if (kind == Kind.ONE) {
+                at = at < end && step.bytes()[text[at] & 0xFF] != 0 ? at + characterLength(at) : NONE;
+            } else if (kind == Kind.MANY) {
+                at = afterMany(number, step, at);
+            } else if (kind == Kind.MARK) {
+                push(~step.number(), marks[step.number()], NONE);
+                marks[step.number()] = at;
+            } else if (kind == Kind.TRY_NEXT) {
+                push(number + step.number(), at, at);
+            } else if (kind == Kind.TRY_OTHER) {
+                push(number + 1, at, at);
+                number += step.number() - 1;
+            } else if (kind == Kind.JUMP) {
+                number += step.number() - 1;
+            } else if (kind == Kind.MATCH) {
+                return at;
+            } else if (!holds(kind, at)) {
+                return NONE;
             }
         }
         return NONE;
+    }
+
+    private boolean holds(Kind anchor, int at) {
+        if (anchor == Kind.START) {
+            return at == from;
+        }
+        if (anchor == Kind.WORD_EDGE || anchor == Kind.NO_WORD_EDGE) {
+            return isWordEdge(at) == (anchor == Kind.WORD_EDGE);
+        }
+        return at == end || (anchor == Kind.END_OF_LAST_LINE && at == end - 1 && text[at] == '\n');
     }
 
     private boolean isFirstTry(long[] pairs, int step, int at) {
@@ -257,19 +269,22 @@ final class ByteSearch implements RegularExpression.Search {
 
     @Override
     public byte[] group(int group) {
-        return marks[2 * group] == NONE ? new byte[0]
-                : Arrays.copyOfRange(text, marks[2 * group], marks[2 * group + 1]);
+        return marks[2 * group] == NONE ? EMPTY : copy(marks[2 * group], marks[2 * group + 1]);
     }
 
     @Override
     public byte[] takeBefore() {
-        byte[] before = Arrays.copyOfRange(text, taken, marks[0]);
+        byte[] before = copy(taken, marks[0]);
         taken = marks[1];
         return before;
     }
 
     @Override
     public byte[] rest() {
-        return Arrays.copyOfRange(text, taken, end);
+        return copy(taken, end);
+    }
+
+    private byte[] copy(int start, int endExclusive) {
+        return start == endExclusive ? EMPTY : Arrays.copyOfRange(text, start, endExclusive);
     }
 }

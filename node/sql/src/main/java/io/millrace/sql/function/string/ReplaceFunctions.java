@@ -51,15 +51,22 @@ public final class ReplaceFunctions implements FunctionFamily {
         void apply(List<Piece> replacement, byte[] text, int from, int end, ByteSink out) {
             RegularExpression.Search search = pattern.in(text, from, end);
             for (long done = 0; done < most && search.find(); done++) {
-                out.put(search.takeBefore());
+                put(search.takeBefore(), out);
                 for (Piece piece : replacement) {
-                    out.put(piece.text);
+                    put(piece.text, out);
                     if (piece.group != NO_GROUP) {
-                        out.put(search.group(piece.group));
+                        put(search.group(piece.group), out);
                     }
                 }
             }
-            out.put(search.rest());
+            put(search.rest(), out);
+        }
+
+        /** Most are empty, and even a copy of nothing takes a call. */
+        private static void put(byte[] bytes, ByteSink out) {
+            if (bytes.length > 0) {
+                out.put(bytes);
+            }
         }
     }
 
