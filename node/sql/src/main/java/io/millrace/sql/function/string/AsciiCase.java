@@ -1,6 +1,7 @@
 package io.millrace.sql.function.string;
 
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringInput;
@@ -51,14 +52,19 @@ final class AsciiCase {
 
     /** A copy of the first rows, with A to Z in lower case. */
     static StringInput lower(StringInput texts, int rowCount) {
+        return StringInput.of(lowerColumn(texts, rowCount));
+    }
+
+    /** The same as a column. */
+    static Column lowerColumn(StringInput texts, int rowCount) {
         if (rowCount == 0) {
-            return texts;
+            return new StringColumn(new byte[0], new int[1], 0, 0);
         }
         int from = texts.start(0);
         int[] offsets = new int[texts.isConstant() ? 2 : rowCount + 1];
         Arrays.setAll(offsets, i -> i == 0 ? 0 : texts.end(i - 1) - from);
         StringColumn lower = new StringColumn(lower(texts.bytes(), from, texts.end(rowCount - 1)), offsets, 0,
                 offsets.length - 1);
-        return StringInput.of(texts.isConstant() ? new ConstColumn(lower, rowCount) : lower);
+        return texts.isConstant() ? new ConstColumn(lower, rowCount) : lower;
     }
 }

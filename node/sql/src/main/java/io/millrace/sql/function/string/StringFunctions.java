@@ -45,13 +45,13 @@ public final class StringFunctions implements FunctionFamily {
                         .measureString("lengthUTF8", a, NumberType.UINT64, StringFunctions::codePoints));
         r.add("empty", ArgumentCasts.asBytes(IpType.class::isInstance, (a, c) -> emptiness("empty", a, 1)));
         r.add("notEmpty", ArgumentCasts.asBytes(IpType.class::isInstance, (a, c) -> emptiness("notEmpty", a, 0)));
-        r.add("lower", List.of("lcase"),
-                (a, c) -> Kernels.mapString("lower", a, (b, from, end, out) -> letters(b, from, end, out,
-                        'A', 'Z')),
-                Trait.ANY_CASE);
-        r.add("upper", List.of("ucase"),
-                (a, c) -> Kernels.mapString("upper", a, (b, from, end, out) -> letters(b, from, end, out,
-                        'a', 'z')),
+        r.add("lower", List.of("lcase"), (a, c) -> {
+            Signatures.count("lower", a, 1);
+            Signatures.string("lower", a, 0);
+            return new Resolved(StringType.STRING,
+                    (columns, n) -> AsciiCase.lowerColumn(StringInput.of(columns[0]), n));
+        }, Trait.ANY_CASE);
+        r.add("upper", List.of("ucase"), (a, c) -> Kernels.mapString("upper", a, StringFunctions::upper),
                 Trait.ANY_CASE);
         r.add("lowerUTF8",
                 (a, c) -> Kernels.mapString("lowerUTF8", a, (b, from, end, out) -> out.put(text(b, from, end)
@@ -128,9 +128,9 @@ public final class StringFunctions implements FunctionFamily {
         return ByteText.decode(bytes, from, end);
     }
 
-    private static void letters(byte[] b, int from, int end, ByteSink out, char first, char last) {
+    private static void upper(byte[] b, int from, int end, ByteSink out) {
         for (int i = from; i < end; i++) {
-            out.put(b[i] >= first && b[i] <= last ? b[i] ^ 0x20 : b[i]);
+            out.put(b[i] >= 'a' && b[i] <= 'z' ? b[i] ^ 0x20 : b[i]);
         }
     }
 

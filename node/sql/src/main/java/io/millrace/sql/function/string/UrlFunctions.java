@@ -12,11 +12,16 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Parts of URLs, found without checking the whole for validity. */
 public final class UrlFunctions implements FunctionFamily {
 
     private static final byte[] AFTER_SCHEME = {':', '/', '/'};
+    private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*");
+    private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
+    private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
+    private static final Pattern BETWEEN_PARAMETERS = Pattern.compile("[&;#]");
 
     /** From a URL to a part of it. */
     interface Part {
@@ -31,7 +36,7 @@ public final class UrlFunctions implements FunctionFamily {
         part(r, "topLevelDomain", url -> {
             String domain = domain(url);
             int dot = domain.lastIndexOf('.');
-            return dot < 0 || domain.matches("[0-9.]+") ? "" : domain.substring(dot + 1);
+            return dot < 0 || ADDRESS.matcher(domain).matches() ? "" : domain.substring(dot + 1);
         });
         part(r, "path", url -> beforeAny(pathFull(url), "?#"));
         part(r, "pathFull", UrlFunctions::pathFull);
@@ -63,7 +68,7 @@ public final class UrlFunctions implements FunctionFamily {
             int start = url.indexOf("://") + 3;
             String authority = start < 3 ? "" : beforeAny(url.substring(start), "/?#");
             String port = authority.substring(authority.lastIndexOf(':') + 1);
-            return authority.contains(":") && port.matches("[0-9]{1,5}") && Integer.parseInt(port) < 65536
+            return authority.contains(":") && PORT.matcher(port).matches() && Integer.parseInt(port) < 65536
                     ? Integer.parseInt(port)
                     : 0;
         }));
@@ -122,7 +127,7 @@ public final class UrlFunctions implements FunctionFamily {
 
     private static List<String> parameters(String url) {
         int at = firstOf(url, "?#");
-        return at < 0 ? List.of() : List.of(url.substring(at + 1).split("[&;#]", -1));
+        return at < 0 ? List.of() : List.of(BETWEEN_PARAMETERS.split(url.substring(at + 1), -1));
     }
 
     private static int firstOf(String text, String any) {
@@ -141,7 +146,7 @@ public final class UrlFunctions implements FunctionFamily {
 
     private static String protocol(String url) {
         int colon = url.indexOf("://");
-        return colon > 0 && url.substring(0, colon).matches("[A-Za-z][A-Za-z0-9+.-]*") ? url.substring(0, colon) : "";
+        return colon > 0 && SCHEME.matcher(url).region(0, colon).matches() ? url.substring(0, colon) : "";
     }
 
     /** The host: what stands before port and path and behind a user's name. */
