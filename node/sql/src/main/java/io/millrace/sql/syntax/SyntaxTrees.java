@@ -10,6 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Walks and copies syntax trees. They are made of records and lists, so reflection reaches every clause. */
 public final class SyntaxTrees {
+    /** The JVM makes them anew each time it is asked, and every statement is walked. */
+    private static final ClassValue<List<RecordComponent>> COMPONENTS = new ClassValue<>() {
+        @Override
+        protected List<RecordComponent> computeValue(Class<?> type) {
+            return List.of(type.getRecordComponents());
+        }
+    };
+
     private SyntaxTrees() {}
 
     /** Whether the test holds for the root or a node below it. */
@@ -35,7 +43,8 @@ public final class SyntaxTrees {
             return root;
         }
         Object[] values = components(node).stream().map(value -> replace(value, kind, change)).toArray();
-        Class<?>[] types = Stream.of(node.getClass().getRecordComponents())
+        Class<?>[] types = COMPONENTS.get(node.getClass())
+                .stream()
                 .map(RecordComponent::getType)
                 .toArray(Class<?>[]::new);
         try {
@@ -56,7 +65,7 @@ public final class SyntaxTrees {
     /** The values of a node's components, in order. */
     public static List<@Nullable Object> components(Record node) {
         List<@Nullable Object> values = new ArrayList<>();
-        for (RecordComponent component : node.getClass().getRecordComponents()) {
+        for (RecordComponent component : COMPONENTS.get(node.getClass())) {
             try {
                 values.add(component.getAccessor().invoke(node));
             } catch (ReflectiveOperationException e) {

@@ -47,7 +47,9 @@ public record PartManifest(PartId partId, UUID tableId, String tablePartition, i
 
     /** The column, or null when the part was written before it was added. */
     public @Nullable ManifestColumn column(int id) {
-        for (ManifestColumn column : columns) {
+        // A column is mostly at the place of its id, or shortly before it.
+        for (int back = 0; back < columns.size(); back++) {
+            ManifestColumn column = columns.get(Math.floorMod(Math.min(id, columns.size() - 1) - back, columns.size()));
             if (column.id() == id) {
                 return column;
             }

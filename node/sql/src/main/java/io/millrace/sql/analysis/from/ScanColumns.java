@@ -137,8 +137,9 @@ final class ScanColumns {
         if (used.isEmpty()) {
             // Rows are counted by some column: the narrowest.
             NamedColumn narrowest = columns.stream()
+                    .sorted(Comparator.comparingInt(ScanColumns::cost))
                     .filter(c -> isStored(c.name()))
-                    .min(Comparator.comparingInt(ScanColumns::cost))
+                    .findFirst()
                     .orElseThrow(() -> new UserException(ErrorCode.EMPTY_LIST_OF_COLUMNS_QUERIED,
                             "Table " + source.definition()
                                     .fullName() + " has no columns to read"));
