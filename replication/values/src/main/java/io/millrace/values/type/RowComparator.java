@@ -30,21 +30,6 @@ public interface RowComparator {
         return of(type.shape(), left, right);
     }
 
-    /** For many comparisons within one column: the entries of a dictionary are ranked first. */
-    static RowComparator forSorting(DataType type, Column column) {
-        if (!(column instanceof DictionaryColumn d)) {
-            return of(type, column, column);
-        }
-        int count = d.dictionary().rowCount();
-        Column entries = new DictionaryColumn(d.dictionary(), d.isNullable(), ColumnShapes.sequence(count), 0, count);
-        int[] sorted = RowSort.sort(count, of(type, entries, entries));
-        int[] ranks = new int[count];
-        for (int i = 0; i < count; i++) {
-            ranks[sorted[i]] = i;
-        }
-        return (i, j) -> Integer.compare(ranks[d.codeAt(i)], ranks[d.codeAt(j)]);
-    }
-
     private static RowComparator of(Shape shape, Column left, Column right) {
         if (left instanceof ConstColumn c) {
             RowComparator one = of(shape, c.single(), right);
