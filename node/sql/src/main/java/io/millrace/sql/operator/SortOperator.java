@@ -52,10 +52,11 @@ final class SortOperator implements Operator {
     private final RowRanges ranges;
     private final SortedRuns runs;
     private final EvenBatches output;
+    private boolean leavesRoomForCopy;
     private boolean isRead;
 
     /** Takes ownership of the ranges. */
-    SortOperator(SortNode node, RowRanges ranges, Run run) {
+    private SortOperator(SortNode node, RowRanges ranges, Run run) {
         this.order = new BatchOrder(node.keys());
         this.limit = Math.max(1, node.limit());
         this.run = run;
@@ -80,6 +81,13 @@ final class SortOperator implements Operator {
             steps.granules().close();
             throw e;
         }
+    }
+
+    /** For a reader that may keep all rows that it gets. The sort spills if they would not fit twice. */
+    static Operator forKeeping(SortNode node, Run run) {
+        SortOperator sort = new SortOperator(node, RowRanges.open(node.input(), run), run);
+        sort.leavesRoomForCopy = true;
+        return sort;
     }
 
     private static RowRanges rangesOf(GranuleSteps steps, Layout layout, Run run) {
@@ -111,6 +119,9 @@ final class SortOperator implements Operator {
                     break;
                 }
             }
+        }
+        if (leavesRoomForCopy) {
+            runs.leaveFree(runs.sizeBytes() * 3 / 2);
         }
         if (limit < Long.MAX_VALUE) {
             run.countBeforeLimit(rowCount);

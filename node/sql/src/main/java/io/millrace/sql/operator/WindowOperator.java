@@ -38,8 +38,8 @@ final class WindowOperator implements Operator {
         List<OrderColumn> keys = Stream.concat(node.partitionBy().stream(), node.orderBy().stream()).toList();
         this.node = node;
         this.run = run;
-        this.sorted = Operator.open(keys.isEmpty() ? node.input() : new SortNode(node.input(), keys, Long.MAX_VALUE),
-                run);
+        this.sorted = keys.isEmpty() ? Operator.open(node.input(), run)
+                : SortOperator.forKeeping(new SortNode(node.input(), keys, Long.MAX_VALUE), run);
         this.byPartition = new BatchOrder(node.partitionBy());
         this.room = Room.open(Room.Use.WINDOW, run.context());
         this.results = run.context().workers().inOrder(this::nextTask, WindowTask::sizeBytes);

@@ -69,7 +69,7 @@ public final class SortedRuns implements AutoCloseable {
         }
     }
 
-    /** Spills, if it can, when less than this is free for the partial steps. */
+    /** Spills, if it can, when less than this is free for other work. */
     public void leaveFree(long bytes) {
         if (held.rowCount() > 0 && room.canSpill() && context.allowance().freeBytes() < bytes) {
             spill();
