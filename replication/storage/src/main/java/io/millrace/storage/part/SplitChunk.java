@@ -124,7 +124,7 @@ final class SplitChunk implements PathSource {
         int place = firstFrom(path);
         return place < nameStarts.length
                 && Arrays.equals(chunk, nameStarts[place], nameEnds[place], path, 0, path.length)
-                        ? readPath(place, true)
+                        ? readPath(place)
                         : null;
     }
 
@@ -141,7 +141,7 @@ final class SplitChunk implements PathSource {
         List<SplitPath> paths = new ArrayList<>();
         for (int place = firstFrom(prefix); place < nameStarts.length && startsWith(place, prefix); place++) {
             paths.add(new SplitPath(Arrays.copyOfRange(chunk, nameStarts[place], nameEnds[place]),
-                    new ByteReader(chunk, nameEnds[place], Integer.BYTES).i32(), readPath(place, false)));
+                    new ByteReader(chunk, nameEnds[place], Integer.BYTES).i32(), readPath(place)));
         }
         return new SplitObjects(type, paths, rest()).join();
     }
@@ -166,7 +166,7 @@ final class SplitChunk implements PathSource {
         return low;
     }
 
-    private List<PathValues> readPath(int place, boolean keepsCodes) {
+    private List<PathValues> readPath(int place) {
         return streams.read(place + 1, bytes -> {
             ByteReader in = new ByteReader(bytes);
             List<PathValues> byType = new ArrayList<>();
@@ -175,7 +175,7 @@ final class SplitChunk implements PathSource {
                 DataType valueType = typeOf(code);
                 int[] rows = readRows(in);
                 byType.add(new PathValues(code, valueType, rows,
-                        keepsCodes && valueType == StringType.STRING ? decoder.strings(in, rows.length)
+                        valueType == StringType.STRING ? decoder.strings(in, rows.length)
                                 : decoder.decode(valueType, in, rows.length)));
             }
             in.expectEnd();

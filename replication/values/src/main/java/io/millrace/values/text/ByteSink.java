@@ -2,10 +2,15 @@ package io.millrace.values.text;
 
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ByteText;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** A growing byte array that encoders write to. Owned by one thread. */
 public final class ByteSink {
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
     private byte[] bytes;
     private int length;
 
@@ -146,6 +151,11 @@ public final class ByteSink {
     /** The low {@code width} bytes, little-endian. */
     public void putLittleEndian(long value, int width) {
         reserve(width);
+        if (width == Long.BYTES) {
+            LONG.set(bytes, length, value);
+            length += width;
+            return;
+        }
         for (int i = 0; i < width; i++) {
             bytes[length++] = (byte) (value >>> 8 * i);
         }

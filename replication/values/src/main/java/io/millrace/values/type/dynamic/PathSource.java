@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public interface PathSource {
     int rowCount();
 
-    /** The values of a path; null unless they are kept apart from the objects. Strings may be coded, as a dictionary. */
+    /** The values of a path; null unless they are kept apart from the objects. */
     @Nullable
     List<PathValues> valuesOf(byte[] path);
 

@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param code   of the type, as in a packed value
  * @param rows   ascending; as many as there are values
- * @param values no constant
+ * @param values no constant; strings may be coded, as a dictionary
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record PathValues(byte[] code, DataType type, int[] rows, Column values) {
