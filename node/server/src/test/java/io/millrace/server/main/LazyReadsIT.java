@@ -24,6 +24,12 @@ class LazyReadsIT {
             "few != 0 AND intDiv(9, few) = 3", "added = 7", "0", "few = -3", "t = 7", "k = 33333",
             "big = 9223372036854775808", "mixed = -77", "12345 = mixed", "mixed = 4294967219", "word != ''",
             "word != '' AND toUInt8(word) > 20", "reverse(word) IN ('01', '02')");
+    private static final List<String> PATHS = List.of("j.n", "j.n.:Int64", "j.n::UInt8", "j.n + j.some", "j.some = 5",
+            "j.some.:Int64.null", "j.word", "j.word.:String", "j.word::String", "j.word LIKE '%1'", "j.word.:Date",
+            "upper(j.word.:String)", "j.word.:String IN ('w1', 'w2')", "toString(j.mixed)", "j.mixed.:Float64",
+            "j.mixed::Nullable(String)", "if(k % 4 = 0, j.mixed > 3, 0)", "j.o.day::Date", "j.o.list[].x", "j.^o",
+            "j.typed",
+            "j.low", "j.rare.:Int64", "j.own7", "j.absent IS NULL", "arrayMap(x -> x + j.n::Int64, [1, 2])", "j");
 
     @TempDir
     private static Path dir;
@@ -41,6 +47,15 @@ class LazyReadsIT {
                 FROM numbers(45000)""");
         node.run("ALTER TABLE parts ADD COLUMN added UInt8 DEFAULT 7");
         node.run("CREATE TABLE plain ENGINE = Memory AS SELECT * FROM parts");
+        node.run("""
+                CREATE TABLE objects (k UInt64, j JSON(max_dynamic_paths = 6, typed String, low LowCardinality(String)))
+                ENGINE = ReplacingMergeTree PARTITION BY k < 50 ORDER BY k AS
+                SELECT k, concat('{"n":', toString(k), if(k % 3 = 0, '', concat(',"some":', toString(k % 9))),
+                    if(k % 10 = 0, '', concat(',"word":"w', toString(k % 20), '","typed":"t', toString(k % 5), '","low":"', low, '"')),
+                    ',"mixed":', [toString(k), '1.5', '"text"', 'true'][k % 4 + 1], if(k % 50 = 0, ',"rare":1', ''),
+                    ',"o":{"day":"2020-01-02","list":[{"x":', toString(k), '}]},"own', toString(k), '":1}')
+                FROM parts WHERE k < 8500""");
+        node.run("CREATE TABLE plain_objects ENGINE = Memory AS SELECT * FROM objects");
     }
 
     @AfterAll
@@ -116,6 +131,57 @@ class LazyReadsIT {
             }
         }
         assertThat(answers.unseen()).as("never came into play with seed %d", SEED).isEmpty();
+    }
+
+    /** Its smallest granule is stored whole, and the others are split. */
+    @Test
+    void pathsOfJsonAreThoseOfTheWholeValues() throws Exception {
+        Random random = new Random(SEED);
+        for (String path : PATHS) {
+            String source = any(random, List.of("$table", "$table WHERE j.some != 4 AND j.word::String < 'w5'",
+                    "(SELECT * FROM $table ORDER BY k LIMIT 5000) WHERE j.typed != 't1'",
+                    "(SELECT * FROM $table WHERE k % 2 UNION ALL SELECT k, j FROM $table WHERE j.n < 99)",
+                    "$table ARRAY JOIN j.o.list[].x.:Int64 AS x WHERE x % 5 = 1",
+                    "$table JOIN numbers(5) AS b ON j.some::UInt64 = b.number",
+                    "$table RIGHT JOIN numbers(8400, 200) AS b ON k = b.number"));
+            String query = "SELECT count(), sum(cityHash64(toString(tuple(v, w)), c)) FROM (SELECT %s AS v, %s AS w, sum(k) AS c FROM %s GROUP BY v, w)"
+                    .formatted(path, any(random, PATHS.stream().filter(other -> other.length() > 1).toList()), source);
+            assertThat(answer(query, "objects")).as("seed %d: %s", SEED, query)
+                    .doesNotContain("Exception")
+                    .isEqualTo(answer(query, "plain_objects"));
+        }
+    }
+
+    @Test
+    void onePathOfJsonIsReadAlone() throws Exception {
+        node.run("CREATE VIEW all_objects AS SELECT * FROM objects");
+        node.run("CREATE TABLE spread_objects AS objects ENGINE = Distributed(default, currentDatabase(), objects)");
+        for (String source : List.of("objects", "all_objects WHERE k > 0", "spread_objects")) {
+            String query = "SELECT sum(j.n::Int64) FROM " + source;
+            assertThat(node.ask(query).strip()).isEqualTo("36120750");
+            assertThat(read("bytes", query)).as(source)
+                    .isLessThan(read("bytes", query + " SETTINGS optimize_functions_to_subcolumns = 0") / 4);
+        }
+    }
+
+    @Test
+    void pathsOfJsonFollowChangesOfTheTable() throws Exception {
+        node.run("CREATE TABLE changed ENGINE = ReplacingMergeTree ORDER BY k AS SELECT * FROM objects WHERE k < 300");
+        node.run("ALTER TABLE changed ADD COLUMN same JSON DEFAULT '{\"a\":2}', ADD COLUMN copy JSON DEFAULT j.^o");
+        node.run("ALTER TABLE changed ADD COLUMN `j.some` UInt8 DEFAULT 100");
+        node.run("SYSTEM STOP MERGES changed");
+        String sums = "SELECT sum(j.n::Int64), sum(same.a::Int64), max(getSubcolumn(j, 'some')::Int64) FROM changed";
+        assertThat(node.ask(sums).strip()).isEqualTo("44850\t600\t8");
+        assertThat(node.ask("SELECT max(copy.day::Date), uniq(_part) FROM changed").strip()).isEqualTo("2020-01-02\t1");
+        node.run("ALTER TABLE changed MODIFY COLUMN j JSON(n UInt16) SETTINGS alter_sync = 0");
+        assertThat(node.ask(sums).strip()).isEqualTo("44850\t600\t8");
+        node.run("DELETE FROM changed WHERE k >= 200 SETTINGS lightweight_deletes_sync = 0");
+        assertThat(node.ask(sums).strip()).isEqualTo("19900\t400\t8");
+        node.run("INSERT INTO changed (k, j) VALUES (0, '{\"n\":1}')");
+        assertThat(node.ask(sums + " FINAL").strip()).isEqualTo("19901\t400\t8");
+        node.run("SYSTEM START MERGES changed");
+        node.run("OPTIMIZE TABLE changed FINAL");
+        assertThat(node.ask(sums).strip()).isEqualTo("19901\t400\t8");
     }
 
     @Test

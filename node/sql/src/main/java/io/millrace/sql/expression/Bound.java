@@ -1,5 +1,6 @@
 package io.millrace.sql.expression;
 
+import io.millrace.sql.function.ByTypeKernel;
 import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.HigherOrderFunction;
 import io.millrace.sql.function.Kernel;
@@ -14,8 +15,11 @@ import io.millrace.values.column.StringColumn;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.dynamic.MixedType;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -122,6 +126,19 @@ public sealed interface Bound {
 
         Kernel kernel() {
             return kernel;
+        }
+
+        /** The Dynamic argument that the call can also take as {@code UnpackedDynamic}. */
+        public OptionalInt placeTakenByType() {
+            return kernel instanceof ByTypeKernel byType ? OptionalInt.of(byType.place()) : OptionalInt.empty();
+        }
+
+        /** The same call, with that argument unpacked. It gets another name, so that no rule takes it for a function of a tuple. */
+        public Call overUnpacked(List<Bound> others) {
+            Set<Trait> traits = new HashSet<>(function.traits());
+            traits.add(Trait.MAY_THROW);
+            return new Call(new FunctionDefinition(function.name() + "ByType", traits, function.function()), others,
+                    declaredType, kernel);
         }
 
         @Override

@@ -87,13 +87,14 @@ public final class Evaluator {
     }
 
     private static @Nullable DictionaryColumn asCoded(Bound expression, Column column) {
-        return column instanceof DictionaryColumn coded && expression.type().shape() instanceof Shape.OfBytes ? coded
+        return column instanceof DictionaryColumn coded && !(expression.type().shape() instanceof Shape.OfDictionary)
+                ? coded
                 : null;
     }
 
     /**
      * As {@link #evaluate}, but plain strings may stay coded, as they were stored: a {@link DictionaryColumn} whose entries may repeat.
-     * A function of such a column and constants is computed once for each entry.
+     * So may a JSON path that has only strings, whatever type it is read as. A function of such a column and constants is computed once for each entry.
      */
     public Column evaluateCoded(Bound expression) {
         if (expression instanceof Bound.Constant) {
@@ -200,7 +201,7 @@ public final class Evaluator {
         if (coded == null || coded.dictionary().rowCount() >= rowCount()) {
             return null;
         }
-        Column entries = coded.dictionary();
+        Column entries = Casts.entries(coded);
         Evaluator ofEntries = new Evaluator(new SlotValues(entries.rowCount(), _ -> entries));
         ofEntries.known.put(varying, entries);
         Column results;

@@ -85,7 +85,7 @@ final class DynamicCall implements Kernel {
 
     static Resolved bind(FunctionDefinition function, List<Argument> arguments, FunctionContext context) {
         DynamicCall call = new DynamicCall(function, arguments, context);
-        return new Resolved(call.type, call);
+        return new Resolved(call.type, new ByTypeKernel(call.place, call));
     }
 
     private static int firstDynamic(List<Argument> arguments) {

@@ -34,7 +34,7 @@ public final class FunctionBinder {
                         : withDictionaries(definition, arguments, context);
         boolean foldable = !definition.has(Trait.VOLATILE);
         Kernel kernel = resolved.kernel();
-        return new Resolved(resolved.type(), (columns, rowCount) -> {
+        Kernel folding = (columns, rowCount) -> {
             if (!foldable || rowCount == 1 || columns.length == 0) {
                 return kernel.apply(columns, rowCount);
             }
@@ -48,7 +48,9 @@ public final class FunctionBinder {
                 ones[i] = columns[i].slice(0, 1);
             }
             return new ConstColumn(Columns.full(kernel.apply(ones, 1)), rowCount);
-        });
+        };
+        return new Resolved(resolved.type(),
+                kernel instanceof ByTypeKernel byType ? new ByTypeKernel(byType.place(), folding) : folding);
     }
 
     private static Resolved withDictionaries(FunctionDefinition definition, List<Argument> arguments,

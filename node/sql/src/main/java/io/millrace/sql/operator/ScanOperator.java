@@ -5,6 +5,7 @@ import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ReadLimits;
+import io.millrace.sql.table.ScannedPaths;
 import io.millrace.values.type.Block;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ final class ScanOperator implements Operator {
     private final ScanNode node;
     private final Run run;
     private final QueryContext context;
+    private final ScannedPaths paths;
     private final BlockStream stream;
     private final ReadLimits limits;
     private boolean isEnough;
@@ -21,7 +23,8 @@ final class ScanOperator implements Operator {
         this.node = node;
         this.run = run;
         this.context = run.context();
-        this.stream = node.table().scan(node.request(), context);
+        this.paths = new ScannedPaths(node.table(), node.request());
+        this.stream = node.table().scan(paths.stored(), context);
         this.limits = new ReadLimits(context);
     }
 
@@ -34,7 +37,7 @@ final class ScanOperator implements Operator {
             return null;
         }
         isEnough = !limits.allowMore();
-        return new Batch(node.layout(), block.columns(), block.rowCount());
+        return new Batch(node.layout(), paths.extract(block.columns()), block.rowCount());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.millrace.sql.rule;
 
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.settings.SettingKey;
+import java.util.List;
 
 /** One way to improve a plan. Stateless. */
 public interface Rule {
@@ -20,4 +21,9 @@ public interface Rule {
      * @return the very same node if there is nothing to do; else one with the same slots in the same order
      */
     PlanNode apply(PlanNode node, Rewrite rewrite);
+
+    /** Rules that walk the plan again after this one, if it has changed something. */
+    default List<Rule> followUps() {
+        return List.of();
+    }
 }

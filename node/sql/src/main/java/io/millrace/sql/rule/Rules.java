@@ -25,7 +25,8 @@ public final class Rules {
             new ComputeAfterLimit(),
             new KeepFirstGroups(),
             new OrderConditions(),
-            new ReadInOrder());
+            new ReadInOrder(),
+            new ReadJsonPaths());
 
     private Rules() {}
 
@@ -46,6 +47,9 @@ public final class Rules {
             if (next != current) {
                 fired.add(rule);
                 current = next;
+                for (Rule followUp : rule.followUps()) {
+                    current = walk(followUp, current, rewrite);
+                }
             }
         }
         UseProjections.requireForced(current, rewrite.context());

@@ -225,6 +225,8 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> OPTIMIZE_TRIVIAL_GROUP_BY_LIMIT_QUERY = bool(
             "optimize_trivial_group_by_limit_query", true,
             "GROUP BY with LIMIT, and without ORDER BY and HAVING, keeps only the first groups.");
+    public static final SettingKey<Boolean> OPTIMIZE_FUNCTIONS_TO_SUBCOLUMNS = bool("optimize_functions_to_subcolumns",
+            true, "A query for some paths of a JSON column reads only these paths.");
     public static final SettingKey<Boolean> OPTIMIZE_GROUP_BY_FUNCTION_KEYS = bool("optimize_group_by_function_keys",
             true,
             "Keys of GROUP BY that follow from other keys are computed after grouping.");

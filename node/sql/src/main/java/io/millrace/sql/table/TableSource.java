@@ -23,6 +23,11 @@ public interface TableSource {
         return Optional.empty();
     }
 
+    /** Whether {@link #granules} may be asked for {@linkplain PathColumn paths of JSON columns}. A {@link #scan} never is. */
+    default boolean readsPaths() {
+        return false;
+    }
+
     /** The row count, when it is known exactly without reading: lets {@code count()} answer at once. */
     default Optional<Long> exactRowCount() {
         return Optional.empty();

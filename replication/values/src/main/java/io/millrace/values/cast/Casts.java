@@ -249,7 +249,7 @@ public final class Casts {
     }
 
     /** The dictionary as a column of the inner type: entry 0 of a nullable one is NULL. */
-    static Column entries(DictionaryColumn column) {
+    public static Column entries(DictionaryColumn column) {
         Column entries = column.dictionary();
         if (!column.isNullable()) {
             return entries;

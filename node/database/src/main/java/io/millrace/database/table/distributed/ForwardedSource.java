@@ -14,6 +14,7 @@ import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanEstimate;
 import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.ScannedPaths;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TablePattern;
@@ -98,7 +99,16 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     @Override
     public Optional<Granules> granules(ScanRequest request, QueryContext context) {
         List<TableSource> chain = chain();
-        return isStoredAlike(request, chain) ? chain.getLast().granules(request, context) : Optional.empty();
+        // A name that is a path here may be a column there.
+        ScanRequest stored = new ScannedPaths(this, request).stored();
+        return isStoredAlike(stored, chain) && new ScannedPaths(chain.getLast(), request).stored().equals(stored)
+                ? chain.getLast().granules(request, context)
+                : Optional.empty();
+    }
+
+    @Override
+    public boolean readsPaths() {
+        return true;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanEstimate;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.ScannedPaths;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableProjection;
 import io.millrace.sql.table.TableSource;
@@ -89,9 +90,20 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         }
     }
 
-    /** Not where a column depends on others, or on more than its part: with FINAL, pending deletes, or computed and virtual columns. */
+    @Override
+    public boolean readsPaths() {
+        return true;
+    }
+
     @Override
     public Optional<Granules> granules(ScanRequest request, QueryContext context) {
+        ScannedPaths paths = new ScannedPaths(this, request);
+        return storedGranules(paths.stored(), context)
+                .map(stored -> paths.isEmpty() ? stored : new PathGranules(stored, paths));
+    }
+
+    /** Not where a column depends on others, or on more than its part: with FINAL, pending deletes, or computed and virtual columns. */
+    private Optional<PartGranules> storedGranules(ScanRequest request, QueryContext context) {
         if (request.isFinal() || request.columns().stream().anyMatch(name -> meaning.layout().column(name) == null)) {
             return Optional.empty();
         }

@@ -1,10 +1,12 @@
 package io.millrace.sql.function.conversion;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.ByTypeKernel;
 import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernel;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
@@ -20,6 +22,7 @@ import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.dynamic.DynamicType;
 import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
@@ -249,7 +252,9 @@ public final class ConversionFunctions implements FunctionFamily {
         if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable() && !(to instanceof MixedType)) {
             throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Cannot convert NULL to a non-nullable type");
         }
-        return new Resolved(to, cast(from, to.valueType(), c).kernel());
+        Kernel kernel = cast(from, to.valueType(), c).kernel();
+        return new Resolved(to,
+                from instanceof DynamicType && !(to instanceof MixedType) ? new ByTypeKernel(0, kernel) : kernel);
     }
 
     /** A time that is cast to a type without a zone keeps its own. As in ClickHouse, those in arrays, tuples and maps do not. */

@@ -1,0 +1,86 @@
+package io.millrace.database.table.mergetree;
+
+import io.millrace.sql.table.Granules;
+import io.millrace.sql.table.ScannedPaths;
+import io.millrace.values.column.Column;
+import io.millrace.values.type.dynamic.PathSource;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+
+/** The granules of a scan that asks for paths of JSON columns. Any thread. */
+final class PathGranules implements Granules {
+    /** A guess: parts do not know the size of a path. */
+    private static final int PATH_VALUE_BYTES = 32;
+
+    private final PartGranules stored;
+    private final ScannedPaths paths;
+    /** Of the stored columns, those of which a path is asked for, and those that are asked for whole. */
+    private final BitSet byPath = new BitSet();
+    private final BitSet whole = new BitSet();
+
+    /** @param stored of {@link ScannedPaths#stored} */
+    PathGranules(PartGranules stored, ScannedPaths paths) {
+        this.stored = stored;
+        this.paths = paths;
+        for (int column = 0; column < paths.size(); column++) {
+            (paths.pathOf(column).isPresent() ? byPath : whole).set(paths.placeOf(column));
+        }
+    }
+
+    @Override
+    public int count() {
+        return stored.count();
+    }
+
+    @Override
+    public int rowCount(int granule) {
+        return stored.rowCount(granule);
+    }
+
+    @Override
+    public long estimatedBytes(int granule) {
+        long pathCount = (long) paths.size() - whole.cardinality();
+        return stored.list().estimatedBytes(granule, place -> !whole.get(place))
+                + pathCount * PATH_VALUE_BYTES * rowCount(granule);
+    }
+
+    @Override
+    public Column read(int granule, int column) {
+        int place = paths.placeOf(column);
+        if (!byPath.get(place)) {
+            return stored.read(granule, place);
+        }
+        PathSource source = stored.list().readPaths(granule, place);
+        return paths.pathOf(column).map(path -> path.from(source)).orElseGet(() -> source.objectsWith(new byte[0]));
+    }
+
+    @Override
+    public Column readCoded(int granule, int column) {
+        int place = paths.placeOf(column);
+        return paths.pathOf(column)
+                .map(path -> path.codedFrom(stored.list().readPaths(granule, place)))
+                .orElseGet(() -> byPath.get(place) ? read(granule, column) : stored.readCoded(granule, place));
+    }
+
+    @Override
+    public Optional<IntFunction<Column>> lengths(int column) {
+        return paths.pathOf(column).isPresent() ? Optional.empty() : stored.lengths(paths.placeOf(column));
+    }
+
+    @Override
+    public IntPredicate search(int column, long value) {
+        return paths.pathOf(column).isPresent() ? _ -> true : stored.search(paths.placeOf(column), value);
+    }
+
+    @Override
+    public Optional<Column> bounds(int column, boolean isGreatest) {
+        return paths.pathOf(column).isPresent() ? Optional.empty() : stored.bounds(paths.placeOf(column), isGreatest);
+    }
+
+    @Override
+    public void close() {
+        stored.close();
+    }
+}
