@@ -155,39 +155,74 @@ public final class Aggregator implements Workers.Results<GroupRows> {
 
     /** Steps 1 and 2. */
     private void send(Supplier<@Nullable Batches> ranges, List<Route> routes) {
-        try (Workers.Results<List<Optional<Partial>>> made = context.workers().inOrder(() -> {
-            Batches range = ranges.get();
-            return range == null ? null : new RepeatableTask<>(() -> partials(range, routes), RANGE_BYTES / 2);
-        }, partials -> partials.stream().flatMap(Optional::stream).mapToLong(Partial::sizeBytes).sum())) {
-            for (List<Optional<Partial>> partials = made.next(); partials != null; partials = made.next()) {
+        Bundles bundles = new Bundles(ranges);
+        try (Workers.Results<List<List<Partial>>> made = context.workers().inOrder(() -> {
+            List<Batches> bundle = bundles.next();
+            return bundle.isEmpty() ? null
+                    : new RepeatableTask<>(() -> partials(bundle, routes), bundle.size() * RANGE_BYTES / 4);
+        }, partials -> partials.stream().flatMap(List::stream).mapToLong(Partial::sizeBytes).sum())) {
+            for (List<List<Partial>> partials = made.next(); partials != null; partials = made.next()) {
                 for (int i = 0; i < routes.size(); i++) {
-                    partials.get(i).ifPresent(routes.get(i).exchange()::add);
+                    partials.get(i).forEach(routes.get(i).exchange()::add);
                 }
             }
         }
     }
 
-    private List<Optional<Partial>> partials(Batches range, List<Route> routes) {
-        List<PartialStep> steps = routes.stream().map(route -> new PartialStep(route.groupBy(), thresholds)).toList();
-        range.forEach(batch -> {
-            for (int i = 0; i < steps.size(); i++) {
-                steps.get(i).add(routes.get(i).reader().apply(batch));
+    /** The ranges of each task. The first are alone, to keep many threads busy. Later ones go together, since more rows shrink better. */
+    private static final class Bundles {
+        private static final int MAX_RANGES = 4;
+        private static final int GROWS_EVERY = 4;
+
+        private final Supplier<@Nullable Batches> ranges;
+        private long takenCount;
+        private boolean isAtEnd;
+
+        Bundles(Supplier<@Nullable Batches> ranges) {
+            this.ranges = ranges;
+        }
+
+        /** Empty at the end. */
+        List<Batches> next() {
+            List<Batches> bundle = new ArrayList<>();
+            while (!isAtEnd && bundle.size() < Math.clamp(takenCount / GROWS_EVERY, 1, MAX_RANGES)) {
+                Batches range = ranges.get();
+                if (range == null) {
+                    isAtEnd = true;
+                } else {
+                    bundle.add(range);
+                }
             }
-        });
+            takenCount += bundle.size();
+            return bundle;
+        }
+    }
+
+    /** For each route. */
+    private List<List<Partial>> partials(List<Batches> bundle, List<Route> routes) {
+        List<PartialStep> steps = routes.stream().map(route -> new PartialStep(route.groupBy(), thresholds)).toList();
+        for (Batches range : bundle) {
+            range.forEach(batch -> {
+                for (int i = 0; i < steps.size(); i++) {
+                    steps.get(i).add(routes.get(i).reader().apply(batch));
+                }
+            });
+            steps.forEach(PartialStep::endRange);
+        }
         return steps.stream().map(PartialStep::finish).toList();
     }
 
     /** Reads states that an aggregation of the same calls has made. A piece is asked for on any thread. */
-    void readStates(List<Supplier<GroupPiece>> pieces, boolean isOnThisThread) {
+    void readStates(List<Supplier<GroupPiece.States>> pieces, boolean isOnThisThread) {
         if (isOnThisThread) {
             pieces.forEach(piece -> mergeInOrder(piece.get()));
             return;
         }
-        Iterator<Supplier<GroupPiece>> each = pieces.iterator();
+        Iterator<Supplier<GroupPiece.States>> each = pieces.iterator();
         try (Workers.Results<Partial> made = context.workers().inOrder(() -> {
-            Supplier<GroupPiece> piece = each.hasNext() ? each.next() : null;
+            Supplier<GroupPiece.States> piece = each.hasNext() ? each.next() : null;
             return piece == null ? null
-                    : new RepeatableTask<>(() -> PartialStep.of(piece.get(), groupBy, thresholds), 0);
+                    : new RepeatableTask<>(() -> new PartialStep(groupBy, thresholds).of(piece.get()), 0);
         }, Partial::sizeBytes)) {
             for (Partial partial = made.next(); partial != null; partial = made.next()) {
                 exchange.add(partial);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,12 +113,12 @@ public final class FinestGroups implements AutoCloseable {
         }, true);
     }
 
-    private Aggregator merged(List<Integer> places, Function<GroupPiece.States, GroupPiece> step,
+    private Aggregator merged(List<Integer> places, UnaryOperator<GroupPiece.States> step,
             boolean isOnThisThread) {
         Aggregator coarser = new Aggregator(groupBy.byKeys(places), context);
         try {
             coarser.readStates(
-                    pieces.stream().<Supplier<GroupPiece>> map(piece -> () -> step.apply(piece.get())).toList(),
+                    pieces.stream().<Supplier<GroupPiece.States>> map(piece -> () -> step.apply(piece.get())).toList(),
                     isOnThisThread);
             return coarser;
         } catch (RuntimeException | Error e) {

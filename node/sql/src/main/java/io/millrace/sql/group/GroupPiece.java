@@ -142,6 +142,22 @@ sealed interface GroupPiece {
                     places.stream().map(keyColumns::get).toList(), null, states, groups, bytesPerState);
         }
 
+        /** With new accumulators, in which the states lie in the order of the rows. A slice then reads them side by side. */
+        States copyStates(GroupBy groupBy) {
+            int[] inOrder = ColumnShapes.sequence(groups.length);
+            @Nullable
+            Accumulator[] copies = new Accumulator[states.length];
+            for (int state = 0; state < states.length; state++) {
+                Accumulator source = states[state];
+                if (source != null) {
+                    Accumulator copy = groupBy.newAccumulator(state);
+                    copy.mergeAll(source, groups, inOrder, inOrder.length, inOrder.length);
+                    copies[state] = copy;
+                }
+            }
+            return new States(keyTypes, keyColumns, hashes, copies, inOrder, bytesPerState);
+        }
+
         @Override
         public int rowCount() {
             return groups.length;

@@ -17,6 +17,7 @@ final class GroupTable {
     /** Each is made when it is first fed. */
     private final @Nullable Accumulator[] states;
     private int size;
+    private long countedBytes;
 
     GroupTable(GroupBy groupBy) {
         this(groupBy, 0);
@@ -61,11 +62,15 @@ final class GroupTable {
 
     /** For a task: what the table grows by counts as its memory. */
     void addInTask(GroupPiece piece) {
-        long before = sizeBytes();
-        Allowance.leaving(grown -> Math.max(0, grown - before), () -> {
+        countedBytes = Allowance.leaving(bytes -> Math.max(0, bytes - countedBytes), () -> {
             add(piece);
             return sizeBytes();
         });
+    }
+
+    /** The size after the last {@link #addInTask}. */
+    long countedBytes() {
+        return countedBytes;
     }
 
     /** Takes only the rows whose group is there, and returns the others. */

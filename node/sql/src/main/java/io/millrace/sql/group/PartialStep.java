@@ -1,22 +1,32 @@
 package io.millrace.sql.group;
 
+import io.millrace.values.allowance.Allowance;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Step 1: makes a {@link Partial} of one range. Owned by the thread of the range's task. */
+/** Step 1: makes pieces of the rows of some consecutive ranges. Owned by the thread of their task. */
 final class PartialStep {
     private static final int SAMPLE_ROWS = 1024;
-    /** The front table would take longer to merge a larger piece than the range took to make it. */
-    private static final int SMALL_BYTES_PER_ROW = 128;
+    /** A piece ends with the range that brings it to this size. */
+    private static final long FULL_BYTES = 4 << 20;
+    /** A group is looked up twice, and merged. That pays only for this many rows. */
+    private static final int ROWS_PER_GROUP = 4;
+    /** One thread merges into the front table. So that is for pieces that are this much smaller than their input. */
+    private static final int ROWS_PER_FRONT_GROUP = 16;
+    /** Larger states are dear to merge. */
+    private static final int LIGHT_STATE_BYTES = 128;
 
     private final GroupBy groupBy;
     private final Thresholds thresholds;
     private final boolean mergesStates;
+    private final List<Partial> made = new ArrayList<>();
+    /** The rows of the next piece are in one of these two. */
     private final List<GroupPiece.Rows> kept = new ArrayList<>();
     private @Nullable GroupTable table;
+    private long rowCount;
+    private long keptBytes;
 
     PartialStep(GroupBy groupBy, Thresholds thresholds) {
         this.groupBy = groupBy;
@@ -24,15 +34,20 @@ final class PartialStep {
         this.mergesStates = groupBy.mergesStates();
     }
 
-    /** Rows of few groups are aggregated while they are in the cache. For others the whole range decides. */
+    /** Rows of few groups are aggregated while they are in the cache. For others all rows of the piece decide. */
     void add(GroupPiece.Rows rows) {
-        if (table == null && kept.isEmpty() && mergesStates && startsWithFewGroups(rows, groupBy)) {
+        if (rows.rowCount() == 0) {
+            return;
+        }
+        if (rowCount == 0 && mergesStates && startsWithFewGroups(rows, groupBy)) {
             table = new GroupTable(groupBy);
         }
+        rowCount += rows.rowCount();
         if (table != null) {
             table.addInTask(rows);
-        } else if (rows.rowCount() > 0) {
+        } else {
             kept.add(rows);
+            keptBytes += rows.sizeBytes();
         }
     }
 
@@ -41,60 +56,71 @@ final class PartialStep {
             return true;
         }
         GroupPiece sample = piece.slice(0, Math.min(piece.rowCount(), SAMPLE_ROWS));
-        return shrinks(HashOrder.countDifferent(Partial.hashesOf(sample, groupBy)), sample.rowCount());
+        return HashOrder.countDifferent(Partial.hashesOf(sample, groupBy)) < sample.rowCount() / ROWS_PER_GROUP;
     }
 
-    private static boolean shrinks(int groupCount, int rowCount) {
-        return groupCount < rowCount / 2;
+    void endRange() {
+        if ((table == null ? keptBytes : table.sizeBytes()) >= FULL_BYTES) {
+            endPiece();
+        }
     }
 
-    /** Empty if the range has no rows. */
-    Optional<Partial> finish() {
-        if (table != null) {
-            return Optional.of(sent(table.toPiece(), groupBy, thresholds));
+    /** In the order of the rows. */
+    List<Partial> finish() {
+        endPiece();
+        return made;
+    }
+
+    private void endPiece() {
+        if (rowCount > 0) {
+            made.add(Allowance.leaving(Partial::sizeBytes, () -> table == null ? ofKept() : sent(table.toPiece())));
         }
-        if (kept.isEmpty()) {
-            return Optional.empty();
-        }
-        if (groupBy.keys().isEmpty()) {
-            return Optional.of(new Partial(GroupPiece.Rows.concat(kept), null));
-        }
-        int rowCount = kept.stream().mapToInt(GroupPiece::rowCount).sum();
-        if (mergesStates && rowCount <= thresholds.smallRows()) {
-            return Optional.of(new Partial(GroupPiece.Rows.concat(kept), null));
+        kept.clear();
+        table = null;
+        rowCount = 0;
+        keptBytes = 0;
+    }
+
+    private Partial ofKept() {
+        if (groupBy.keys().isEmpty() || (mergesStates && rowCount <= thresholds.smallRows())) {
+            return new Partial(GroupPiece.Rows.concat(kept), null);
         }
         long[] hashes = Partial.hashesOf(kept, groupBy);
         int groupCount = HashOrder.countDifferent(hashes);
-        if (mergesStates && shrinks(groupCount, rowCount)) {
+        if (mergesStates && groupCount < rowCount / ROWS_PER_GROUP) {
             GroupTable groups = new GroupTable(groupBy, groupCount);
             int from = 0;
             for (GroupPiece.Rows rows : kept) {
                 groups.addInTask(rows.withHashes(Arrays.copyOfRange(hashes, from, from + rows.rowCount())));
                 from += rows.rowCount();
             }
-            return Optional.of(sent(groups.toPiece(), groupBy, thresholds));
+            return sent(groups.toPiece());
         }
         HashOrder order = HashOrder.of(hashes, 0, thresholds.partitionBits());
-        return Optional
-                .of(new Partial(GroupPiece.Rows.sorted(kept, groupBy.keepsHashes() ? hashes : null, order),
-                        order.starts()));
+        return new Partial(GroupPiece.Rows.sorted(kept, groupBy.keepsHashes() ? hashes : null, order), order.starts());
     }
 
     /** The same step for a range that is one piece of states. */
-    static Partial of(GroupPiece piece, GroupBy groupBy, Thresholds thresholds) {
+    Partial of(GroupPiece.States piece) {
+        rowCount = piece.rowCount();
         if (!groupBy.keys().isEmpty()
-                && !shrinks(HashOrder.countDifferent(Partial.hashesOf(piece, groupBy)), piece.rowCount())) {
-            return sent(piece, groupBy, thresholds);
+                && HashOrder.countDifferent(Partial.hashesOf(piece, groupBy)) >= rowCount / ROWS_PER_GROUP) {
+            return sent(piece);
         }
         GroupTable groups = new GroupTable(groupBy);
         groups.addInTask(piece);
-        return sent(groups.toPiece(), groupBy, thresholds);
+        return sent(groups.toPiece());
     }
 
-    private static Partial sent(GroupPiece piece, GroupBy groupBy, Thresholds thresholds) {
-        boolean isSmall = piece.rowCount() <= thresholds.smallRows()
-                && piece.sizeBytes() <= (long) SMALL_BYTES_PER_ROW * thresholds.smallRows();
-        return isSmall || groupBy.keys().isEmpty() ? new Partial(piece, null)
-                : Partial.scattered(piece, Partial.hashesOf(piece, groupBy), 0, thresholds.partitionBits());
+    private Partial sent(GroupPiece.States piece) {
+        long smallRows = Math.max(thresholds.smallRows(), rowCount / ROWS_PER_FRONT_GROUP);
+        if (groupBy.keys().isEmpty()
+                || (piece.rowCount() <= smallRows && piece.sizeBytes() <= LIGHT_STATE_BYTES * smallRows)) {
+            return new Partial(piece, null);
+        }
+        HashOrder order = HashOrder.of(Partial.hashesOf(piece, groupBy), 0, thresholds.partitionBits());
+        GroupPiece.States sorted = piece.gather(order.rows(), piece.rowCount());
+        return new Partial(piece.bytesPerState() <= LIGHT_STATE_BYTES ? sorted.copyStates(groupBy) : sorted,
+                order.starts());
     }
 }

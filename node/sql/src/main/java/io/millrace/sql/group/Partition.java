@@ -120,7 +120,7 @@ final class Partition {
         List<Partition> rest = new ArrayList<>();
         Consumer<GroupPiece> take = piece -> {
             if (rest.isEmpty() && (groups.size() == 0 || usedBits + SPLIT_BITS > MAX_USED_BITS
-                    || groups.sizeBytes() <= mostBytes)) {
+                    || groups.countedBytes() <= mostBytes)) {
                 groups.addInTask(piece);
             } else {
                 split(groups.addKnown(piece), rest, file);

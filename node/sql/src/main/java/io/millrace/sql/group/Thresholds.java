@@ -18,7 +18,7 @@ record Thresholds(int partitionBits, int smallRows, int frontGroups, long frontB
     static Thresholds of(QueryContext context) {
         long set = context.settings().get(QuerySettings.GROUP_BY_TWO_LEVEL_THRESHOLD);
         int groups = set <= 0 ? Integer.MAX_VALUE : (int) Math.min(set, Integer.MAX_VALUE);
-        return new Thresholds(8, Math.min(4096, groups), groups, set == 0 ? Long.MAX_VALUE : 4 << 20, 32 << 20,
+        return new Thresholds(7, Math.min(4096, groups), groups, set == 0 ? Long.MAX_VALUE : 4 << 20, 32 << 20,
                 2 << 20);
     }
 
