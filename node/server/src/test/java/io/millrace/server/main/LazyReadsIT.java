@@ -209,6 +209,23 @@ class LazyReadsIT {
     }
 
     @Test
+    void longStringsAreNotReadForTheirLengths() throws Exception {
+        // The second granule is stored with a dictionary, and the second part is too small to bother.
+        node.run("""
+                CREATE TABLE pages ENGINE = MergeTree PARTITION BY k < 42000 ORDER BY k AS
+                SELECT k, if(intDiv(k, 8192) = 1, word, repeat(s, k % 5)) AS text FROM plain""");
+        node.run("CREATE TABLE plain_pages ENGINE = Memory AS SELECT * FROM pages");
+        String lengths = "SELECT sum(length(text) * k), countIf(empty(text)), countIf(notEmpty(text)), countIf('' = text),"
+                + " sum(arraySum(x -> x + length(text), [1, 2])) FROM $table WHERE text != '' OR k % 2";
+        String texts = "SELECT sum(length(text)), max(text) FROM $table WHERE text != ''";
+
+        for (String query : List.of(lengths, texts)) {
+            assertThat(answer(query, "pages")).doesNotContain("Exception").isEqualTo(answer(query, "plain_pages"));
+        }
+        assertThat(read("bytes", lengths.replace("$table", "pages"))).isEqualTo(45_000 * (8 + 4));
+    }
+
+    @Test
     void aGranuleWithoutASoughtIntegerIsNotDecoded() throws Exception {
         node.run(
                 "CREATE TABLE ids ENGINE = MergeTree ORDER BY () AS SELECT toUInt32(k * 7919 % 45001) AS id FROM parts");
