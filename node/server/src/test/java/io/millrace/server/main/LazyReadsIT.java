@@ -7,6 +7,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -104,6 +106,41 @@ class LazyReadsIT {
     }
 
     @Test
+    void readingInKeyOrderGivesThePlainSort() throws Exception {
+        node.run("""
+                CREATE TABLE overlapping ENGINE = MergeTree PARTITION BY k % 2 ORDER BY (low, n, word)
+                SETTINGS allow_nullable_key = 1 AS SELECT * FROM parts""");
+        Random random = new Random(SEED);
+        for (int round = 0; round < ROUNDS / 4; round++) {
+            String keys = Stream.of("low", "n", "word")
+                    .limit(1 + random.nextInt(3))
+                    .map(key -> key + any(random, List.of("", "", " DESC", " DESC", " NULLS FIRST")))
+                    .collect(Collectors.joining(", "));
+            String query = "SELECT count(), cityHash64(groupArray(k)) FROM (SELECT k FROM " + source(random)
+                    + " ORDER BY " + keys
+                    + any(random, List.of("", "", " LIMIT 7", " LIMIT 12000")) + ")";
+            // Without the table's bounds, but with its rows in the same order.
+            String plain = answer(query, "(SELECT * FROM overlapping LIMIT 99999)");
+            assertThat(answer(query, "overlapping")).as("seed %d: %s", SEED, query)
+                    .doesNotContain("Exception")
+                    .isEqualTo(plain);
+        }
+    }
+
+    @Test
+    void readingInKeyOrderStopsAtTheLimit() throws Exception {
+        String query = "SELECT s FROM parts WHERE few != 0 ORDER BY low DESC, k DESC LIMIT 10001";
+        String off = " SETTINGS optimize_read_in_order = 0";
+        assertThat(read("rows", query)).isLessThan(30_000);
+        assertThat(read("rows", query + off)).isEqualTo(45_000);
+        assertThat(read("rows", query.replace("10001", "1 FORMAT JSON"))).isLessThan(10_000);
+        assertThat(node.ask("EXPLAIN " + query)).contains("reads in order");
+        assertThat(node.ask("EXPLAIN " + query + off)).doesNotContain("reads in order");
+        assertThat(node.ask("EXPLAIN SELECT s FROM parts WHERE low = 'l1' ORDER BY k")).contains("reads in order");
+        assertThat(node.ask("EXPLAIN SELECT s FROM parts ORDER BY k")).doesNotContain("reads in order");
+    }
+
+    @Test
     void groupsGetTheSameRowsInTheSameOrder() throws Exception {
         Random random = new Random(SEED);
         for (int round = 0; round < ROUNDS; round++) {
@@ -198,6 +235,7 @@ class LazyReadsIT {
         assertThat(node.ask("SELECT * FROM parts ORDER BY k DESC LIMIT 1 FORMAT JSON")).contains("at_least\": 45000");
         assertThat(node.ask("SELECT * FROM parts WHERE k % 2 ORDER BY k DESC LIMIT 1 FORMAT JSON"))
                 .contains("at_least\": 22500");
+        assertThat(read("rows", "SELECT * FROM parts WHERE k % 2 ORDER BY k DESC LIMIT 1")).isLessThan(10_000);
     }
 
     @Test
