@@ -196,6 +196,8 @@ final class SkipIndexIT {
         assertThat(projectedAway("SELECT k FROM hashed WHERE intHash32(k) = intHash32(7)")).isEqualTo(GRANULE - 2048);
         assertThat(projectedAway("SELECT count() FROM hashed WHERE reverse(s) = '71'")).isEqualTo(GRANULE - 2048);
         assertThat(projectedAway("SELECT k FROM hashed WHERE intHash32(k) > 7")).isZero();
+        String last = "SELECT k FROM hashed WHERE k % 2 = 0 ORDER BY k DESC LIMIT 2 SETTINGS force_optimize_projection = 1";
+        assertThat(run(last).body()).as("it lacks the order of the table").isEqualTo("8190\n8188\n");
     }
 
     @Test
