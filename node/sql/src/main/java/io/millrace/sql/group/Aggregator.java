@@ -2,6 +2,7 @@ package io.millrace.sql.group;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.spill.Room;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.sql.table.Workers;
@@ -26,6 +27,7 @@ public final class Aggregator implements Workers.Results<GroupRows> {
     private final GroupBy groupBy;
     private final Thresholds thresholds;
     private final QueryContext context;
+    private final Room room;
     private Exchange exchange;
     private Workers.@Nullable Results<GroupRows> results;
     private boolean keepsStates;
@@ -38,7 +40,8 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         this.groupBy = groupBy;
         this.thresholds = thresholds;
         this.context = context;
-        this.exchange = new Exchange(groupBy, thresholds, context);
+        this.room = Room.open(Room.Use.GROUP_BY, context);
+        this.exchange = new Exchange(groupBy, thresholds, new RoomShare(room, 1), context);
     }
 
     /** To be said before the input is read, by one who will call {@link #finishAsStates}. */
@@ -105,14 +108,15 @@ public final class Aggregator implements Workers.Results<GroupRows> {
                 : LowerLevel.split(groupBy);
         GroupBy upper = levels.upper();
         exchange.close();
-        exchange = new Exchange(upper, thresholds, context);
+        int shareCount = levels.lower().size() + 1;
+        exchange = new Exchange(upper, thresholds, new RoomShare(room, shareCount), context);
         List<Route> routes = new ArrayList<>();
         try {
             for (LowerLevel count : levels.lower()) {
                 GroupBy lower = count.groupBy();
                 Function<Batch, GroupPiece.Rows> reader = lower.reader(0);
                 routes.add(new Route(batch -> count.counted(reader.apply(batch), batch), lower,
-                        new Exchange(lower, thresholds, context)));
+                        new Exchange(lower, thresholds, new RoomShare(room, shareCount), context)));
             }
             List<Route> all = new ArrayList<>(routes);
             if (levels.needsRows()) {
@@ -155,7 +159,7 @@ public final class Aggregator implements Workers.Results<GroupRows> {
 
     /** Steps 1 and 2. */
     private void send(Supplier<@Nullable Batches> ranges, List<Route> routes) {
-        Bundles bundles = new Bundles(ranges);
+        Bundles bundles = new Bundles(ranges, Math.max(1, thresholds.taskRanges() / routes.size()));
         try (Workers.Results<List<List<Partial>>> made = context.workers().inOrder(() -> {
             List<Batches> bundle = bundles.next();
             return bundle.isEmpty() ? null
@@ -171,21 +175,22 @@ public final class Aggregator implements Workers.Results<GroupRows> {
 
     /** The ranges of each task. The first are alone, to keep many threads busy. Later ones go together, since more rows shrink better. */
     private static final class Bundles {
-        private static final int MAX_RANGES = 4;
         private static final int GROWS_EVERY = 4;
 
         private final Supplier<@Nullable Batches> ranges;
+        private final int maxRanges;
         private long takenCount;
         private boolean isAtEnd;
 
-        Bundles(Supplier<@Nullable Batches> ranges) {
+        Bundles(Supplier<@Nullable Batches> ranges, int maxRanges) {
+            this.maxRanges = maxRanges;
             this.ranges = ranges;
         }
 
         /** Empty at the end. */
         List<Batches> next() {
             List<Batches> bundle = new ArrayList<>();
-            while (!isAtEnd && bundle.size() < Math.clamp(takenCount / GROWS_EVERY, 1, MAX_RANGES)) {
+            while (!isAtEnd && bundle.size() < Math.clamp(takenCount / GROWS_EVERY, 1, maxRanges)) {
                 Batches range = ranges.get();
                 if (range == null) {
                     isAtEnd = true;
@@ -262,5 +267,6 @@ public final class Aggregator implements Workers.Results<GroupRows> {
             results.close();
         }
         exchange.close();
+        room.close();
     }
 }

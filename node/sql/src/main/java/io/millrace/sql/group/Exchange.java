@@ -1,6 +1,5 @@
 package io.millrace.sql.group;
 
-import io.millrace.sql.spill.Room;
 import io.millrace.sql.spill.SpillFile;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.Workers;
@@ -26,7 +25,7 @@ final class Exchange implements AutoCloseable {
     private final GroupBy groupBy;
     private final Thresholds thresholds;
     private final QueryContext context;
-    private final Room room;
+    private final RoomShare room;
     private final List<Partition> partitions = new ArrayList<>();
     private final List<Partial> waiting = new ArrayList<>();
     private GroupTable front;
@@ -37,13 +36,13 @@ final class Exchange implements AutoCloseable {
     private @Nullable SpillFile file;
     private boolean hasSpilled;
 
-    Exchange(GroupBy groupBy, Thresholds thresholds, QueryContext context) {
+    Exchange(GroupBy groupBy, Thresholds thresholds, RoomShare room, QueryContext context) {
         this.groupBy = groupBy;
         this.thresholds = thresholds;
         this.context = context;
-        this.room = Room.open(Room.Use.GROUP_BY, context);
+        this.room = room;
         this.front = new GroupTable(groupBy);
-        this.absorbAtBytes = thresholds.absorbBytes();
+        absorbAfter(thresholds.absorbBytes());
     }
 
     void add(Partial partial) {
@@ -59,11 +58,11 @@ final class Exchange implements AutoCloseable {
             }
         }
         if (waitingBytes >= absorbAtBytes && !tryAbsorb()) {
-            absorbAtBytes = 2 * waitingBytes;
+            absorbAfter(waitingBytes);
         }
         context.allowance().nextBatch(); // what the front table asked for is held from here on
         if (!room.tryHold(sizeBytes())) {
-            if (waitingBytes > room.limitBytes() / SPILL_PART && !tryAbsorb()) {
+            if (waitingBytes > room.fairBytes() / SPILL_PART && !tryAbsorb()) {
                 spill();
             }
             room.hold(sizeBytes());
@@ -87,6 +86,12 @@ final class Exchange implements AutoCloseable {
         });
         room.hold(sizeBytes());
         return front.size();
+    }
+
+    /** A room that cannot spill fails instead of saying no, so the next attempt has to come before that. */
+    private void absorbAfter(long moreBytes) {
+        absorbAtBytes = waitingBytes
+                + (room.canSpill() ? moreBytes : Math.min(moreBytes, (room.fairBytes() - sizeBytes()) / TABLE_PART));
     }
 
     private long sizeBytes() {
@@ -130,13 +135,13 @@ final class Exchange implements AutoCloseable {
         long growth = probe.tableBytes() - before;
         tableBytes += growth;
         if (growth > inputBytes[probed] / 2 || (room.canSpill()
-                && tableBytes + growth * fed.size() > room.limitBytes() / TABLE_PART)) {
+                && tableBytes + growth * fed.size() > room.fairBytes() / TABLE_PART)) {
             return false;
         }
         context.workers().forEach(partitions.size(), p -> partitions.get(p).absorb(waiting));
         tableBytes = partitions.stream().mapToLong(Partition::tableBytes).sum();
         forgetWaiting();
-        absorbAtBytes = Math.max(thresholds.absorbBytes(), tableBytes);
+        absorbAfter(Math.max(thresholds.absorbBytes(), tableBytes));
         return true;
     }
 
@@ -182,7 +187,7 @@ final class Exchange implements AutoCloseable {
             spill(); // memory is short, and the operators above need some
         }
         room.hold(sizeBytes());
-        long mostBytes = hasSpilled ? Math.max(thresholds.leastTableBytes(), room.limitBytes() / TABLE_PART)
+        long mostBytes = hasSpilled ? Math.max(thresholds.leastTableBytes(), room.fairBytes() / TABLE_PART)
                 : Long.MAX_VALUE;
         return new FinalStep<>(partitions, waiting, mostBytes, this::file, context.workers(), ending, sizeBytes);
     }
@@ -193,7 +198,7 @@ final class Exchange implements AutoCloseable {
         front = new GroupTable(groupBy);
         partitions.clear();
         waiting.clear();
-        room.close();
+        room.hold(0);
         if (file != null) {
             file.close();
         }

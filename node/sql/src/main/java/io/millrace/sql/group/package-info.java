@@ -28,7 +28,7 @@
  *
  * <h2>Guarantees</h2>
  * <ul>
- * <li>Each group gets its rows and states in the order of the input. Which rows become one state depends on the data alone. So results,
+ * <li>Each group gets its rows and states in the order of the input. Which rows become one state depends on the data and on fixed limits alone. So results,
  * down to the last digit of a float, depend on neither threads nor spilling.
  * <li>The order of groups does not depend on threads. Only a table that outgrows its share in step 4 changes it.
  * <li>The states of one group must fit in memory.

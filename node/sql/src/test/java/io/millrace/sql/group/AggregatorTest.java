@@ -41,7 +41,7 @@ class AggregatorTest {
     private static final int SEED = 27;
     private static final int RANGE_ROWS = 40;
     /** Four partitions. Pieces are absorbed early, and a partition that was spilled is split again and again. */
-    private static final Thresholds TINY = new Thresholds(2, 6, 12, 1 << 20, 2000, 1);
+    private static final Thresholds TINY = new Thresholds(2, 6, 12, 1 << 20, 2000, 1, 2);
     /** Runs of few keys, of some, and of keys that hardly repeat, so that a group gets both rows and states. */
     private static final String ROWS = "WITH cityHash64(number, " + SEED + ") AS r, toUInt8(r % 23) AS x,"
             + " toUInt8(intDiv(r, 23) % 3) AS y SELECT intDiv(r, 999) % [3, 60, 10, 4][intDiv(number, 80) % 4 + 1], %s"
@@ -104,7 +104,7 @@ class AggregatorTest {
         Block block = Answers.blocks("SELECT number % 2000 FROM numbers(64000)", machine.context("")).getFirst();
         Batch rows = batchOf(block);
         GroupBy groupBy = new GroupBy(rows.layout().slots(), List.of());
-        Thresholds late = new Thresholds(2, 6, 12, 1 << 20, 1 << 30, 1);
+        Thresholds late = new Thresholds(2, 6, 12, 1 << 20, 1 << 30, 1, 1);
         try (Aggregator aggregator = new Aggregator(groupBy, late,
                 machine.context("max_bytes_before_external_group_by = 400000"))) {
             feed(aggregator, rows, 1000);

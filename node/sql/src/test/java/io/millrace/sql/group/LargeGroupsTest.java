@@ -68,6 +68,15 @@ class LargeGroupsTest {
     }
 
     @Test
+    void withoutFilesRowsOfKnownGroupsDoNotFillTheMemory() {
+        assertThat(rows("SELECT count(), min(c) FROM (SELECT toUInt64(number % 10000) AS k, count() AS c"
+                + " FROM numbers(1000000) GROUP BY k)",
+                "max_block_size = 10000, group_by_two_level_threshold = 10000, max_memory_usage = 6000000,"
+                        + " max_bytes_ratio_before_external_group_by = 0, max_threads = 1"))
+                .containsExactly("10000|100");
+    }
+
+    @Test
     void distinctEndsAtALimit() {
         assertThat(rows("SELECT DISTINCT intDiv(number, 2) FROM system.numbers WHERE number < 2000 LIMIT 1000",
                 PARTITIONS))
