@@ -222,6 +222,14 @@ class LazyReadsIT {
     }
 
     @Test
+    void onlyAFilterBelowASortLetsItPassOverAColumnOfTheKey() throws Exception {
+        assertThat(node.ask("EXPLAIN SELECT k FROM parts WHERE low = 'l1' ORDER BY k")).contains("reads in order");
+        assertThat(node.ask("EXPLAIN indexes = 1 SELECT k FROM (SELECT * FROM (SELECT * FROM parts ORDER BY k)"
+                + " WHERE arrayExists(x -> rand(x) >= 0, [k])) WHERE low = 'l1'")).contains("Min-Max (low)")
+                .doesNotContain("reads in order");
+    }
+
+    @Test
     void spareThreadsReadAhead() throws Exception {
         assumeTrue(Runtime.getRuntime().availableProcessors() > 1, "there is no spare core");
         String query = "SELECT cityHash64(groupArray(s)) FROM parts WHERE s LIKE '%7%'";

@@ -31,7 +31,8 @@ final class RandomQueries {
             "s LIKE '%1%'",
             "lower(s) NOT LIKE 's2%'", "l = 'l1'", "l NOT IN ('', 'l2')", "(a = 1 OR n < 3)", "length(s) > 2",
             "a != 0 AND intDiv(100, a) > 20", "length(s) > 1 AND toUInt32(substring(s, 2)) % 2 = 0",
-            "a IN (SELECT a FROM tiny WHERE l != 'l0')");
+            "a IN (SELECT a FROM tiny WHERE l != 'l0')",
+            "EXISTS (SELECT 1 FROM (SELECT a AS b, n AS m FROM tiny) WHERE b = a AND m > 0)");
     private static final List<String> AGGREGATES = List.of("count()", "count(n)", "sum(a)", "sum(w)", "sum(f)",
             "avg(a)",
             "avg(n)", "min(s)", "max(l)", "min(n)", "max(d)", "uniqExact(s)", "count(DISTINCT id)", "count(DISTINCT n)",
@@ -92,7 +93,8 @@ final class RandomQueries {
         String body = switch (random.nextInt(12)) {
             case 0 -> whole(outputs);
             case 6 -> someGroups(outputs);
-            case 7 -> "SELECT " + named(List.of("a", "id"), outputs) + " FROM " + table() + where();
+            case 7 -> "SELECT " + named(oneIn(2) ? List.of("a", "id") : List.of("id"), outputs) + " FROM " + table()
+                    + any(where(), " WHERE a = 1");
             case 8 -> "SELECT " + named(List.of("j.x.:Int64", "toString(j.y)", value()), outputs) + " FROM " + table()
                     + where();
             case 1, 2, 3 -> grouped(from, outputs);

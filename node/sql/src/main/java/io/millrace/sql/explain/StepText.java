@@ -54,7 +54,9 @@ record StepText(String name, String description, String memory, List<String> act
             case ArrayJoinNode node -> new StepText("ArrayJoin", node.keepEmpty() ? "LEFT" : "", STREAMS,
                     "Arrays: " + text.list(node.arrays()));
             case AggregateNode node ->
-                new StepText("Aggregating", "", "holds all groups", "Keys: " + text.list(node.keys()),
+                new StepText("Aggregating",
+                        node.enoughGroups() == Long.MAX_VALUE ? "" : "any " + node.enoughGroups() + " groups",
+                        "holds all groups", "Keys: " + text.list(node.keys()),
                         "Aggregates: " + text.list(node.calls().stream().map(AggregateCall::slot).toList()));
             case SortNode node when node.readsInOrder() -> new StepText("Sorting", "reads in order",
                     "holds a granule of each part", "Order: " + order(node.keys(), text));

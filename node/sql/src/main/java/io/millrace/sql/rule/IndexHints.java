@@ -11,11 +11,13 @@ import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.plan.SortNode;
 import io.millrace.sql.plan.UnionNode;
 import io.millrace.sql.table.ScanFilter;
+import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Tells scans what a filter above them asks for, so that they skip granules. The filter still has to be applied. */
@@ -53,13 +55,22 @@ record IndexHints(Rewrite rewrite) {
         if (!all.addAll(conditions.stream().flatMap(condition -> Parts.conjuncts(condition).stream()).toList())) {
             return node;
         }
-        Map<Integer, String> names = new HashMap<>();
-        for (int i = 0; i < node.layout().size(); i++) {
-            names.put(node.layout().slots().get(i).id(), request.columns().get(i));
-        }
         Bound condition = rewrite.expressions().and(List.copyOf(all));
-        return new ScanNode(node.table(), request.withFilter(new ScanFilter(condition, names),
-                RangePredicate.of(condition, names, rewrite.expressions(), rewrite.context().serverZone())),
+        return new ScanNode(node.table(),
+                request.withFilter(new ScanFilter(condition, names(node)), ranges(condition, node, rewrite)),
                 node.layout());
+    }
+
+    /** What a condition says about the ranges of a scan's columns. */
+    static Optional<ScanPredicate> ranges(Bound condition, ScanNode scan, Rewrite rewrite) {
+        return RangePredicate.of(condition, names(scan), rewrite.expressions(), rewrite.context().serverZone());
+    }
+
+    private static Map<Integer, String> names(ScanNode scan) {
+        Map<Integer, String> names = new HashMap<>();
+        for (int i = 0; i < scan.layout().size(); i++) {
+            names.put(scan.layout().slots().get(i).id(), scan.request().columns().get(i));
+        }
+        return names;
     }
 }

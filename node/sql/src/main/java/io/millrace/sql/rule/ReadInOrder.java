@@ -10,7 +10,9 @@ import io.millrace.sql.plan.SortNode;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.table.ScanPredicate;
 import java.util.List;
+import java.util.Optional;
 
 /** ORDER BY the first columns of a table's sorting key merges its parts instead of sorting them. */
 final class ReadInOrder implements Rule {
@@ -26,6 +28,7 @@ final class ReadInOrder implements Rule {
         }
         List<Bound> keys = sort.keys().stream().<Bound> map(OrderColumn::slot).toList();
         PlanNode below = sort.input();
+        PlanNode lowest = sort;
         while ((below instanceof FilterNode || below instanceof ProjectNode)
                 && below.expressions().stream().noneMatch(Bound::isVolatile)) {
             if (below instanceof ProjectNode project) {
@@ -35,31 +38,38 @@ final class ReadInOrder implements Rule {
                                 : key)
                         .toList();
             }
+            lowest = below;
             below = below.inputs().getFirst();
         }
-        return below instanceof ScanNode scan && !scan.request().isFinal() && isPrefix(keys, scan)
-                ? new SortNode(sort.input(), sort.keys(), sort.limit(), true)
-                : node;
+        return below instanceof ScanNode scan && !scan.request().isFinal()
+                && isPrefix(keys, scan, applied(lowest, scan, rewrite))
+                        ? new SortNode(sort.input(), sort.keys(), sort.limit(), true)
+                        : node;
+    }
+
+    /** What holds for all rows that are sorted. The scan's own predicate may come from a filter above the sort. */
+    private static Optional<ScanPredicate> applied(PlanNode aboveScan, ScanNode scan, Rewrite rewrite) {
+        return aboveScan instanceof FilterNode filter ? IndexHints.ranges(filter.condition(), scan, rewrite)
+                : Optional.empty();
     }
 
     /** Columns of the sorting key that the filter sets to one value may be left out. */
-    private static boolean isPrefix(List<Bound> keys, ScanNode scan) {
+    private static boolean isPrefix(List<Bound> keys, ScanNode scan, Optional<ScanPredicate> applied) {
         int matched = 0;
         for (Expression element : scan.table().definition().sortingKey()) {
             if (matched < keys.size() && keys.get(matched) instanceof Bound.Slot slot && element
                     .equals(Expression.Identifier
                             .of(scan.request().columns().get(scan.layout().positionOf(slot.id()))))) {
                 matched++;
-            } else if (!hasOneValue(element, scan)) {
+            } else if (!hasOneValue(element, applied)) {
                 break;
             }
         }
         return matched == keys.size();
     }
 
-    private static boolean hasOneValue(Expression element, ScanNode scan) {
-        return element instanceof Expression.Identifier column && scan.request()
-                .predicate()
+    private static boolean hasOneValue(Expression element, Optional<ScanPredicate> applied) {
+        return element instanceof Expression.Identifier column && applied
                 .flatMap(predicate -> predicate.requiredValues(column.joined()))
                 .filter(values -> values.rowCount() == 1)
                 .isPresent();

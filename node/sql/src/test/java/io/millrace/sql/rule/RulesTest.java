@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.execution.Answers;
 import io.millrace.sql.table.TestMachine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -43,6 +46,14 @@ class RulesTest {
     @Test
     void eachRuleHasASettingOfItsOwn() {
         assertThat(Rules.ALL.stream().map(rule -> rule.setting().name())).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void theManualListsEachRuleWithItsSetting() throws IOException {
+        String page = Files.readString(Path.of(System.getProperty("basedir", "."), "../../docs/sql/queries.md"));
+        assertThat(Rules.ALL).allSatisfy(rule -> assertThat(page.lines())
+                .as(rule.name())
+                .anyMatch(row -> row.startsWith("| `" + rule.name() + "`") && row.contains(rule.setting().name())));
     }
 
     @ParameterizedTest
