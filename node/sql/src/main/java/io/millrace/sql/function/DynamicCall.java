@@ -164,7 +164,7 @@ final class DynamicCall implements Kernel {
             if (bound == null && !answersNull) {
                 return Columns.defaults(type, count);
             }
-            int[] rows = groups.copyRows(group);
+            int[] rows = count == rowCount ? new int[0] : groups.copyRows(group);
             Column[] some = new Column[columns.length];
             Arrays.setAll(some, i -> i == place || count == rowCount ? columns[i] : columns[i].gather(rows, count));
             some[place] = bound == null ? Columns.defaults(NothingType.NULL, count) : groups.unpack(group);

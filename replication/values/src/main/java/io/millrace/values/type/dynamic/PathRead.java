@@ -140,8 +140,8 @@ public final class PathRead implements Conversion {
         int[] sources = PathValues.sources(byType, rowCount);
         int[] used = new int[byType.size()];
         return Packing.column(rowCount, (out, row) -> {
-            int source = sources[row];
-            if (source < used.length) {
+            int source = sources[row] - 1;
+            if (source >= 0) {
                 PathValues some = byType.get(source);
                 Packing.putSized(some.code(), 0, some.code().length, out);
                 writers.get(source).binary(some.values(), used[source]++, out);

@@ -2,10 +2,7 @@ package io.millrace.values.type.dynamic;
 
 import io.millrace.values.column.Column;
 import io.millrace.values.text.ParseFailure;
-import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -35,27 +32,15 @@ public record PathValues(byte[] code, DataType type, int[] rows, Column values) 
 
     /** A column in which each value stands at its row, and the other rows have the default. All values must be of {@code type}. */
     static Column spread(DataType type, List<PathValues> all, int rowCount) {
-        if (all.size() == 1 && all.getFirst().rows.length == rowCount) {
-            return all.getFirst().values;
-        }
-        List<Column> pieces = new ArrayList<>(List.of(Columns.defaults(type, 1)));
-        int[] places = new int[rowCount];
-        int place = 1;
-        for (PathValues some : all) {
-            pieces.add(some.values);
-            for (int row : some.rows) {
-                places[row] = place++;
-            }
-        }
-        return Columns.concat(type, pieces).gather(places, rowCount);
+        return Scatter.of(type.shape(), all.stream().map(some -> new Scatter.Piece(some.rows, 0, some.values)).toList(),
+                rowCount);
     }
 
-    /** For each row, the place in the list of the values that it has one of; the size of the list if it has none. */
+    /** For each row, which of the list has its value, counted from 1; 0 if none has. */
     static int[] sources(List<PathValues> all, int rowCount) {
         int[] sources = new int[rowCount];
-        Arrays.fill(sources, all.size());
-        for (int source = 0; source < all.size(); source++) {
-            for (int row : all.get(source).rows) {
+        for (int source = 1; source <= all.size(); source++) {
+            for (int row : all.get(source - 1).rows) {
                 sources[row] = source;
             }
         }

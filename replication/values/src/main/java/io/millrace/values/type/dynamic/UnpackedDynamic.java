@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class UnpackedDynamic {
     public static final DataType TYPE = new TupleType(
             List.of(new LowCardinalityType(StringType.STRING), NumberType.INT64, StringType.STRING), List.of());
+    /** Most paths leave two of the three elements empty. These are long enough for a granule. */
+    private static final int[] ZERO_INTS = new int[8193];
+    private static final long[] ZERO_LONGS = new long[ZERO_INTS.length];
 
     private UnpackedDynamic() {}
 
@@ -46,27 +49,33 @@ public final class UnpackedDynamic {
     static Column of(List<PathValues> byType, int rowCount) {
         List<PathValues> numbers = new ArrayList<>();
         List<PathValues> strings = new ArrayList<>();
-        int valueCount = 0;
         for (PathValues some : byType) {
             if (isNumber(some.type())) {
                 numbers.add(some.with(bits(some.values())));
             } else {
                 strings.add(some.type() == StringType.STRING ? some : some.with(packed(some)));
             }
-            valueCount += some.rows().length;
         }
-        StringColumn codes = Packing.column(byType.size() + (valueCount < rowCount ? 1 : 0), (out, source) -> {
-            if (source < byType.size()) {
-                out.put(byType.get(source).code());
-            }
-        });
-        int[] sources = codes.rowCount() == 1 ? new int[rowCount] : PathValues.sources(byType, rowCount);
-        return new TupleColumn(List.of(new DictionaryColumn(codes, false, sources, 0, rowCount),
-                numbers.isEmpty() ? new LongColumn(new long[rowCount], 0, rowCount)
+        boolean hasZeros = rowCount < ZERO_INTS.length;
+        return new TupleColumn(List.of(codes(byType, rowCount),
+                numbers.isEmpty() && hasZeros ? new LongColumn(ZERO_LONGS, 0, rowCount)
                         : PathValues.spread(NumberType.INT64, numbers, rowCount),
-                strings.isEmpty() ? new StringColumn(new byte[0], new int[rowCount + 1], 0, rowCount)
+                strings.isEmpty() && hasZeros ? new StringColumn(new byte[0], ZERO_INTS, 0, rowCount)
                         : PathValues.spread(StringType.STRING, strings, rowCount)),
                 rowCount);
+    }
+
+    /** If all rows have one type, or all are NULL, the dictionary has only that entry. */
+    private static Column codes(List<PathValues> byType, int rowCount) {
+        int nullCount = byType.size() == 1 && byType.getFirst().rows().length == rowCount ? 0 : 1;
+        StringColumn entries = Packing.column(nullCount + byType.size(), (out, entry) -> {
+            if (entry >= nullCount) {
+                out.put(byType.get(entry - nullCount).code());
+            }
+        });
+        int[] codes = entries.rowCount() > 1 ? PathValues.sources(byType, rowCount)
+                : rowCount < ZERO_INTS.length ? ZERO_INTS : new int[rowCount];
+        return new DictionaryColumn(entries, false, codes, 0, rowCount);
     }
 
     private static boolean isNumber(DataType type) {
@@ -90,7 +99,7 @@ public final class UnpackedDynamic {
         return Packing.column(some.rows().length, (out, row) -> writer.binary(some.values(), row, out));
     }
 
-    static DictionaryColumn codes(TupleColumn column) {
+    static DictionaryColumn codesOf(TupleColumn column) {
         return (DictionaryColumn) column.elements().getFirst();
     }
 
