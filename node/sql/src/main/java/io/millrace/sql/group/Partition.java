@@ -43,12 +43,9 @@ final class Partition {
         return table == null ? 0 : table.sizeBytes();
     }
 
-    /** About the size of its input that is not yet in the table. */
+    /** About the size of its slices that are not yet in the table. */
     long inputBytes(List<Partial> waiting) {
         long bytes = 0;
-        for (SpilledPiece rows : spilled) {
-            bytes += rows.extent().memoryBytes();
-        }
         for (Partial partial : untaken(waiting)) {
             bytes += partial.piece().sizeBytes() * partial.rowCount(number) / partial.piece().rowCount();
         }
@@ -59,7 +56,7 @@ final class Partition {
         return waiting.subList(takenCount, waiting.size());
     }
 
-    private Iterable<GroupPiece> slices(List<Partial> waiting) {
+    private List<GroupPiece> slices(List<Partial> waiting) {
         List<GroupPiece> slices = new ArrayList<>();
         for (Partial partial : untaken(waiting)) {
             if (partial.rowCount(number) > 0) {
@@ -117,25 +114,48 @@ final class Partition {
     Finished finish(List<Partial> waiting, int expectedGroups, long mostBytes, Supplier<SpillFile> file) {
         GroupTable groups = table != null ? table : new GroupTable(groupBy, expectedGroups);
         table = null;
-        List<Partition> rest = new ArrayList<>();
+        Overflow overflow = new Overflow(file);
         Consumer<GroupPiece> take = piece -> {
-            if (rest.isEmpty() && (groups.size() == 0 || usedBits + SPLIT_BITS > MAX_USED_BITS
-                    || groups.countedBytes() <= mostBytes)) {
+            if (groups.size() == 0 || usedBits + SPLIT_BITS > MAX_USED_BITS || groups.countedBytes() <= mostBytes) {
                 groups.addInTask(piece);
             } else {
-                split(groups.addKnown(piece), rest, file);
+                overflow.add(groups.addKnown(piece));
             }
         };
         spilled.forEach(rows -> take.accept(rows.read()));
         slices(waiting).forEach(take);
-        return new Finished(groups, rest);
+        overflow.flush();
+        return new Finished(groups, overflow.parts);
     }
 
-    private void split(GroupPiece piece, List<Partition> rest, Supplier<SpillFile> file) {
-        while (rest.size() < 1 << SPLIT_BITS) {
-            rest.add(new Partition(groupBy, rest.size(), usedBits + SPLIT_BITS));
+    /** Splits rows into smaller partitions on disk. It collects some first, lest the extents get shorter with every split. */
+    private final class Overflow {
+        private final Supplier<SpillFile> file;
+        private final List<Partition> parts = new ArrayList<>();
+        private final List<Partial> collected = new ArrayList<>();
+        private long collectedBytes;
+
+        Overflow(Supplier<SpillFile> file) {
+            this.file = file;
         }
-        List<Partial> parts = List.of(Partial.scattered(piece, Partial.hashesOf(piece, groupBy), usedBits, SPLIT_BITS));
-        rest.forEach(part -> part.spill(parts, file.get()));
+
+        void add(GroupPiece piece) {
+            if (piece.rowCount() > 0) {
+                collected.add(Partial.scattered(piece, Partial.hashesOf(piece, groupBy), usedBits, SPLIT_BITS));
+                collectedBytes += piece.sizeBytes();
+            }
+            if (collectedBytes >= EXTENT_BYTES) {
+                flush();
+            }
+        }
+
+        void flush() {
+            while (!collected.isEmpty() && parts.size() < 1 << SPLIT_BITS) {
+                parts.add(new Partition(groupBy, parts.size(), usedBits + SPLIT_BITS));
+            }
+            parts.forEach(part -> part.spill(collected, file.get()));
+            collected.clear();
+            collectedBytes = 0;
+        }
     }
 }

@@ -9,7 +9,8 @@
  * <h2>Steps</h2>
  * An input of one range goes straight into one table. Otherwise:
  * <ol>
- * <li>A task makes a piece of each range, or of a few together. It aggregates the rows if their hashes show that they fall into few groups, and else keeps them as they are. It sorts a large piece by partition.
+ * <li>A task makes a piece of each range, or of a few together. It aggregates the rows if their hashes show that they fall into few groups,
+ * and else keeps them as they are. It sorts a large piece by partition.
  * <li>The query's thread takes the pieces in the order of the ranges. It merges small ones into the <i>front table</i>, which is all that
  * a query of few groups needs. Large ones <i>wait</i>, and so does the front table, as a piece, when it is large or a large piece follows.
  * <li>When many pieces wait, one partition tries whether a table of them is much smaller. If so, all partitions <i>absorb</i> their slices
@@ -28,8 +29,8 @@
  *
  * <h2>Guarantees</h2>
  * <ul>
- * <li>Each group gets its rows and states in the order of the input. Which rows become one state depends on the data and on fixed limits alone. So results,
- * down to the last digit of a float, depend on neither threads nor spilling.
+ * <li>Each group gets its rows and states in the order of the input. Which rows become one state depends on the data and on fixed limits
+ * alone. So results, down to the last digit of a float, depend on neither threads nor spilling.
  * <li>The order of groups does not depend on threads. Only a table that outgrows its share in step 4 changes it.
  * <li>The states of one group must fit in memory.
  * </ul>
