@@ -4,6 +4,11 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.group.DistinctRows;
 import io.millrace.sql.plan.LimitByNode;
 import io.millrace.sql.table.SizeLimit;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.type.LowCardinalityType;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +19,7 @@ final class DistinctOperator implements Operator {
 
     private DistinctOperator(LimitByNode node, Run run) {
         // Another operator is pulled a batch at a time: it may never give the next one, and a LIMIT above may not need that.
-        RowRanges input = RowRanges.open(node.input(), new RowRanges.Cut(AggregateInput.rangeRows(run), 1, false), run);
+        RowRanges input = RowRanges.open(node.input(), new RowRanges.Cut(AggregateInput.rangeRows(run), 1, true), run);
         this.ranges = input;
         this.rows = new DistinctRows(node.keys(), () -> AggregateInput.nextOf(input), run.context());
     }
@@ -29,7 +34,19 @@ final class DistinctOperator implements Operator {
 
     @Override
     public @Nullable Batch next() {
-        return rows.next();
+        Batch batch = rows.next();
+        if (batch == null) {
+            return null;
+        }
+        // Strings were compared as codes. Only those that remain are spelled out.
+        List<Column> columns = new ArrayList<>(batch.columns());
+        for (int c = 0; c < columns.size(); c++) {
+            if (columns.get(c) instanceof DictionaryColumn codes
+                    && !(batch.layout().slots().get(c).type() instanceof LowCardinalityType)) {
+                columns.set(c, codes.copyFlat());
+            }
+        }
+        return new Batch(batch.layout(), columns, batch.rowCount());
     }
 
     @Override
