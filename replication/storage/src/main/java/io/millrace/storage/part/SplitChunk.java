@@ -77,8 +77,8 @@ final class SplitChunk implements PathSource {
         if (objects.rowCount() < MIN_ROWS) {
             return false;
         }
-        SplitObjects split = PathSplitter.split(type, objects);
-        if (split.paths().isEmpty() || split.paths().size() >= MAX_STREAMS) {
+        SplitObjects split = PathSplitter.split(type, objects).orElse(null);
+        if (split == null || split.paths().size() >= MAX_STREAMS) {
             return false;
         }
         ByteWriter out = scratch.chunk();

@@ -3,6 +3,7 @@ package io.millrace.values.type.dynamic;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.CastContext;
 import io.millrace.values.type.ColumnShapes;
@@ -99,7 +100,9 @@ public final class PathRead implements Conversion {
         return (source, mayBeCoded) -> {
             List<PathValues> all = source.valuesOf(path);
             if (all == null) {
-                return ofObjects.apply(new PathColumns(source.rest()));
+                StringColumn rest = (StringColumn) source.rest();
+                boolean isEmpty = rest.rowCount() == 0 || rest.startAt(0) == rest.endAt(rest.rowCount() - 1);
+                return isEmpty ? ofSplit.of(List.of(), rest.rowCount()) : ofObjects.apply(new PathColumns(rest));
             }
             List<PathValues> wanted = all.stream().filter(some -> isWanted.test(some.type())).toList();
             if (mayBeCoded && wanted.size() == 1 && isCoded(wanted.getFirst())) {

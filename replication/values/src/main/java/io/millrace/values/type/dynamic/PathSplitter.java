@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +46,11 @@ public final class PathSplitter {
         this.none = new Path(bytes, 0, 0);
     }
 
-    /** At most {@link JsonType#maxPaths} dynamic paths are taken out, and none that has more types than {@link JsonType#dynamic} allows. */
-    public static SplitObjects split(JsonType type, Column objects) {
+    /**
+     * Takes at most {@link JsonType#maxPaths} dynamic paths, and none that has more types than {@link JsonType#dynamic} allows. Empty if
+     * there is no path to take.
+     */
+    public static Optional<SplitObjects> split(JsonType type, Column objects) {
         PathSplitter splitter = new PathSplitter(type, objects);
         return splitter.takeOut(splitter.choose());
     }
@@ -104,14 +108,17 @@ public final class PathSplitter {
         return found;
     }
 
-    private SplitObjects takeOut(List<Path> chosen) {
+    private Optional<SplitObjects> takeOut(List<Path> chosen) {
+        if (chosen.isEmpty()) {
+            return Optional.empty();
+        }
         chosen.forEach(Path::open);
         StringColumn rest = Packing.column(objects.rowCount(), this::splitRow);
         List<Path> fitting = chosen.stream().filter(path -> path.isOpen).toList();
         if (fitting.size() < chosen.size()) {
             return takeOut(fitting); // only once: the others have as many types as before
         }
-        return new SplitObjects(type, chosen.stream().map(Path::build).toList(), rest);
+        return Optional.of(new SplitObjects(type, chosen.stream().map(Path::build).toList(), rest));
     }
 
     private void splitRow(ByteSink rest, int row) {
