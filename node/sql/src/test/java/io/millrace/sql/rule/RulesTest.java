@@ -50,7 +50,7 @@ class RulesTest {
 
     @Test
     void theManualListsEachRuleWithItsSetting() throws IOException {
-        String page = Files.readString(Path.of(System.getProperty("basedir", "."), "../../docs/sql/queries.md"));
+        String page = Files.readString(Path.of(System.getProperty("basedir", "."), "../../docs/sql/speed.md"));
         assertThat(Rules.ALL).allSatisfy(rule -> assertThat(page.lines())
                 .as(rule.name())
                 .anyMatch(row -> row.startsWith("| `" + rule.name() + "`") && row.contains(rule.setting().name())));
