@@ -48,6 +48,8 @@ class UpgradeIT {
             "CREATE TABLE bitmaps (a AggregateFunction(groupBitmap, UInt32)) ENGINE = AggregatingMergeTree ORDER BY ()",
             "CREATE TABLE latest (a AggregateFunction(sumArgMax, UInt8, UInt8)) ENGINE = AggregatingMergeTree ORDER BY ()",
             "CREATE DICTIONARY direct (sequence UInt64, body String) PRIMARY KEY sequence SOURCE(CLICKHOUSE(TABLE 'stored')) LAYOUT(DIRECT())",
+            "CREATE TABLE projected (a UInt8, b UInt8, PROJECTION by_b (SELECT * ORDER BY b)) ENGINE = MergeTree ORDER BY a",
+            "ALTER TABLE stored ADD PROJECTION counts (SELECT partition, count() GROUP BY partition)",
             "CREATE VIEW correlated AS SELECT number FROM numbers(3) WHERE EXISTS (SELECT 1 FROM stored WHERE sequence = number)");
     /** So many that the upgraded node is the executor of some. */
     private static final int OLD_PARTITIONS = 12;
@@ -248,11 +250,18 @@ class UpgradeIT {
             }
             makeTables("upgraded");
             awaitFeatures();
+            // Now the paths of its JSON column are stored apart.
+            run(cluster.nodes().getFirst(), "OPTIMIZE TABLE typed FINAL");
+            IdenticalReplicas.check(cluster.nodes(), "default", "typed");
+            awaitFeatures();
             awaitOldPartsMerged();
             send(producer, book, 1);
             producer.check();
         }
         compare(book);
+        run(cluster.nodes().getFirst(), "ALTER TABLE stored MATERIALIZE PROJECTION counts SETTINGS mutations_sync = 2");
+        awaitRows("SELECT count() FROM stored WHERE partition >= 0 SETTINGS force_optimize_projection = 1",
+                List.of(List.of(Long.toString(MESSAGES))));
     }
 
     private void compare(ProducerRecordBook book) throws Exception {
