@@ -32,7 +32,13 @@ final class Training implements AutoCloseable {
             "SELECT * FROM github WHERE number = 77 ORDER BY created_at DESC LIMIT 10",
             "SELECT Action, count(), uniq(UserID) FROM sample GROUP BY Action",
             "SELECT count() FROM sample WHERE duration = 300",
-            "SELECT toStartOfHour(EventDate) AS t, avg(duration), median(duration) FROM sample WHERE duration > 4000 GROUP BY t");
+            "SELECT toStartOfHour(EventDate) AS t, avg(duration), median(duration) FROM sample WHERE duration > 4000 GROUP BY t",
+            "SELECT count(), sum(duration), avg(UserID), min(EventDate), max(duration) FROM sample WHERE duration != 0",
+            "SELECT UserID, duration, count() AS c FROM sample GROUP BY ALL ORDER BY c DESC LIMIT 10",
+            "SELECT repo_name, uniqExact(actor_login) AS u FROM github GROUP BY repo_name ORDER BY u DESC LIMIT 10",
+            "SELECT title, count() AS c, min(path) FROM github WHERE title != '' GROUP BY title ORDER BY c DESC LIMIT 10",
+            "SELECT extract(path, '[.]([a-z]+)$') AS kind, avg(length(title)) FROM github GROUP BY kind",
+            "SELECT title FROM github WHERE event_type IN ('IssuesEvent', 'PullRequestEvent') ORDER BY title LIMIT 10");
     private static final int QUERY_ROUNDS = 3;
 
     private final LocalCluster cluster;
