@@ -76,7 +76,7 @@ record ClickBenchFiles(String create, List<String> queries) {
         };
     }
 
-    /** The query with all ties broken, and with averages of floats, since ClickHouse lets the sum of an integer average overflow. */
+    /** The query with all ties broken, and with averages of remainders, since ClickHouse lets the sum of an average overflow. */
     static String settled(String sql, int columnCount) {
         String positions = IntStream.rangeClosed(1, columnCount)
                 .mapToObj(Integer::toString)
@@ -84,6 +84,6 @@ record ClickBenchFiles(String create, List<String> queries) {
         int end = sql.contains(" LIMIT ") ? sql.lastIndexOf(" LIMIT ") : sql.length();
         return (sql.substring(0, end) + (sql.contains(" ORDER BY ") ? ", " : " ORDER BY ") + positions
                 + sql.substring(end))
-                .replaceAll("AVG\\((\\w+)\\)", "AVG(toFloat64($1))");
+                .replaceAll("AVG\\((\\w+)\\)", "AVG($1 % 1000003)");
     }
 }

@@ -31,6 +31,6 @@ final class ClickBenchFilesTest {
         assertThat(ClickBenchFiles.settled("SELECT a FROM t LIMIT 3", 1))
                 .isEqualTo("SELECT a FROM t ORDER BY 1 LIMIT 3");
         assertThat(ClickBenchFiles.settled("SELECT AVG(a) FROM t", 1))
-                .isEqualTo("SELECT AVG(toFloat64(a)) FROM t ORDER BY 1");
+                .isEqualTo("SELECT AVG(a % 1000003) FROM t ORDER BY 1");
     }
 }
