@@ -4,6 +4,7 @@ import io.millrace.sql.aggregate.quantile.ValuePages.Page;
 import io.millrace.sql.aggregate.state.StateInput;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.text.ByteSink;
+import java.nio.LongBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,10 +12,15 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** All values of one group. Many narrow ones are kept in pages, because one array that doubles needs up to three times their size. */
+/**
+ * All values of one group. Many narrow ones are kept in pages, because one array that doubles needs up to three times their size. A page
+ * never changes, so a merge shares it.
+ */
 sealed class KeptValues permits Reservoir {
     private static final long[] NO_WORDS = {};
     private static final int PAGE_WORDS = 1 << 18;
+    /** So many values at once become a page of their own. */
+    private static final int LEAST_PAGE_WORDS = 1 << 12;
 
     /** Numbers, and where among them the one of a rank is. */
     record Ranked(long[] words, IntUnaryOperator placeOf) {}
@@ -48,6 +54,12 @@ sealed class KeptValues permits Reservoir {
     /** Takes the numbers {@code [from, endExclusive)} of {@code source}. */
     void addAll(long[] source, int from, int endExclusive) {
         int size = numbers.wordCount();
+        if (size == 1 && endExclusive - from >= LEAST_PAGE_WORDS) {
+            addPage(new Page(
+                    Arrays.copyOfRange(source, from, from + Allowance.arrayLength(endExclusive - from, Long.BYTES)),
+                    endExclusive - from));
+            return;
+        }
         makeRoom(endExclusive - from);
         System.arraycopy(source, from * size, words, count * size, (endExclusive - from) * size);
         count += endExclusive - from;
@@ -65,12 +77,29 @@ sealed class KeptValues permits Reservoir {
         int pageWords = Math.max(PAGE_WORDS, more);
         Allowance.arrayLength((long) totalCount() + pageWords, 0); // ranks are ints
         long[] next = new long[Allowance.arrayLength(pageWords, Long.BYTES)];
-        fullPages = fullPages.isEmpty() ? new ArrayList<>() : fullPages;
-        fullPages.add(new Page(words, count));
-        pagedCount += count;
-        pagedWords += words.length;
+        endPage();
         words = next;
+    }
+
+    private void addPage(Page page) {
+        Allowance.arrayLength((long) totalCount() + page.count(), 0); // ranks are ints
+        endPage();
+        append(page);
+    }
+
+    private void endPage() {
+        if (count > 0) {
+            append(new Page(words, count));
+        }
+        words = NO_WORDS;
         count = 0;
+    }
+
+    private void append(Page page) {
+        fullPages = fullPages.isEmpty() ? new ArrayList<>() : fullPages;
+        fullPages.add(page);
+        pagedCount += page.count();
+        pagedWords += page.values().length;
     }
 
     final void set(int at, long[] source, int index) {
@@ -83,9 +112,7 @@ sealed class KeptValues permits Reservoir {
     }
 
     void merge(KeptValues other) {
-        for (Page page : other.fullPages) {
-            addAll(page.values(), 0, page.count());
-        }
+        other.fullPages.forEach(this::addPage);
         addAll(other.words, 0, other.count);
     }
 
@@ -125,8 +152,14 @@ sealed class KeptValues permits Reservoir {
             numbers.arrange(words, count, ranks);
             return new Ranked(words, IntUnaryOperator.identity());
         }
-        int[] ascending = IntStream.of(ranks).sorted().distinct().toArray();
         List<Page> all = Stream.concat(fullPages.stream(), Stream.of(new Page(words, count))).toList();
+        if (totalCount() < PAGE_WORDS / 2) {
+            LongBuffer copy = LongBuffer.allocate(totalCount());
+            all.forEach(page -> copy.put(page.values(), 0, page.count()));
+            numbers.arrange(copy.array(), totalCount(), ranks);
+            return new Ranked(copy.array(), IntUnaryOperator.identity());
+        }
+        int[] ascending = IntStream.of(ranks).sorted().distinct().toArray();
         return new Ranked(new ValuePages(all, totalCount()).valuesAt(ascending),
                 rank -> Arrays.binarySearch(ascending, rank));
     }
