@@ -17,7 +17,8 @@ record LocalLayout(Path directory, Path java, String classPath) {
             "-XX:Tier4InvocationThreshold=50000", "-XX:Tier4MinInvocationThreshold=6000",
             "-XX:Tier4CompileThreshold=150000", "-XX:Tier4BackEdgeThreshold=400000",
             "-XX:+UseCountedLoopSafepoints", "-XX:LoopStripMiningIter=1000");
-    private static final long SERIAL_GC_MAX_HEAP_MB = 8192;
+    private static final long SERIAL_GC_MAX_HEAP_MB = 1024;
+    private static final long PARALLEL_GC_MAX_HEAP_MB = 8192;
 
     Path data(String name) {
         return directory.resolve(name);
@@ -52,7 +53,9 @@ record LocalLayout(Path directory, Path java, String classPath) {
                 });
             }
         }
-        command.add(heapMb <= SERIAL_GC_MAX_HEAP_MB ? "-XX:+UseSerialGC" : "-XX:+UseG1GC");
+        command.addAll(heapMb <= SERIAL_GC_MAX_HEAP_MB ? List.of("-XX:+UseSerialGC")
+                : heapMb <= PARALLEL_GC_MAX_HEAP_MB ? List.of("-XX:+UseParallelGC", "-XX:MaxNewSize=384m")
+                        : List.of("-XX:+UseG1GC"));
         command.add("-Xss8m");
         command.add("-Djava.awt.headless=true");
         command.add("--enable-native-access=ALL-UNNAMED");

@@ -59,7 +59,7 @@ class LocalLayoutTest {
                 .matcher(ofServers)
                 .results()
                 .map(MatchResult::group)
-                .filter(option -> !option.equals("-XX:+UseG1GC")) // for large heaps
+                .filter(option -> !option.matches(".*(G1GC|ParallelGC|MaxNewSize).*")) // for larger heaps
                 .toList();
         assertThat(expected).contains("-XX:+UseSerialGC", "-XX:+UseTransparentHugePages").hasSizeGreaterThan(6);
         // Without it a statement's loop over a large array stops the whole JVM for as long as it takes.
@@ -77,6 +77,7 @@ class LocalLayoutTest {
         assertThat(layout.command(512, List.of("-Da=b"), "Main", List.of("server")))
                 .contains("-Xmx512m", "-XX:+UseSerialGC", "-Da=b")
                 .endsWith("-cp", "x.jar", "io.millrace.deploy.local.Supervised", "Main", "server");
+        assertThat(layout.command(4096, List.of(), "Main", List.of())).contains("-XX:+UseParallelGC");
         assertThat(layout.command(16384, List.of(), "Main", List.of())).contains("-XX:+UseG1GC");
     }
 }
