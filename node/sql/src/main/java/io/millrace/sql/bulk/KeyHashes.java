@@ -34,6 +34,20 @@ public final class KeyHashes {
         return hashes;
     }
 
+    /** About how many different hashes there are: never more, and seldom an eighth fewer. */
+    public static int countDifferent(long[] hashes) {
+        long[] seen = new long[Math.max(1, Integer.highestOneBit(hashes.length) / 8)];
+        int mask = seen.length - 1;
+        for (long hash : hashes) {
+            seen[(int) (hash >>> 6) & mask] |= 1L << hash;
+        }
+        int count = 0;
+        for (long word : seen) {
+            count += Long.bitCount(word);
+        }
+        return count;
+    }
+
     /** Writes a word for each row: the bits of a number, or the hash of other values. */
     private static void read(boolean isNumber, Column column, int rowCount, long[] out) {
         if (column instanceof ConstColumn c) {

@@ -163,7 +163,7 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         try (Workers.Results<List<List<Partial>>> made = context.workers().inOrder(() -> {
             List<Batches> bundle = bundles.next();
             return bundle.isEmpty() ? null
-                    : new RepeatableTask<>(() -> partials(bundle, routes), bundle.size() * RANGE_BYTES / 4);
+                    : Workers.PureTask.of(bundle.size() * RANGE_BYTES / 4, () -> partials(bundle, routes));
         }, partials -> partials.stream().flatMap(List::stream).mapToLong(Partial::sizeBytes).sum())) {
             for (List<List<Partial>> partials = made.next(); partials != null; partials = made.next()) {
                 for (int i = 0; i < routes.size(); i++) {
@@ -227,7 +227,7 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         try (Workers.Results<Partial> made = context.workers().inOrder(() -> {
             Supplier<GroupPiece.States> piece = each.hasNext() ? each.next() : null;
             return piece == null ? null
-                    : new RepeatableTask<>(() -> new PartialStep(groupBy, thresholds).of(piece.get()), 0);
+                    : Workers.PureTask.of(0, () -> new PartialStep(groupBy, thresholds).of(piece.get()));
         }, Partial::sizeBytes)) {
             for (Partial partial = made.next(); partial != null; partial = made.next()) {
                 exchange.add(partial);

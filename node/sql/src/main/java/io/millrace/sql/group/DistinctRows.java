@@ -1,5 +1,6 @@
 package io.millrace.sql.group;
 
+import io.millrace.sql.bulk.Buckets;
 import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
@@ -149,9 +150,9 @@ public final class DistinctRows implements AutoCloseable {
     private void partitionSeen() {
         KeyIndex all = seen.removeFirst();
         Column[] keys = all.keys();
-        HashOrder order = HashOrder.of(all.hashes(), 0, PARTITION_BITS);
+        Buckets order = Buckets.byBits(all.hashes(), 0, PARTITION_BITS);
         seen.addAll(each(1 << PARTITION_BITS, p -> {
-            int[] rows = Arrays.copyOfRange(order.rows(), order.starts()[p], order.starts()[p + 1]);
+            int[] rows = order.copyRows(p);
             KeyIndex index = new KeyIndex(byKeys.keyTypes());
             index.add(Stream.of(keys).map(key -> key.gather(rows, rows.length)).toArray(Column[]::new), rows.length);
             return index;
@@ -161,7 +162,7 @@ public final class DistinctRows implements AutoCloseable {
     /** The rows of one range. Each partition marks those of its rows that are new. */
     private final class Sieve {
         private final List<Batch> batches;
-        private final HashOrder order;
+        private final Buckets order;
         private final GroupPiece keys;
         /** In the order of {@link #keys}, so that threads do not write side by side. */
         private final boolean[] isNew;
@@ -170,16 +171,16 @@ public final class DistinctRows implements AutoCloseable {
             List<GroupPiece.Rows> parts = batches.stream().map(byKeys.reader(0)).toList();
             long[] hashes = Partial.hashesOf(parts, byKeys);
             this.batches = batches;
-            this.order = HashOrder.of(hashes, 0, PARTITION_BITS);
+            this.order = Buckets.byBits(hashes, 0, PARTITION_BITS);
             this.keys = GroupPiece.Rows.sorted(parts, byKeys.keepsHashes() ? hashes : null, order);
             this.isNew = new boolean[hashes.length];
         }
 
         void mark(int partition) {
             KeyIndex index = seen.get(partition);
-            int from = order.starts()[partition];
+            int from = order.start(partition);
             int next = index.size();
-            int[] numbers = keys.slice(from, order.starts()[partition + 1]).addKeysTo(index);
+            int[] numbers = keys.slice(from, order.start(partition + 1)).addKeysTo(index);
             for (int i = 0; next < index.size(); i++) {
                 if (numbers[i] == next) {
                     isNew[from + i] = true;

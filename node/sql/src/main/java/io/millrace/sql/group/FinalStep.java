@@ -52,7 +52,7 @@ final class FinalStep<T> implements Workers.Results<T> {
             return new Outcome<>(table.size() == 0 ? Optional.empty() : Optional.of(ending.apply(table)),
                     finished.rest().isEmpty() ? table.size() : 0, finished.rest());
         };
-        return partition.hasTable() ? work : new RepeatableTask<>(work, 0);
+        return partition.hasTable() ? work : Workers.PureTask.of(0, work);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.sql.group;
 
+import io.millrace.sql.bulk.Buckets;
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.values.column.Column;
@@ -70,7 +71,7 @@ sealed interface GroupPiece {
          *
          * @param hashes of all rows, if they shall be kept
          */
-        static Rows sorted(List<Rows> parts, long @Nullable [] hashes, HashOrder order) {
+        static Rows sorted(List<Rows> parts, long @Nullable [] hashes, Buckets order) {
             Form form = parts.getFirst().form();
             int[] rows = order.rows();
             List<Column> columns = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.millrace.sql.group;
 
+import io.millrace.sql.bulk.Buckets;
 import io.millrace.sql.bulk.KeyHashes;
 import io.millrace.values.allowance.Allowance;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record Partial(GroupPiece piece, int @Nullable [] starts) {
     /** Sorts a piece into partitions by the {@code bits} after the highest {@code usedBits} of its hashes. */
     static Partial scattered(GroupPiece piece, long[] hashes, int usedBits, int bits) {
-        HashOrder order = HashOrder.of(hashes, usedBits, bits);
+        Buckets order = Buckets.byBits(hashes, usedBits, bits);
         return new Partial(piece.gather(order.rows(), piece.rowCount()), order.starts());
     }
 

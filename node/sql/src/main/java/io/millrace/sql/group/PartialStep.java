@@ -1,5 +1,7 @@
 package io.millrace.sql.group;
 
+import io.millrace.sql.bulk.Buckets;
+import io.millrace.sql.bulk.KeyHashes;
 import io.millrace.values.allowance.Allowance;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,7 +58,7 @@ final class PartialStep {
             return true;
         }
         GroupPiece sample = piece.slice(0, Math.min(piece.rowCount(), SAMPLE_ROWS));
-        return HashOrder.countDifferent(Partial.hashesOf(sample, groupBy)) < sample.rowCount() / ROWS_PER_GROUP;
+        return KeyHashes.countDifferent(Partial.hashesOf(sample, groupBy)) < sample.rowCount() / ROWS_PER_GROUP;
     }
 
     void endRange() {
@@ -86,7 +88,7 @@ final class PartialStep {
             return new Partial(GroupPiece.Rows.concat(kept), null);
         }
         long[] hashes = Partial.hashesOf(kept, groupBy);
-        int groupCount = HashOrder.countDifferent(hashes);
+        int groupCount = KeyHashes.countDifferent(hashes);
         if (mergesStates && groupCount < rowCount / ROWS_PER_GROUP) {
             GroupTable groups = new GroupTable(groupBy, groupCount);
             int from = 0;
@@ -96,7 +98,7 @@ final class PartialStep {
             }
             return sent(groups.toPiece());
         }
-        HashOrder order = HashOrder.of(hashes, 0, thresholds.partitionBits());
+        Buckets order = Buckets.byBits(hashes, 0, thresholds.partitionBits());
         return new Partial(GroupPiece.Rows.sorted(kept, groupBy.keepsHashes() ? hashes : null, order), order.starts());
     }
 
@@ -104,7 +106,7 @@ final class PartialStep {
     Partial of(GroupPiece.States piece) {
         rowCount = piece.rowCount();
         if (!groupBy.keys().isEmpty()
-                && HashOrder.countDifferent(Partial.hashesOf(piece, groupBy)) >= rowCount / ROWS_PER_GROUP) {
+                && KeyHashes.countDifferent(Partial.hashesOf(piece, groupBy)) >= rowCount / ROWS_PER_GROUP) {
             return sent(piece);
         }
         GroupTable groups = new GroupTable(groupBy);
@@ -118,7 +120,7 @@ final class PartialStep {
                 || (piece.rowCount() <= smallRows && piece.sizeBytes() <= LIGHT_STATE_BYTES * smallRows)) {
             return new Partial(piece, null);
         }
-        HashOrder order = HashOrder.of(Partial.hashesOf(piece, groupBy), 0, thresholds.partitionBits());
+        Buckets order = Buckets.byBits(Partial.hashesOf(piece, groupBy), 0, thresholds.partitionBits());
         GroupPiece.States sorted = piece.gather(order.rows(), piece.rowCount());
         return new Partial(piece.bytesPerState() <= LIGHT_STATE_BYTES ? sorted.copyStates(groupBy) : sorted,
                 order.starts());

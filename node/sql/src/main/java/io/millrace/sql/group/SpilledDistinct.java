@@ -74,7 +74,7 @@ final class SpilledDistinct implements AutoCloseable {
             Iterator<Range> each = ranges.iterator();
             results = context.workers().inOrder(() -> {
                 Range range = each.hasNext() ? each.next() : null;
-                return range == null ? null : new RepeatableTask<>(() -> firstRows(range), 0);
+                return range == null ? null : Workers.PureTask.of(0, () -> firstRows(range));
             }, batches -> batches.stream().mapToLong(Batch::sizeBytes).sum());
         }
         while (!ready.hasNext()) {

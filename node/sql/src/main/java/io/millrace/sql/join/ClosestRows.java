@@ -1,5 +1,6 @@
 package io.millrace.sql.join;
 
+import io.millrace.sql.bulk.Buckets;
 import io.millrace.sql.plan.AsofCondition;
 import io.millrace.sql.table.Workers;
 import io.millrace.values.column.Column;

@@ -1,5 +1,6 @@
 package io.millrace.sql.join;
 
+import io.millrace.sql.bulk.Buckets;
 import io.millrace.sql.bulk.KeyHashes;
 import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.table.Workers;

@@ -1,5 +1,6 @@
 package io.millrace.sql.join;
 
+import io.millrace.sql.bulk.Buckets;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.order.RowWeight;
 import io.millrace.sql.plan.AsofCondition;

@@ -131,17 +131,7 @@ final class SortOperator implements Operator {
     private Workers.@Nullable PureTask<Sorted> nextTask() {
         RowRanges.Range range = ranges.next();
         Cutoff cutoff = runs.cutoff();
-        return range == null ? null : new Workers.PureTask<>() {
-            @Override
-            public long inputBytes() {
-                return RowRanges.FULL_BYTES / 2;
-            }
-
-            @Override
-            public Sorted get() {
-                return new Sorted(range, cutoff);
-            }
-        };
+        return range == null ? null : Workers.PureTask.of(RowRanges.FULL_BYTES / 2, () -> new Sorted(range, cutoff));
     }
 
     @Override

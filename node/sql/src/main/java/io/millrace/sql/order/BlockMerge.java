@@ -64,17 +64,7 @@ public final class BlockMerge<T> implements Workers.Results<T> {
             if (!pieces.isEmpty()) {
                 long limit = wantedRows;
                 wantedRows -= pieces.stream().mapToLong(Batch::rowCount).sum();
-                return new Workers.PureTask<>() {
-                    @Override
-                    public long inputBytes() {
-                        return pieces.stream().mapToLong(RowWeight::of).sum();
-                    }
-
-                    @Override
-                    public T get() {
-                        return finish.apply(order.sort(pieces, limit));
-                    }
-                };
+                return Workers.PureTask.of(pieces.stream().mapToLong(RowWeight::of).sum(), () -> finish.apply(order.sort(pieces, limit)));
             }
         }
         return null;

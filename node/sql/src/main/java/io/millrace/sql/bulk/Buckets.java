@@ -1,15 +1,15 @@
-package io.millrace.sql.join;
+package io.millrace.sql.bulk;
 
 import io.millrace.values.allowance.Allowance;
 import java.util.Arrays;
 
 /** Numbers of rows, sorted by bucket and within one by row. Immutable. */
-final class Buckets {
+public final class Buckets {
     private final int[] rows;
     private final int[] starts;
 
     /** @param bucketOfRow negative for a row that is in none */
-    Buckets(int[] bucketOfRow, int bucketCount) {
+    public Buckets(int[] bucketOfRow, int bucketCount) {
         Allowance.ask(4L * bucketOfRow.length + 4L * bucketCount);
         starts = new int[bucketCount + 1];
         for (int bucket : bucketOfRow) {
@@ -29,7 +29,7 @@ final class Buckets {
     }
 
     /** By the high bits, so that a table may use the low ones. */
-    static int[] ofHashes(long[] hashes, int bucketCount) {
+    public static int[] ofHashes(long[] hashes, int bucketCount) {
         int[] buckets = new int[Allowance.arrayLength(hashes.length, 4)];
         for (int row = 0; row < hashes.length; row++) {
             buckets[row] = (int) (((hashes[row] >>> 32) * bucketCount) >>> 32);
@@ -37,21 +37,44 @@ final class Buckets {
         return buckets;
     }
 
+    /** By the {@code bits} after the highest {@code usedBits} of each hash. */
+    public static Buckets byBits(long[] hashes, int usedBits, int bits) {
+        int[] buckets = new int[Allowance.arrayLength(hashes.length, 4)];
+        for (int row = 0; row < hashes.length; row++) {
+            buckets[row] = (int) (hashes[row] << usedBits >>> (Long.SIZE - bits));
+        }
+        return new Buckets(buckets, 1 << bits);
+    }
+
+    /** Where in {@link #rows} each bucket starts, and the last one ends; not a copy. */
+    public int[] starts() {
+        return starts;
+    }
+
+    /** For each row, where it stands in {@link #rows}. Only if every row is in a bucket. */
+    public int[] copyPlaces() {
+        int[] places = new int[rows.length];
+        for (int i = 0; i < rows.length; i++) {
+            places[rows[i]] = i;
+        }
+        return places;
+    }
+
     /** Of all buckets; not a copy. */
-    int[] rows() {
+    public int[] rows() {
         return rows;
     }
 
     /** The place of the bucket's first row in {@link #rows}. */
-    int start(int bucket) {
+    public int start(int bucket) {
         return starts[bucket];
     }
 
-    int size(int bucket) {
+    public int size(int bucket) {
         return starts[bucket + 1] - starts[bucket];
     }
 
-    int maxSize() {
+    public int maxSize() {
         int most = 0;
         for (int bucket = 1; bucket < starts.length; bucket++) {
             most = Math.max(most, starts[bucket] - starts[bucket - 1]);
@@ -59,11 +82,11 @@ final class Buckets {
         return most;
     }
 
-    int[] copyRows(int bucket) {
+    public int[] copyRows(int bucket) {
         return Arrays.copyOfRange(rows, starts[bucket], starts[bucket + 1]);
     }
 
-    long sizeBytes() {
+    public long sizeBytes() {
         return 4L * (rows.length + starts.length);
     }
 }
