@@ -25,6 +25,10 @@ public record Batch(Layout layout, List<Column> columns, int rowCount) {
         return bytes;
     }
 
+    public static long sizeOf(List<Batch> batches) {
+        return batches.stream().mapToLong(Batch::sizeBytes).sum();
+    }
+
     public Batch gather(int[] rows, int count) {
         return new Batch(layout, columns.stream().map(c -> c.gather(rows, count)).toList(), count);
     }

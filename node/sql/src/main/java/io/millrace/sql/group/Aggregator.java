@@ -1,5 +1,6 @@
 package io.millrace.sql.group;
 
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.spill.Room;
@@ -74,12 +75,12 @@ public final class Aggregator implements Workers.Results<GroupRows> {
      * @param ranges gives null at the end
      * @param enoughGroups any this many groups will do
      */
-    public void read(Supplier<@Nullable Batches> ranges, long enoughGroups) {
-        Batches first = ranges.get();
+    public void read(Supplier<@Nullable RowRange> ranges, long enoughGroups) {
+        RowRange first = ranges.get();
         if (first == null) {
             return;
         }
-        Batches second = ranges.get();
+        RowRange second = ranges.get();
         if (second == null) {
             Function<Batch, GroupPiece.Rows> reader = groupBy.reader(0);
             first.forEach(batch -> exchange.addToFront(reader.apply(batch), true));
@@ -87,23 +88,22 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         }
         Optional<UnaryOperator<Batch>> filter = Optional.empty();
         if (enoughGroups <= MAX_FIRST_GROUPS && !groupBy.keys().isEmpty()) {
-            List<Batch> start = new ArrayList<>();
-            first.forEach(start::add);
-            first = start::forEach;
+            List<Batch> start = first.toList();
+ first = RowRange.of(start);
             filter = FirstGroups.filter(groupBy, (int) enoughGroups, start);
         }
-        Deque<Batches> taken = new ArrayDeque<>(List.of(first, second));
+        Deque<RowRange> taken = new ArrayDeque<>(List.of(first, second));
         UnaryOperator<Batch> wanted = filter.orElse(UnaryOperator.identity());
         readLevels(() -> {
-            Batches range = taken.isEmpty() ? ranges.get() : taken.removeFirst();
-            return range == null ? null : action -> range.forEach(batch -> action.accept(wanted.apply(batch)));
+            RowRange range = taken.isEmpty() ? ranges.get() : taken.removeFirst();
+            return range == null ? null : range.through((batch, action) -> action.accept(wanted.apply(batch)));
         });
     }
 
     /** Takes one input's rows of each batch to an exchange. */
     private record Route(Function<Batch, GroupPiece.Rows> reader, GroupBy groupBy, Exchange exchange) {}
 
-    private void readLevels(Supplier<@Nullable Batches> ranges) {
+    private void readLevels(Supplier<@Nullable RowRange> ranges) {
         LowerLevel.Levels levels = keepsStates ? new LowerLevel.Levels(groupBy, List.of())
                 : LowerLevel.split(groupBy);
         GroupBy upper = levels.upper();
@@ -141,7 +141,7 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         }
     }
 
-    private @Nullable Batches nextRange(Workers.Results<Batch> groups) {
+    private @Nullable RowRange nextRange(Workers.Results<Batch> groups) {
         List<Batch> batches = new ArrayList<>();
         long rowCount = 0;
         long sizeBytes = 0;
@@ -154,16 +154,16 @@ public final class Aggregator implements Workers.Results<GroupRows> {
             rowCount += batch.rowCount();
             sizeBytes += batch.sizeBytes();
         }
-        return batches.isEmpty() ? null : batches::forEach;
+        return batches.isEmpty() ? null : RowRange.of(batches);
     }
 
     /** Steps 1 and 2. */
-    private void send(Supplier<@Nullable Batches> ranges, List<Route> routes) {
+    private void send(Supplier<@Nullable RowRange> ranges, List<Route> routes) {
         Bundles bundles = new Bundles(ranges, Math.max(1, thresholds.taskRanges() / routes.size()));
         try (Workers.Results<List<List<Partial>>> made = context.workers().inOrder(() -> {
-            List<Batches> bundle = bundles.next();
+            List<RowRange> bundle = bundles.next();
             return bundle.isEmpty() ? null
-                    : Workers.PureTask.of(bundle.size() * RANGE_BYTES / 4, () -> partials(bundle, routes));
+                    : Workers.PureTask.of(Math.max(bundle.size() * RANGE_BYTES / 4, inputBytes(bundle)), () -> partials(bundle, routes));
         }, partials -> partials.stream().flatMap(List::stream).mapToLong(Partial::sizeBytes).sum())) {
             for (List<List<Partial>> partials = made.next(); partials != null; partials = made.next()) {
                 for (int i = 0; i < routes.size(); i++) {
@@ -173,25 +173,29 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         }
     }
 
+    private static long inputBytes(List<RowRange> bundle) {
+        return bundle.stream().mapToLong(RowRange::inputBytes).sum();
+    }
+
     /** The ranges of each task. The first are alone, to keep many threads busy. Later ones go together, since more rows shrink better. */
     private static final class Bundles {
         private static final int GROWS_EVERY = 4;
 
-        private final Supplier<@Nullable Batches> ranges;
+        private final Supplier<@Nullable RowRange> ranges;
         private final int maxRanges;
         private long takenCount;
         private boolean isAtEnd;
 
-        Bundles(Supplier<@Nullable Batches> ranges, int maxRanges) {
+        Bundles(Supplier<@Nullable RowRange> ranges, int maxRanges) {
             this.maxRanges = maxRanges;
             this.ranges = ranges;
         }
 
         /** Empty at the end. */
-        List<Batches> next() {
-            List<Batches> bundle = new ArrayList<>();
-            while (!isAtEnd && bundle.size() < Math.clamp(takenCount / GROWS_EVERY, 1, maxRanges)) {
-                Batches range = ranges.get();
+        List<RowRange> next() {
+            List<RowRange> bundle = new ArrayList<>();
+            while (!isAtEnd && bundle.size() < Math.clamp(takenCount / GROWS_EVERY, 1, maxRanges) && inputBytes(bundle) < RANGE_BYTES) {
+                RowRange range = ranges.get();
                 if (range == null) {
                     isAtEnd = true;
                 } else {
@@ -204,9 +208,9 @@ public final class Aggregator implements Workers.Results<GroupRows> {
     }
 
     /** For each route. */
-    private List<List<Partial>> partials(List<Batches> bundle, List<Route> routes) {
+    private List<List<Partial>> partials(List<RowRange> bundle, List<Route> routes) {
         List<PartialStep> steps = routes.stream().map(route -> new PartialStep(route.groupBy(), thresholds)).toList();
-        for (Batches range : bundle) {
+        for (RowRange range : bundle) {
             range.forEach(batch -> {
                 for (int i = 0; i < steps.size(); i++) {
                     steps.get(i).add(routes.get(i).reader().apply(batch));

@@ -1,5 +1,9 @@
 package io.millrace.sql.group;
 
+import io.millrace.sql.table.Workers;
+import java.util.function.ToLongFunction;
+import java.util.Iterator;
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.bulk.Buckets;
 import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.expression.Batch;
@@ -30,11 +34,12 @@ import org.jspecify.annotations.Nullable;
 public final class DistinctRows implements AutoCloseable {
     private static final int PARTITION_BITS = 6;
     private static final int MAX_ROUND_RANGES = 32;
-    /** About what a range takes while its round lasts. */
+    /** The room that a round asks for each range: this much, or so many times what those of the last round have taken. */
     private static final long RANGE_BYTES = 12 << 20;
+    private static final int ROUND_PART = 4;
 
     private final GroupBy byKeys;
-    private final Supplier<@Nullable Batches> ranges;
+    private final Supplier<@Nullable RowRange> ranges;
     private final Thresholds thresholds;
     private final QueryContext context;
     private final Room room;
@@ -42,11 +47,14 @@ public final class DistinctRows implements AutoCloseable {
     /** The keys so far: in one index, and when they are many in one for each partition. */
     private final List<KeyIndex> seen = new ArrayList<>();
     private long rangeCount;
+    private long rangeBytes = RANGE_BYTES;
+    /** What the rows of the last round hold of the query's memory. */
+    private long roundBytes;
     private boolean isAtEnd;
     private @Nullable SpilledDistinct rest;
 
     /** @param ranges gives null at the end */
-    public DistinctRows(List<Bound.Slot> keys, Supplier<@Nullable Batches> ranges, QueryContext context) {
+    public DistinctRows(List<Bound.Slot> keys, Supplier<@Nullable RowRange> ranges, QueryContext context) {
         this.byKeys = new GroupBy(keys.stream().distinct().toList(), List.of());
         this.ranges = ranges;
         this.thresholds = Thresholds.of(context);
@@ -60,14 +68,19 @@ public final class DistinctRows implements AutoCloseable {
         while (ready.isEmpty() && !isAtEnd && rest == null) {
             readRound();
         }
-        return !ready.isEmpty() ? ready.removeFirst() : rest == null ? null : rest.next();
+        if (!ready.isEmpty()) {
+            return ready.removeFirst();
+        }
+        holdForRound(-roundBytes);
+        return rest == null ? null : rest.next();
     }
 
     private void readRound() {
-        long most = Math.min(Math.min(rangeCount, MAX_ROUND_RANGES), room.limitBytes() / RANGE_BYTES);
-        List<Batches> round = new ArrayList<>();
+ holdForRound(-roundBytes);
+        long most = Math.min(Math.min(rangeCount, MAX_ROUND_RANGES), room.limitBytes() / rangeBytes);
+        List<RowRange> round = new ArrayList<>();
         while (!isAtEnd && (round.isEmpty() || round.size() < most)) {
-            Batches range = ranges.get();
+            RowRange range = ranges.get();
             if (range == null) {
                 isAtEnd = true;
             } else {
@@ -81,15 +94,20 @@ public final class DistinctRows implements AutoCloseable {
             siftByPartition(round);
         }
         context.allowance().nextBatch();
+        long usedBytes = Math.max(roundBytes, round.stream().mapToLong(RowRange::inputBytes).sum());
+        rangeBytes = Math.max(RANGE_BYTES, ROUND_PART * usedBytes / Math.max(1, round.size()));
         long bytes = seen.stream().mapToLong(KeyIndex::sizeBytes).sum();
-        if (isAtEnd || seen.size() == 1) {
+        if (isAtEnd) {
+            seen.clear();
+            room.hold(0);
+        } else if (seen.size() == 1) {
             room.hold(bytes);
         } else if (!room.tryHold(bytes)) {
             rest = new SpilledDistinct(byKeys, seen, room, ranges, context);
         }
     }
 
-    private void siftInOrder(List<Batches> round) {
+    private void siftInOrder(List<RowRange> round) {
         if (seen.getFirst().size() > thresholds.frontGroups()
                 || seen.getFirst().sizeBytes() > thresholds.frontBytes()) {
             partitionSeen();
@@ -101,13 +119,13 @@ public final class DistinctRows implements AutoCloseable {
             round.getFirst().forEach(sift);
             return;
         }
-        List<List<Batch>> candidates = each(round.size(), i -> candidates(round.get(i), byKeys));
+        List<List<Batch>> candidates = ofEach(round, range -> candidates(range, byKeys), Batch::sizeOf);
         int sifted = 0;
         while (sifted < round.size() && seen.getFirst().size() <= thresholds.frontGroups()) {
             candidates.get(sifted++).forEach(sift);
         }
         if (sifted < round.size()) {
-            siftInOrder(candidates.stream().skip(sifted).<Batches> map(batches -> batches::forEach).toList());
+            siftInOrder(candidates.stream().skip(sifted).map(RowRange::of).toList());
         }
     }
 
@@ -132,7 +150,7 @@ public final class DistinctRows implements AutoCloseable {
     }
 
     /** The rows of a range, without those that repeat within it if these seem to be many. */
-    static List<Batch> candidates(Batches range, GroupBy byKeys) {
+    static List<Batch> candidates(RowRange range, GroupBy byKeys) {
         List<Batch> batches = new ArrayList<>();
         KeyIndex index = new KeyIndex(byKeys.keyTypes());
         Function<Batch, GroupPiece.Rows> reader = byKeys.reader(0);
@@ -176,6 +194,10 @@ public final class DistinctRows implements AutoCloseable {
             this.isNew = new boolean[hashes.length];
         }
 
+        long sizeBytes() {
+            return Batch.sizeOf(batches) + order.sizeBytes() + keys.sizeBytes() + isNew.length;
+        }
+
         void mark(int partition) {
             KeyIndex index = seen.get(partition);
             int from = order.start(partition);
@@ -206,14 +228,31 @@ public final class DistinctRows implements AutoCloseable {
         }
     }
 
-    private void siftByPartition(List<Batches> round) {
-        List<Sieve> sieves = each(round.size(),
-                i -> Optional.of(candidates(round.get(i), byKeys)).filter(rows -> !rows.isEmpty()).map(Sieve::new))
+    private void siftByPartition(List<RowRange> round) {
+        List<Sieve> sieves = ofEach(round, range -> Optional.of(candidates(range, byKeys)).filter(rows -> !rows.isEmpty()).map(Sieve::new), sieve -> sieve.map(Sieve::sizeBytes).orElse(0L))
                 .stream()
                 .flatMap(Optional::stream)
                 .toList();
         context.workers().forEach(seen.size(), p -> sieves.forEach(sieve -> sieve.mark(p)));
         each(sieves.size(), i -> sieves.get(i).marked()).forEach(batches -> batches.forEach(this::keep));
+    }
+
+    /** The results count as the query's memory until the next round. */
+    private <T> List<T> ofEach(List<RowRange> round, Function<RowRange, T> task, ToLongFunction<T> sizeBytes) {
+        Iterator<Workers.PureTask<T>> tasks = round.stream().map(range -> Workers.PureTask.of(0, () -> task.apply(range))).iterator();
+        List<T> results = new ArrayList<>();
+        try (Workers.Results<T> made = context.workers().inOrder(() -> tasks.hasNext() ? tasks.next() : null, sizeBytes)) {
+            for (T result = made.next(); result != null; result = made.next()) {
+                holdForRound(sizeBytes.applyAsLong(result));
+                results.add(result);
+            }
+        }
+        return results;
+    }
+
+    private void holdForRound(long moreBytes) {
+        context.allowance().hold(moreBytes);
+        roundBytes += moreBytes;
     }
 
     private <T> List<T> each(int count, IntFunction<T> task) {
@@ -228,6 +267,7 @@ public final class DistinctRows implements AutoCloseable {
             rest.close();
         }
         ready.clear();
+ holdForRound(-roundBytes);
         seen.clear();
         room.close();
     }

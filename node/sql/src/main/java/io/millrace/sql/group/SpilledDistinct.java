@@ -1,5 +1,6 @@
 package io.millrace.sql.group;
 
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.bulk.KeyIndex;
@@ -47,7 +48,7 @@ final class SpilledDistinct implements AutoCloseable {
     private final Layout placed;
     private final List<KeyIndex> seen;
     private final Room room;
-    private final Supplier<@Nullable Batches> input;
+    private final Supplier<@Nullable RowRange> input;
     private final QueryContext context;
     private final SpillFile file;
     private final Deque<Batch> seenBatches = new ArrayDeque<>();
@@ -56,7 +57,7 @@ final class SpilledDistinct implements AutoCloseable {
     private Iterator<Batch> ready = Collections.emptyIterator();
 
     /** @param seen the keys that were given; it empties the list, and gives their memory back to the room */
-    SpilledDistinct(GroupBy byKeys, List<KeyIndex> seen, Room room, Supplier<@Nullable Batches> input,
+    SpilledDistinct(GroupBy byKeys, List<KeyIndex> seen, Room room, Supplier<@Nullable RowRange> input,
             QueryContext context) {
         this.byKeys = byKeys;
         this.placed = new Layout(Stream.concat(byKeys.keys().stream(), Stream.of(PLACE)).toList());
@@ -75,7 +76,7 @@ final class SpilledDistinct implements AutoCloseable {
             results = context.workers().inOrder(() -> {
                 Range range = each.hasNext() ? each.next() : null;
                 return range == null ? null : Workers.PureTask.of(0, () -> firstRows(range));
-            }, batches -> batches.stream().mapToLong(Batch::sizeBytes).sum());
+            }, Batch::sizeOf);
         }
         while (!ready.hasNext()) {
             context.allowance().nextBatch();
@@ -108,7 +109,7 @@ final class SpilledDistinct implements AutoCloseable {
         }
     }
 
-    private @Nullable Batches nextRange() {
+    private @Nullable RowRange nextRange() {
         while (seenBatches.isEmpty() && !seen.isEmpty()) {
             KeyIndex index = seen.removeLast();
             room.hold(Math.max(0, room.heldBytes() - index.sizeBytes()));
@@ -118,19 +119,19 @@ final class SpilledDistinct implements AutoCloseable {
             }
         }
         if (!seenBatches.isEmpty()) {
-            return List.of(seenBatches.removeFirst())::forEach;
+            return RowRange.of(List.of(seenBatches.removeFirst()));
         }
-        Batches rows = input.get();
+        RowRange rows = input.get();
         if (rows == null) {
             return null;
         }
         long firstPlace = (long) ranges.size() << Integer.SIZE;
         Range range = new Range(new ArrayList<>(), new BitSet());
         ranges.add(range);
-        return action -> store(rows, range, firstPlace, action);
+        return new RowRange(rows.inputBytes(), action -> store(rows, range, firstPlace, action));
     }
 
-    private void store(Batches rows, Range range, long firstPlace, Consumer<Batch> action) {
+    private void store(RowRange rows, Range range, long firstPlace, Consumer<Batch> action) {
         range.batches().clear(); // the task may be repeated
         long place = firstPlace;
         for (Batch batch : DistinctRows.candidates(rows, byKeys)) {

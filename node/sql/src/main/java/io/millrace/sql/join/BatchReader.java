@@ -1,5 +1,6 @@
 package io.millrace.sql.join;
 
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.table.Workers;
 import java.util.ArrayDeque;
@@ -8,16 +9,16 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The batches of pure tasks in their order, while later tasks run ahead. Owned by the thread that runs the query. */
+/** The batches of ranges in their order, while later ones are computed ahead. Owned by the thread that runs the query. */
 public final class BatchReader implements Workers.Results<Batch> {
     private final Workers.Results<List<Batch>> results;
     private final Deque<Batch> ready = new ArrayDeque<>();
 
-    public BatchReader(Supplier<@Nullable Supplier<List<Batch>>> tasks, Workers workers) {
+    public BatchReader(Supplier<@Nullable RowRange> ranges, Workers workers) {
         results = workers.inOrder(() -> {
-            Supplier<List<Batch>> task = tasks.get();
-            return task == null ? null : Workers.PureTask.of(0, task);
-        }, batches -> batches.stream().mapToLong(Batch::sizeBytes).sum());
+            RowRange range = ranges.get();
+            return range == null ? null : Workers.PureTask.of(range.inputBytes(), range::toList);
+        }, Batch::sizeOf);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.sql.join;
 
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.spill.Room;
@@ -108,21 +109,21 @@ public final class HeldSide implements AutoCloseable {
     /**
      * The rows of the join, in batches that have some. A table in memory may be joined again, unless the join is FULL or INNER ANY.
      *
-     * @param stream pure tasks that give the batches of the plan of {@link JoinShape#stream}; null at the end
+     * @param stream the ranges of the plan of {@link JoinShape#stream}; null at the end
      */
-    public Workers.Results<Batch> join(Supplier<@Nullable Supplier<List<Batch>>> stream) {
+    public Workers.Results<Batch> join(Supplier<@Nullable RowRange> stream) {
         JoinTable whole = table;
         if (whole == null) {
             return spill(stream);
         }
         return new Pass(whole, () -> {
-            Supplier<List<Batch>> task = stream.get();
-            return task == null ? null
-                    : Workers.PureTask.of(0, () -> task.get().stream().map(batch -> new Probe(whole, batch)).toList());
+            RowRange range = stream.get();
+            return range == null ? null
+                    : Workers.PureTask.of(range.inputBytes(), () -> range.toList().stream().map(batch -> new Probe(whole, batch)).toList());
         }, context.workers());
     }
 
-    private SpilledJoin spill(Supplier<@Nullable Supplier<List<Batch>>> stream) {
+    private SpilledJoin spill(Supplier<@Nullable RowRange> stream) {
         SpilledJoin join = new SpilledJoin(shape, room, SpillFile.open(context), context.workers());
         try (BatchReader streamed = new BatchReader(stream, context.workers())) {
             Deque<Batch> first = new ArrayDeque<>(loaded);

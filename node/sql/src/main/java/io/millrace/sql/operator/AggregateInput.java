@@ -51,11 +51,6 @@ final class AggregateInput implements AutoCloseable {
         return threshold > 0 && threshold < RowRanges.FULL_ROWS ? (int) threshold : RowRanges.FULL_ROWS;
     }
 
-    static @Nullable Batches nextOf(RowRanges ranges) {
-        RowRanges.Range range = ranges.next();
-        return range == null ? null : range::forEach;
-    }
-
     GroupBy groupBy() {
         return groupBy;
     }
@@ -65,7 +60,7 @@ final class AggregateInput implements AutoCloseable {
         if (inOrder != null) {
             aggregator.readInOrder(inOrder::next, limit);
         } else {
-            aggregator.read(() -> nextOf(Objects.requireNonNull(ranges)), enoughGroups);
+            aggregator.read(Objects.requireNonNull(ranges)::next, enoughGroups);
         }
     }
 

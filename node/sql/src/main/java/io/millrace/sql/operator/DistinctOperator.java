@@ -19,9 +19,8 @@ final class DistinctOperator implements Operator {
 
     private DistinctOperator(LimitByNode node, Run run) {
         // Another operator is pulled a batch at a time: it may never give the next one, and a LIMIT above may not need that.
-        RowRanges input = RowRanges.open(node.input(), new RowRanges.Cut(AggregateInput.rangeRows(run), 1, true), run);
-        this.ranges = input;
-        this.rows = new DistinctRows(node.keys(), () -> AggregateInput.nextOf(input), run.context());
+        this.ranges = RowRanges.open(node.input(), new RowRanges.Cut(AggregateInput.rangeRows(run), 1, true), run);
+        this.rows = new DistinctRows(node.keys(), ranges::next, run.context());
     }
 
     /** Empty for other limits than one row, and under a limit on the size of DISTINCT, which must hold at an exact batch. */

@@ -1,5 +1,6 @@
 package io.millrace.sql.operator;
 
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.table.Granules;
@@ -33,7 +34,7 @@ final class GranuleRanges implements RowRanges {
     }
 
     @Override
-    public @Nullable Range next() {
+    public @Nullable RowRange next() {
         Granules granules = steps.granules();
         boolean isTimeUp = context.allowance().isTimeUp();
         context.allowance().nextBatch(); // after that, so that a timeout cannot pass for the end
@@ -49,7 +50,7 @@ final class GranuleRanges implements RowRanges {
         }
         int end = nextGranule;
         AtomicBoolean isCounted = new AtomicBoolean();
-        return action -> read(from, end, action, isCounted);
+        return new RowRange(0, action -> read(from, end, action, isCounted));
     }
 
     private void read(int from, int endExclusive, Consumer<Batch> action, AtomicBoolean isCounted) {

@@ -1,5 +1,6 @@
 package io.millrace.sql.operator;
 
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.join.BatchReader;
 import io.millrace.sql.join.HeldSide;
@@ -51,13 +52,13 @@ final class HashJoin implements Operator {
         RowRanges pulled = new PulledRanges(this);
         return new RowRanges() {
             @Override
-            public @Nullable Range next() {
+            public @Nullable RowRange next() {
                 HeldSide side = held();
                 if (!side.joinsBatchesAlone()) {
                     return pulled.next();
                 }
-                Range range = stream.next();
-                return range == null ? null : action -> range.forEach(batch -> side.joinAlone(batch, action));
+                RowRange range = stream.next();
+                return range == null ? null : range.through(side::joinAlone);
             }
 
             @Override

@@ -1,5 +1,6 @@
 package io.millrace.sql.operator;
 
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
@@ -24,7 +25,7 @@ final class PulledRanges implements RowRanges {
     }
 
     @Override
-    public @Nullable Range next() {
+    public @Nullable RowRange next() {
         List<Batch> batches = new ArrayList<>();
         long rowCount = 0;
         long sizeBytes = 0;
@@ -35,15 +36,10 @@ final class PulledRanges implements RowRanges {
             } else {
                 batches.add(batch);
                 rowCount += batch.rowCount();
-                for (Column column : batch.columns()) {
-                    sizeBytes += column.sizeBytes();
-                }
+                sizeBytes += batch.sizeBytes();
             }
         }
-        return batches.isEmpty() ? null : action -> batches.forEach(batch -> Allowance.leaving(_ -> 0, () -> {
-            action.accept(batch);
-            return batch;
-        }));
+        return batches.isEmpty() ? null : RowRange.of(batches);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.sql.operator;
 
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.plan.FilterNode;
@@ -25,19 +26,6 @@ interface RowRanges extends AutoCloseable {
     int FULL_ROWS = 65_536;
     /** Or to this many bytes. */
     long FULL_BYTES = 4 << 20;
-
-    /** Consecutive rows, perhaps none. Pure: any thread may compute them, and do so again. */
-    interface Range extends Supplier<List<Batch>> {
-        /** Makes one batch after the other, each with at least one row. */
-        void forEach(Consumer<Batch> action);
-
-        @Override
-        default List<Batch> get() {
-            List<Batch> batches = new ArrayList<>();
-            forEach(batches::add);
-            return batches;
-        }
-    }
 
     /**
      * @param scannedRows in place of {@link #FULL_ROWS} for a scan
@@ -80,7 +68,7 @@ interface RowRanges extends AutoCloseable {
 
     /** Null at the end. */
     @Nullable
-    Range next();
+    RowRange next();
 
     /** To be called when no range is being computed any more. */
     @Override
@@ -91,9 +79,9 @@ interface RowRanges extends AutoCloseable {
         RowRanges source = this;
         return new RowRanges() {
             @Override
-            public @Nullable Range next() {
-                Range range = source.next();
-                return range == null ? null : action -> range.forEach(batch -> {
+            public @Nullable RowRange next() {
+                RowRange range = source.next();
+                return range == null ? null : range.through((batch, action) -> {
                     Batch result = step.apply(batch);
                     if (result.rowCount() > 0) {
                         action.accept(result);

@@ -1,5 +1,6 @@
 package io.millrace.sql.operator;
 
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.order.BatchOrder;
@@ -24,7 +25,7 @@ final class SortOperator implements Operator {
         private FirstRows current;
         private long rowCount;
 
-        Sorted(RowRanges.Range range, @Nullable Cutoff cutoff) {
+        Sorted(RowRange range, @Nullable Cutoff cutoff) {
             current = new FirstRows(order, limit, cutoff);
             range.forEach(batch -> {
                 rowCount += batch.rowCount();
@@ -42,7 +43,7 @@ final class SortOperator implements Operator {
         }
 
         long sizeBytes() {
-            return ended.stream().mapToLong(Batch::sizeBytes).sum();
+            return Batch.sizeOf(ended);
         }
     }
 
@@ -129,9 +130,9 @@ final class SortOperator implements Operator {
     }
 
     private Workers.@Nullable PureTask<Sorted> nextTask() {
-        RowRanges.Range range = ranges.next();
+        RowRange range = ranges.next();
         Cutoff cutoff = runs.cutoff();
-        return range == null ? null : Workers.PureTask.of(RowRanges.FULL_BYTES / 2, () -> new Sorted(range, cutoff));
+        return range == null ? null : Workers.PureTask.of(Math.max(RowRanges.FULL_BYTES / 2, range.inputBytes()), () -> new Sorted(range, cutoff));
     }
 
     @Override

@@ -42,7 +42,7 @@ final class WindowOperator implements Operator {
                 : SortOperator.forKeeping(new SortNode(node.input(), keys, Long.MAX_VALUE), run);
         this.byPartition = new BatchOrder(node.partitionBy());
         this.room = Room.open(Room.Use.WINDOW, run.context());
-        this.results = run.context().workers().inOrder(this::nextTask, WindowTask::sizeBytes);
+        this.results = run.context().workers().inOrder(this::nextTask, Batch::sizeOf);
     }
 
     @Override
@@ -56,7 +56,7 @@ final class WindowOperator implements Operator {
                 return null;
             }
             computed.addAll(batches);
-            computedBytes = WindowTask.sizeBytes(batches);
+            computedBytes = Batch.sizeOf(batches);
             account();
         }
         return computed.removeFirst();
@@ -115,7 +115,7 @@ final class WindowOperator implements Operator {
         if (count < last.rowCount()) {
             waiting.add(last.slice(count, last.rowCount()));
         }
-        waitingBytes = WindowTask.sizeBytes(waiting);
+        waitingBytes = Batch.sizeOf(waiting);
         return ended;
     }
 

@@ -29,13 +29,9 @@ record WindowTask(WindowNode node, List<Batch> rows, Allowance query) implements
     /** The partitions and peers, and for one function its frames and a long for each row. */
     private static final long WORK_BYTES_PER_ROW = 3 * RowSpans.BYTES_PER_ROW + Long.BYTES;
 
-    static long sizeBytes(List<Batch> batches) {
-        return batches.stream().mapToLong(Batch::sizeBytes).sum();
-    }
-
     @Override
     public long inputBytes() {
-        return sizeBytes(rows);
+        return Batch.sizeOf(rows);
     }
 
     @Override

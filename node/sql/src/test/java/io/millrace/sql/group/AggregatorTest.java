@@ -2,6 +2,7 @@ package io.millrace.sql.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.Division;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
@@ -182,7 +183,7 @@ class AggregatorTest {
         Iterator<Batch> ranges = IntStream.range(0, rows.rowCount() / rangeRows)
                 .mapToObj(i -> rows.slice(i * rangeRows, (i + 1) * rangeRows))
                 .iterator();
-        aggregator.read(() -> ranges.hasNext() ? List.of(ranges.next())::forEach : null, Long.MAX_VALUE);
+        aggregator.read(() -> ranges.hasNext() ? RowRange.of(List.of(ranges.next())) : null, Long.MAX_VALUE);
     }
 
     private static List<List<String>> texts(GroupBy groupBy, Aggregator aggregator) {
