@@ -1,8 +1,8 @@
 package io.millrace.sql.group;
 
-import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.spill.Room;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
@@ -89,7 +89,7 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         Optional<UnaryOperator<Batch>> filter = Optional.empty();
         if (enoughGroups <= MAX_FIRST_GROUPS && !groupBy.keys().isEmpty()) {
             List<Batch> start = first.toList();
- first = RowRange.of(start);
+            first = RowRange.of(start);
             filter = FirstGroups.filter(groupBy, (int) enoughGroups, start);
         }
         Deque<RowRange> taken = new ArrayDeque<>(List.of(first, second));
@@ -163,7 +163,8 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         try (Workers.Results<List<List<Partial>>> made = context.workers().inOrder(() -> {
             List<RowRange> bundle = bundles.next();
             return bundle.isEmpty() ? null
-                    : Workers.PureTask.of(Math.max(bundle.size() * RANGE_BYTES / 4, inputBytes(bundle)), () -> partials(bundle, routes));
+                    : Workers.PureTask.of(Math.max(bundle.size() * RANGE_BYTES / 4, inputBytes(bundle)),
+                            () -> partials(bundle, routes));
         }, partials -> partials.stream().flatMap(List::stream).mapToLong(Partial::sizeBytes).sum())) {
             for (List<List<Partial>> partials = made.next(); partials != null; partials = made.next()) {
                 for (int i = 0; i < routes.size(); i++) {
@@ -194,7 +195,8 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         /** Empty at the end. */
         List<RowRange> next() {
             List<RowRange> bundle = new ArrayList<>();
-            while (!isAtEnd && bundle.size() < Math.clamp(takenCount / GROWS_EVERY, 1, maxRanges) && inputBytes(bundle) < RANGE_BYTES) {
+            while (!isAtEnd && bundle.size() < Math.clamp(takenCount / GROWS_EVERY, 1, maxRanges)
+                    && inputBytes(bundle) < RANGE_BYTES) {
                 RowRange range = ranges.get();
                 if (range == null) {
                     isAtEnd = true;

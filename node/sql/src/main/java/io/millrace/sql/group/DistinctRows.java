@@ -1,21 +1,20 @@
 package io.millrace.sql.group;
 
-import io.millrace.sql.table.Workers;
-import java.util.function.ToLongFunction;
-import java.util.Iterator;
-import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.bulk.Buckets;
 import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.function.logic.Truths;
 import io.millrace.sql.spill.Room;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.Workers;
 import io.millrace.values.column.Column;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -23,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +76,7 @@ public final class DistinctRows implements AutoCloseable {
     }
 
     private void readRound() {
- holdForRound(-roundBytes);
+        holdForRound(-roundBytes);
         long most = Math.min(Math.min(rangeCount, MAX_ROUND_RANGES), room.limitBytes() / rangeBytes);
         List<RowRange> round = new ArrayList<>();
         while (!isAtEnd && (round.isEmpty() || round.size() < most)) {
@@ -229,7 +229,9 @@ public final class DistinctRows implements AutoCloseable {
     }
 
     private void siftByPartition(List<RowRange> round) {
-        List<Sieve> sieves = ofEach(round, range -> Optional.of(candidates(range, byKeys)).filter(rows -> !rows.isEmpty()).map(Sieve::new), sieve -> sieve.map(Sieve::sizeBytes).orElse(0L))
+        List<Sieve> sieves = ofEach(round,
+                range -> Optional.of(candidates(range, byKeys)).filter(rows -> !rows.isEmpty()).map(Sieve::new),
+                sieve -> sieve.map(Sieve::sizeBytes).orElse(0L))
                 .stream()
                 .flatMap(Optional::stream)
                 .toList();
@@ -239,9 +241,12 @@ public final class DistinctRows implements AutoCloseable {
 
     /** The results count as the query's memory until the next round. */
     private <T> List<T> ofEach(List<RowRange> round, Function<RowRange, T> task, ToLongFunction<T> sizeBytes) {
-        Iterator<Workers.PureTask<T>> tasks = round.stream().map(range -> Workers.PureTask.of(0, () -> task.apply(range))).iterator();
+        Iterator<Workers.PureTask<T>> tasks = round.stream()
+                .map(range -> Workers.PureTask.of(0, () -> task.apply(range)))
+                .iterator();
         List<T> results = new ArrayList<>();
-        try (Workers.Results<T> made = context.workers().inOrder(() -> tasks.hasNext() ? tasks.next() : null, sizeBytes)) {
+        try (Workers.Results<T> made = context.workers()
+                .inOrder(() -> tasks.hasNext() ? tasks.next() : null, sizeBytes)) {
             for (T result = made.next(); result != null; result = made.next()) {
                 holdForRound(sizeBytes.applyAsLong(result));
                 results.add(result);
@@ -267,7 +272,7 @@ public final class DistinctRows implements AutoCloseable {
             rest.close();
         }
         ready.clear();
- holdForRound(-roundBytes);
+        holdForRound(-roundBytes);
         seen.clear();
         room.close();
     }

@@ -1,7 +1,7 @@
 package io.millrace.sql.group;
 
-import io.millrace.sql.bulk.Buckets;
 import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.bulk.Buckets;
 import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DictionaryColumn;

@@ -1,12 +1,12 @@
 package io.millrace.sql.group;
 
-import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.spill.Room;
 import io.millrace.sql.spill.SpillFile;
 import io.millrace.sql.table.QueryContext;

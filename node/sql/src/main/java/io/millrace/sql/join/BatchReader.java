@@ -1,7 +1,7 @@
 package io.millrace.sql.join;
 
-import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.table.Workers;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.millrace.sql.join;
 
-import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.spill.Room;
 import io.millrace.sql.spill.SpillFile;
@@ -119,7 +119,8 @@ public final class HeldSide implements AutoCloseable {
         return new Pass(whole, () -> {
             RowRange range = stream.get();
             return range == null ? null
-                    : Workers.PureTask.of(range.inputBytes(), () -> range.toList().stream().map(batch -> new Probe(whole, batch)).toList());
+                    : Workers.PureTask.of(range.inputBytes(),
+                            () -> range.toList().stream().map(batch -> new Probe(whole, batch)).toList());
         }, context.workers());
     }
 

@@ -3,7 +3,6 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.group.Aggregator;
-import io.millrace.sql.group.Batches;
 import io.millrace.sql.group.GroupBy;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.PlanNode;

@@ -1,8 +1,8 @@
 package io.millrace.sql.operator;
 
-import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.table.Granules;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ReadLimits;

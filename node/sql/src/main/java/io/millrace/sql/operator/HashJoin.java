@@ -1,7 +1,7 @@
 package io.millrace.sql.operator;
 
-import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.join.BatchReader;
 import io.millrace.sql.join.HeldSide;
 import io.millrace.sql.join.JoinShape;

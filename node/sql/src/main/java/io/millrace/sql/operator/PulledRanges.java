@@ -1,9 +1,7 @@
 package io.millrace.sql.operator;
 
-import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
-import io.millrace.values.allowance.Allowance;
-import io.millrace.values.column.Column;
+import io.millrace.sql.expression.RowRange;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

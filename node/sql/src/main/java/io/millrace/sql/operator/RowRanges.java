@@ -1,18 +1,14 @@
 package io.millrace.sql.operator;
 
-import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.table.ReadLimits;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 

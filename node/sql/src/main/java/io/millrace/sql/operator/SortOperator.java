@@ -1,8 +1,8 @@
 package io.millrace.sql.operator;
 
-import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.order.BatchOrder;
 import io.millrace.sql.order.Cutoff;
 import io.millrace.sql.order.EvenBatches;
@@ -132,7 +132,9 @@ final class SortOperator implements Operator {
     private Workers.@Nullable PureTask<Sorted> nextTask() {
         RowRange range = ranges.next();
         Cutoff cutoff = runs.cutoff();
-        return range == null ? null : Workers.PureTask.of(Math.max(RowRanges.FULL_BYTES / 2, range.inputBytes()), () -> new Sorted(range, cutoff));
+        return range == null ? null
+                : Workers.PureTask.of(Math.max(RowRanges.FULL_BYTES / 2, range.inputBytes()),
+                        () -> new Sorted(range, cutoff));
     }
 
     @Override

@@ -64,7 +64,8 @@ public final class BlockMerge<T> implements Workers.Results<T> {
             if (!pieces.isEmpty()) {
                 long limit = wantedRows;
                 wantedRows -= pieces.stream().mapToLong(Batch::rowCount).sum();
-                return Workers.PureTask.of(pieces.stream().mapToLong(RowWeight::of).sum(), () -> finish.apply(order.sort(pieces, limit)));
+                return Workers.PureTask.of(pieces.stream().mapToLong(RowWeight::of).sum(),
+                        () -> finish.apply(order.sort(pieces, limit)));
             }
         }
         return null;

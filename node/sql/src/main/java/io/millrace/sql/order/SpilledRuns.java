@@ -131,7 +131,8 @@ final class SpilledRuns implements AutoCloseable {
             PrimitiveIterator.OfInt left = IntStream.of(sequence).iterator();
             return context.workers().inOrder(() -> {
                 SpillFile.Extent block = left.hasNext() ? all.blocks().get(left.nextInt()) : null;
-                return block == null ? null : () -> new Batch(layout, source.read(block), block.rowCount());
+                return block == null ? null
+                        : Workers.PureTask.of(0, () -> new Batch(layout, source.read(block), block.rowCount()));
             }, Batch::sizeBytes);
         });
     }

@@ -3,13 +3,14 @@ package io.millrace.sql.table;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Objects;
-import java.util.SequencedCollection;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -21,13 +22,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class Crew {
     /** What a task is taken to need until one of its job has ended. */
-    private static final long FIRST_GUESS_BYTES = 1 << 20;
+    private static final long FIRST_GUESS_BYTES = 8 << 20;
+    /** A task that is awaited for its memory may itself wait for a lock of the thread that needs it. */
+    private static final long RELIEF_WAIT_NS = Duration.ofSeconds(5).toNanos();
 
     private final WorkerPool pool;
+    /** Those that have helpers and have not ended. */
+    private final Set<Job> jobs = new LinkedHashSet<>();
     /** Those with tasks that have not started, the oldest first. */
     private final Set<Job> openJobs = new LinkedHashSet<>();
     /** Threads that were asked for and have not left. */
     private int helperCount;
+    /** Pure tasks that helpers run now. */
+    private int runningPureCount;
 
     Crew(WorkerPool pool) {
         this.pool = pool;
@@ -37,8 +44,20 @@ final class Crew {
         return pool.coreCount();
     }
 
-    Job newJob(int threadCount, Allowance caller) {
-        return new Job(threadCount - 1, caller);
+    synchronized Job newJob(int threadCount, Allowance caller) {
+        Job job = new Job(threadCount - 1, caller);
+        if (threadCount > 1) {
+            jobs.add(job);
+            caller.onShortage(this::dropWorkAhead);
+        }
+        return job;
+    }
+
+    /** Frees the memory of all pure tasks that have run ahead, so that threads do not fail a query that fits without them. */
+    private synchronized void dropWorkAhead() {
+        openJobs.clear();
+        awaitUntil(() -> runningPureCount == 0, RELIEF_WAIT_NS);
+        jobs.forEach(Job::putBackPureTasks);
     }
 
     /** One turn of a pool's thread. False if there is nothing to do. */
@@ -56,22 +75,31 @@ final class Crew {
             }
             task = job.startNext();
             job.runningCount++;
+            runningPureCount += task.isPure() ? 1 : 0;
         }
         task.run(true);
         synchronized (this) {
             job.runningCount--;
+            runningPureCount -= task.isPure() ? 1 : 0;
             job.ended(task);
             notifyAll();
         }
         return true;
     }
 
-    /** Has no deadline: it waits only for running tasks, which stop when the statement has to. An interrupt is kept for later. */
-    private synchronized void awaitUntil(BooleanSupplier condition) {
+    /** Has no deadline: it waits only for running tasks, which stop when the statement has to. */
+    private void awaitUntil(BooleanSupplier condition) {
+        awaitUntil(condition, Long.MAX_VALUE);
+    }
+
+    /** An interrupt is kept for later. */
+    private synchronized void awaitUntil(BooleanSupplier condition, long mostNs) {
         boolean isInterrupted = false;
-        while (!condition.getAsBoolean()) {
+        long startNs = System.nanoTime();
+        for (long leftNs = mostNs; leftNs > 0
+                && !condition.getAsBoolean(); leftNs = mostNs - (System.nanoTime() - startNs)) {
             try {
-                wait();
+                TimeUnit.NANOSECONDS.timedWait(this, leftNs);
             } catch (InterruptedException _) {
                 isInterrupted = true;
             }
@@ -85,6 +113,8 @@ final class Crew {
     final class Job {
         private final int maxHelperCount;
         private final Allowance caller;
+        /** In order; they include the unstarted. */
+        private final Deque<Task<?>> untaken = new ArrayDeque<>();
         private final Deque<Task<?>> unstarted = new ArrayDeque<>();
         /** On helpers. */
         private int runningCount;
@@ -99,21 +129,19 @@ final class Crew {
         }
 
         <T> Task<T> newTask(Supplier<T> work, ToLongFunction<T> sizeBytes) {
-            return new Task<>(work, sizeBytes, caller.forTask());
+            return new Task<>(work, sizeBytes,
+                    work instanceof Workers.PureTask ? caller.forRepeatableTask() : caller.forTask());
         }
 
         void add(Collection<? extends Task<?>> tasks) {
             synchronized (Crew.this) {
+                untaken.addAll(tasks);
                 unstarted.addAll(tasks);
             }
         }
 
-        /**
-         * The result of the first task that has not been taken. Runs that task, or later ones while a helper has it.
-         *
-         * @param later the tasks after it, if they may be {@link Workers.PureTask}s
-         */
-        <T> T take(Task<T> task, SequencedCollection<Task<T>> later) {
+        /** The result of the first task that has not been taken. Runs that task, or later ones while a helper has it. */
+        <T> T take(Task<T> task) {
             if (!caller.isTask()) {
                 pool.betweenTasks();
             }
@@ -126,7 +154,7 @@ final class Crew {
             if (task.isWorthRepeating() && maxHelperCount > 0) {
                 synchronized (Crew.this) {
                     awaitUntil(() -> runningCount == 0);
-                    later.reversed().forEach(this::putBack);
+                    dropWorkAhead();
                 }
                 task.run(false);
                 synchronized (Crew.this) {
@@ -137,18 +165,20 @@ final class Crew {
             return task.handOver();
         }
 
-        /** Frees the memory of a result that can be made again. */
-        private void putBack(Task<?> task) {
-            if (task.isEnded && task.work instanceof Workers.PureTask) {
-                failedCount -= task.failure == null ? 0 : 1;
-                task.isEnded = false;
-                task.result = null;
-                task.allowance.close();
-                unstarted.addFirst(task);
+        private void putBackPureTasks() {
+            unstarted.clear();
+            for (Task<?> task : untaken) {
+                if (task.isEnded && task.isPure()) {
+                    failedCount -= task.failure == null ? 0 : 1;
+                    task.reset();
+                }
+                if (!task.isStarted) {
+                    unstarted.add(task);
+                }
             }
         }
 
-        /** Null when the awaited task has ended. */
+        /** Null when the awaited task has ended. It is then taken. */
         private @Nullable Task<?> nextUntilEnded(Task<?> awaited) {
             Task<?> next;
             int missingCount;
@@ -156,6 +186,9 @@ final class Crew {
                 awaitUntil(() -> awaited.isEnded || unstarted.peekFirst() == awaited
                         || (!unstarted.isEmpty() && failedCount == 0));
                 next = awaited.isEnded ? null : startNext();
+                if (next == null) {
+                    untaken.removeFirst();
+                }
                 missingCount = Math.min(Math.min(unstarted.size(), usefulHelperCount() - runningCount),
                         maxHelperCount - helperCount);
                 helperCount += Math.max(0, missingCount);
@@ -176,6 +209,7 @@ final class Crew {
 
         private Task<?> startNext() {
             Task<?> task = unstarted.removeFirst();
+            task.isStarted = true;
             if (unstarted.isEmpty()) {
                 openJobs.remove(this);
             }
@@ -190,18 +224,16 @@ final class Crew {
             }
         }
 
-        /** Ends the job. The tasks include all that have not been taken. */
-        void abandon(Collection<? extends Task<?>> tasks) {
+        /** Ends the job, and the tasks that have not been taken. Idempotent. */
+        void abandon() {
             synchronized (Crew.this) {
                 unstarted.clear();
+                jobs.remove(this);
                 openJobs.remove(this);
-                for (Task<?> task : tasks) {
-                    task.allowance.cancel();
-                }
+                untaken.forEach(task -> task.allowance.cancel());
                 awaitUntil(() -> runningCount == 0);
-            }
-            for (Task<?> task : tasks) {
-                task.allowance.close();
+                untaken.forEach(task -> task.allowance.close());
+                untaken.clear();
             }
         }
     }
@@ -211,6 +243,7 @@ final class Crew {
         private final Supplier<T> work;
         private final ToLongFunction<T> sizeBytes;
         private final Allowance allowance;
+        private boolean isStarted;
         private boolean isEnded;
         private @Nullable T result;
         private long resultBytes;
@@ -246,8 +279,19 @@ final class Crew {
             }
         }
 
+        private boolean isPure() {
+            return work instanceof Workers.PureTask;
+        }
+
+        private void reset() {
+            isStarted = false;
+            isEnded = false;
+            result = null;
+            allowance.close();
+        }
+
         private boolean isWorthRepeating() {
-            return work instanceof Workers.PureTask && failure instanceof UserException e
+            return isPure() && failure instanceof UserException e
                     && e.code() == ErrorCode.MEMORY_LIMIT_EXCEEDED;
         }
 

@@ -49,7 +49,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
             return null;
         }
         inputBytes -= task.inputBytes();
-        T result = job.take(task, window);
+        T result = job.take(task);
         resultBytes = Math.max(task.resultBytes(), resultBytes - resultBytes / 8);
         answeredCount++;
         return result;
@@ -89,7 +89,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
     public void close() {
         isSourceOver = true;
         sourceFailure = null;
-        job.abandon(window);
+        job.abandon();
         window.clear();
     }
 }

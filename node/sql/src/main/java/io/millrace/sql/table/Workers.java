@@ -32,7 +32,10 @@ public final class Workers {
         void close();
     }
 
-    /** A task of {@link #inOrder} without side effects. If it runs out of memory beside others, it is repeated alone, and the results behind it are dropped. */
+    /**
+     * A task of {@link #inOrder} without side effects. If it runs out of memory beside others, it is repeated alone. If it has run ahead and
+     * other work of the query lacks memory, its result is dropped, and made again later.
+     */
     public interface PureTask<T> extends Supplier<T> {
         /** About the size of its input in memory. It limits how far tasks run ahead. */
         long inputBytes();
@@ -79,9 +82,9 @@ public final class Workers {
         }
         try {
             job.add(tasks);
-            tasks.forEach(each -> job.take(each, List.of()));
+            tasks.forEach(job::take);
         } finally {
-            job.abandon(tasks);
+            job.abandon();
         }
     }
 

@@ -2,7 +2,6 @@ package io.millrace.sql.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.Division;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
@@ -10,6 +9,7 @@ import io.millrace.sql.execution.Answers;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TestMachine;

@@ -150,6 +150,24 @@ final class WorkersTest {
     }
 
     @Test
+    void resultsThatRanAheadMakeRoomForTheThreadOfTheQuery() {
+        try (Workers.Results<Integer> results = context.workers().inOrder(() -> {
+            int number = madeCount.getAndIncrement();
+            return number > 1 ? null : Workers.PureTask.of(0, () -> {
+                while (number == 0 && context.allowance().peakBytes() < 40_000_000) {
+                    Thread.onSpinWait();
+                }
+                return number;
+            });
+        }, number -> number * 40_000_000L)) {
+            assertThat(results.next()).isZero();
+            context.allowance().hold(40_000_000);
+            context.allowance().hold(-40_000_000);
+            assertThat(results.next()).isOne();
+        }
+    }
+
+    @Test
     void tasksCountTowardsTheLimitOfTheQuery() {
         QueryContext limited = machine.context("max_memory_usage = 3000000");
         limited.allowance().hold(2_000_000);

@@ -31,6 +31,8 @@ public final class Allowance implements AutoCloseable {
     private final long startedNs = System.nanoTime();
     /** The statement or task that this is a task of. */
     private final @Nullable Allowance statement;
+    /** Whether its work is done again if memory is refused, so that it should give way at once. */
+    private final boolean isRepeatable;
     private long heldBytes;
     private long passingBytes;
     private long takenBytes;
@@ -43,10 +45,13 @@ public final class Allowance implements AutoCloseable {
      * @param breaksAtLimit when time is up the statement ends with the rows it has, instead of failing
      */
     public Allowance(MemoryBudget budget, long limitBytes, long limitNs, boolean breaksAtLimit) {
-        this(new QueryAccount(budget, limitBytes == 0 ? Long.MAX_VALUE : limitBytes), limitNs, breaksAtLimit, null);
+        this(new QueryAccount(budget, limitBytes == 0 ? Long.MAX_VALUE : limitBytes), limitNs, breaksAtLimit, null,
+                false);
     }
 
-    private Allowance(QueryAccount account, long limitNs, boolean breaksAtLimit, @Nullable Allowance statement) {
+    private Allowance(QueryAccount account, long limitNs, boolean breaksAtLimit, @Nullable Allowance statement,
+            boolean isRepeatable) {
+        this.isRepeatable = isRepeatable;
         this.statement = statement;
         this.account = account;
         this.stepBytes = statement == null ? 0 : Math.min(TASK_STEP_BYTES, account.limitBytes() / 1024);
@@ -56,12 +61,22 @@ public final class Allowance implements AutoCloseable {
 
     /** For a part of this statement that another thread may own. Its memory counts as the statement's, and it stops with it. Any thread. */
     public Allowance forTask() {
-        return new Allowance(account, 0, false, this);
+        return new Allowance(account, 0, false, this, isRepeatable);
+    }
+
+    /** As {@link #forTask()}, for work that can be done again. Neither it nor its tasks get {@linkplain #onShortage relief}. */
+    public Allowance forRepeatableTask() {
+        return new Allowance(account, 0, false, this, true);
+    }
+
+    /** What frees some memory of the statement before it or a task is refused any. It runs on the thread that asks. Any thread. */
+    public void onShortage(Runnable relief) {
+        account.onShortage(relief);
     }
 
     /** As {@link #forTask()}, with memory from another budget. */
     public Allowance forTask(MemoryBudget memory) {
-        return new Allowance(account.in(memory), 0, false, this);
+        return new Allowance(account.in(memory), 0, false, this, isRepeatable);
     }
 
     public boolean isTask() {
@@ -223,6 +238,10 @@ public final class Allowance implements AutoCloseable {
 
     private void reserve(long bytes) {
         Shortage shortage = tryReserve(bytes);
+        if (shortage != null && !isRepeatable) {
+            account.relieve();
+            shortage = tryReserve(bytes);
+        }
         if (shortage != null) {
             throw shortage.toError(bytes);
         }

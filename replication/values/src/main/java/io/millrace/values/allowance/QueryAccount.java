@@ -9,6 +9,7 @@ final class QueryAccount {
 
     private final MemoryBudget budget;
     private final long limitBytes;
+    private volatile Runnable relief = () -> {};
     // Written while this is locked.
     private volatile long usedBytes;
     private volatile long peakBytes;
@@ -22,6 +23,14 @@ final class QueryAccount {
     /** A new account with the same limit. */
     QueryAccount in(MemoryBudget other) {
         return new QueryAccount(other, limitBytes);
+    }
+
+    void onShortage(Runnable value) {
+        relief = value;
+    }
+
+    void relieve() {
+        relief.run();
     }
 
     /** @return null if it is taken; otherwise nothing is */
