@@ -14,7 +14,9 @@ import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.MixedType;
+import io.millrace.values.type.number.NumberRules;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -65,7 +67,13 @@ public sealed interface Bound {
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Constant that && type.equals(that.type)
-                    && RowComparator.of(type, value, that.value).compare(0, 0) == 0;
+                    && RowComparator.of(type, value, that.value).compare(0, 0) == 0 && hasSignsOf(that);
+        }
+
+        /** The floats 0 and -0 compare as equal, but a division tells them apart. */
+        private boolean hasSignsOf(Constant that) {
+            return !TypeTraits.contains(type, NumberRules::isFloating)
+                    || Fingerprints.values(value).equals(Fingerprints.values(that.value));
         }
 
         @Override

@@ -74,7 +74,8 @@ public final class Fingerprints {
         return name + "#" + hash(bytes);
     }
 
-    private static String values(Column column) {
+    /** A hash of the bytes of the values. */
+    static String values(Column column) {
         Column plain = ColumnShapes.withoutDictionary(Columns.full(column));
         ByteSink bytes = new ByteSink(16);
         for (int row = 0; row < plain.rowCount(); row++) {

@@ -103,6 +103,13 @@ class RulesTest {
     }
 
     @Test
+    void theConstantsZeroAndMinusZeroStayApart() {
+        assertThat(rows("SELECT toString(k / p), toString(k / q), toString(x), toString(y) FROM"
+                + " (SELECT k, 0. AS p, -0. AS q, [0.] AS x, [-0.] AS y FROM $t) WHERE k = 1", ""))
+                .containsExactly("inf|-inf|[0]|[-0]");
+    }
+
+    @Test
     void narrowConditionsComeFirstAndGuardsStayInFront() {
         assertThat(explain("SELECT k FROM $t WHERE s LIKE '%a%' AND intDiv(1, k) = 1 AND k < 5"))
                 .contains("Condition: and(less(k, 5), like(s, '%a%'), equals(intDiv(1, k), 1));");
