@@ -141,6 +141,14 @@ class LazyReadsIT {
     }
 
     @Test
+    void explainDoesNotPromiseAnOrderThatTheScanCannotGive() throws Exception {
+        for (String query : List.of("SELECT _part FROM parts ORDER BY low, k",
+                "SELECT s FROM parts ORDER BY low, k SETTINGS max_bytes_before_external_sort = 1000")) {
+            assertThat(node.ask("EXPLAIN " + query)).contains("Sorting").doesNotContain("reads in order");
+        }
+    }
+
+    @Test
     void groupsGetTheSameRowsInTheSameOrder() throws Exception {
         Random random = new Random(SEED);
         for (int round = 0; round < ROUNDS; round++) {

@@ -146,7 +146,7 @@ public final class Explanation {
         List<Place> places = places(outcome.plan());
         BoundText expressions = new BoundText(places.stream().map(Place::node).toList(), context.serverZone());
         for (Place place : places) {
-            StepText step = StepText.of(place.node(), expressions);
+            StepText step = StepText.of(place.node(), expressions, place.context());
             String note = showsMemory ? step.memory() : isOn("description") ? step.description() : "";
             line(place.depth(), step.name() + (note.isEmpty() ? "" : " (" + note + ")"));
             if (isOn("header")) {

@@ -1,5 +1,6 @@
 package io.millrace.sql.explain;
 
+import io.millrace.sql.operator.KeyOrderOperator;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
@@ -25,6 +26,7 @@ import io.millrace.sql.plan.UnionNode;
 import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.plan.WindowNode;
 import io.millrace.sql.projection.ProjectedTable;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import java.util.List;
 import java.util.TreeSet;
@@ -43,7 +45,7 @@ record StepText(String name, String description, String memory, List<String> act
         this(name, description, memory, Stream.of(actions).filter(action -> !action.endsWith(": ")).toList());
     }
 
-    static StepText of(PlanNode plan, BoundText text) {
+    static StepText of(PlanNode plan, BoundText text, QueryContext context) {
         return switch (plan) {
             case ScanNode node -> scan(node);
             case ValuesNode _ -> new StepText("ReadFromPreparedSource", "", STREAMS);
@@ -58,8 +60,9 @@ record StepText(String name, String description, String memory, List<String> act
                         node.enoughGroups() == Long.MAX_VALUE ? "" : "any " + node.enoughGroups() + " groups",
                         "holds all groups", "Keys: " + text.list(node.keys()),
                         "Aggregates: " + text.list(node.calls().stream().map(AggregateCall::slot).toList()));
-            case SortNode node when node.readsInOrder() -> new StepText("Sorting", "reads in order",
-                    "holds a granule of each part", "Order: " + order(node.keys(), text));
+            case SortNode node when node.readsInOrder() && KeyOrderOperator.isPossible(node, context) ->
+                new StepText("Sorting", "reads in order",
+                        "holds a granule of each part", "Order: " + order(node.keys(), text));
             case SortNode node ->
                 new StepText("Sorting", "", node.limit() == Long.MAX_VALUE ? "holds all rows" : "holds the first rows",
                         "Order: " + order(node.keys(), text));

@@ -37,6 +37,11 @@ record GranuleBounds(BatchOrder order, Batch first) {
                 new Batch(new Layout(slots), columns, steps.granules().count()));
     }
 
+    /** @param keys those that the bounds were asked for */
+    boolean hasAll(List<OrderColumn> keys) {
+        return order.keys().size() == keys.size();
+    }
+
     /** A row for each granule; only rows with NULL or NaN may come after it. */
     Batch last(GranuleSteps steps) {
         return new Batch(first.layout(),

@@ -10,6 +10,7 @@ import io.millrace.sql.order.SortedBlocks;
 import io.millrace.sql.plan.SortNode;
 import io.millrace.sql.spill.Room;
 import io.millrace.sql.table.Granules;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.Workers;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * ORDER BY a prefix of the sorting key. It reads granules in the order of their bounds and merges them, so it holds about one granule of
  * each part. The result is that of a {@link SortOperator}, also among equal rows.
  */
-final class KeyOrderOperator implements Operator {
+public final class KeyOrderOperator implements Operator {
     /** A task may have to sort all that is held, and copies it twice. */
     private static final int ROOM_PART = 4;
 
@@ -47,16 +48,33 @@ final class KeyOrderOperator implements Operator {
     /** Empty if a key has no bounds, or too many granules overlap to be in memory. Otherwise it takes ownership of the granules. */
     static Optional<Operator> open(SortNode node, GranuleSteps steps, Run run) {
         GranuleBounds bounds = GranuleBounds.of(steps, node.keys());
-        if (bounds.order().keys().size() < node.keys().size()) {
+        if (!bounds.hasAll(node.keys())) {
             return Optional.empty();
         }
-        long heldBytes = overlapBytes(bounds, steps);
         Room room = Room.open(Room.Use.SORT, run.context());
-        if (heldBytes > room.limitBytes() / ROOM_PART || !room.tryHold(heldBytes)) {
+        if (!tryHoldOverlap(bounds, steps, room)) {
             room.close();
             return Optional.empty();
         }
         return Optional.of(new KeyOrderOperator(node, steps, bounds, room, run));
+    }
+
+    /** Whether the sort, if it ran now, would take its granules in their order: by this operator, or by a {@link TopOperator}. */
+    public static boolean isPossible(SortNode node, QueryContext context) {
+        GranuleSteps steps = GranuleSteps.open(node.input(), context).orElse(null);
+        if (steps == null) {
+            return false;
+        }
+        try (Granules _ = steps.granules(); Room room = Room.open(Room.Use.SORT, context)) {
+            GranuleBounds bounds = GranuleBounds.of(steps, node.keys());
+            return bounds.hasAll(node.keys())
+                    && (node.limit() <= TopOperator.MAX_LIMIT || tryHoldOverlap(bounds, steps, room));
+        }
+    }
+
+    private static boolean tryHoldOverlap(GranuleBounds bounds, GranuleSteps steps, Room room) {
+        long heldBytes = overlapBytes(bounds, steps);
+        return heldBytes <= room.limitBytes() / ROOM_PART && room.tryHold(heldBytes);
     }
 
     /** The most bytes in granules that have begun and not ended at one place of the order. */

@@ -112,7 +112,7 @@ final class TopOperator implements Operator {
     /** If all keys have bounds, so has the place: then granules that could only equal the cutoff are skipped too. */
     private GranuleBounds bounds() {
         GranuleBounds bounds = GranuleBounds.of(steps, node.keys());
-        if (bounds.order().keys().size() < node.keys().size()) {
+        if (!bounds.hasAll(node.keys())) {
             return bounds;
         }
         long[] places = LongStream.range(0, bounds.first().rowCount())
