@@ -201,6 +201,16 @@ final class SkipIndexIT {
     }
 
     @Test
+    void aLimitInTheOrderOfTheTableTakesAProjectionOnlyForRareRows() throws Exception {
+        run("CREATE TABLE sooner (k UInt32, g UInt32, PROJECTION p (SELECT * ORDER BY g)) ENGINE = MergeTree ORDER BY k"
+                + " AS SELECT number AS k, intHash32(k) % 1000 AS g FROM numbers(40000)");
+
+        assertThat(projectedAway("SELECT k FROM sooner WHERE g < 400 ORDER BY k LIMIT 5")).isZero();
+        assertThat(projectedAway("SELECT k FROM sooner WHERE g = 400 ORDER BY k LIMIT 5")).isPositive();
+        assertThat(projectedAway("SELECT k FROM sooner WHERE g < 400 ORDER BY k LIMIT 20000")).isPositive();
+    }
+
+    @Test
     void aPartIsReadItselfWhileItsProjectionIsOutOfDate() throws Exception {
         run("CREATE TABLE stale (k UInt8, s String, at DateTime, PROJECTION p (SELECT s, toHour(at), count() GROUP BY s, toHour(at)))"
                 + " ENGINE = MergeTree PARTITION BY k ORDER BY k SETTINGS lightweight_mutation_projection_mode = 'rebuild'");

@@ -23,19 +23,20 @@ final class ReadInOrder implements Rule {
 
     @Override
     public PlanNode apply(PlanNode node, Rewrite rewrite) {
-        if (!(node instanceof SortNode sort) || sort.readsInOrder()) {
-            return node;
-        }
+        return node instanceof SortNode sort && !sort.readsInOrder() && orderedScan(sort, rewrite).isPresent()
+                ? new SortNode(sort.input(), sort.keys(), sort.limit(), true)
+                : node;
+    }
+
+    /** The scan that a sort reads, if its parts are in the order of the sort. */
+    static Optional<ScanNode> orderedScan(SortNode sort, Rewrite rewrite) {
         List<Bound> keys = sort.keys().stream().<Bound> map(OrderColumn::slot).toList();
         PlanNode below = sort.input();
         PlanNode lowest = sort;
-        while ((below instanceof FilterNode || below instanceof ProjectNode)
-                && below.expressions().stream().noneMatch(Bound::isVolatile)) {
+        while ((below instanceof FilterNode || below instanceof ProjectNode) && !Effects.isVolatile(below)) {
             if (below instanceof ProjectNode project) {
                 keys = keys.stream()
-                        .map(key -> key instanceof Bound.Slot slot
-                                ? project.expressions().get(project.layout().positionOf(slot.id()))
-                                : key)
+                        .map(key -> key instanceof Bound.Slot slot ? Slots.valueOf(slot, project) : key)
                         .toList();
             }
             lowest = below;
@@ -43,8 +44,8 @@ final class ReadInOrder implements Rule {
         }
         return below instanceof ScanNode scan && !scan.request().isFinal()
                 && isPrefix(keys, scan, applied(lowest, scan, rewrite))
-                        ? new SortNode(sort.input(), sort.keys(), sort.limit(), true)
-                        : node;
+                        ? Optional.of(scan)
+                        : Optional.empty();
     }
 
     /** What holds for all rows that are sorted. The scan's own predicate may come from a filter above the sort. */

@@ -22,6 +22,11 @@ public interface Rule {
      */
     PlanNode apply(PlanNode node, Rewrite rewrite);
 
+    /** Whether the pass skips all that is below a result of {@link #apply}. */
+    default boolean stopsAt(PlanNode node, Rewrite rewrite) {
+        return false;
+    }
+
     /** Rules that walk the plan again after this one, if it has changed something. */
     default List<Rule> followUps() {
         return List.of();

@@ -60,7 +60,8 @@ public final class Rules {
         rewrite.context().checkRunning();
         SettingValues settings = rewrite.context().settings();
         boolean isOn = settings.get(QuerySettings.QUERY_PLAN_ENABLE_OPTIMIZATIONS) && settings.get(rule.setting());
-        return walkInputs(rule, isOn ? rule.apply(node, rewrite) : node, rewrite);
+        PlanNode result = isOn ? rule.apply(node, rewrite) : node;
+        return isOn && rule.stopsAt(result, rewrite) ? result : walkInputs(rule, result, rewrite);
     }
 
     private static PlanNode walkInputs(Rule rule, PlanNode node, Rewrite rewrite) {

@@ -1,6 +1,6 @@
 package io.millrace.sql.rule;
 
-import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.GroupingNode;
@@ -8,6 +8,7 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.plan.SortNode;
 import io.millrace.sql.projection.ProjectedTable;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingKey;
@@ -49,10 +50,38 @@ final class UseProjections implements Rule {
         };
     }
 
+    /** A table keeps its scan if it is read in its own order, and reaches the LIMIT sooner than a projection would end. */
+    @Override
+    public boolean stopsAt(PlanNode node, Rewrite rewrite) {
+        QueryContext context = rewrite.context();
+        return node instanceof SortNode sort && sort.limit() < Long.MAX_VALUE && !isForced(context)
+                && context.settings().get(QuerySettings.OPTIMIZE_READ_IN_ORDER)
+                && ReadInOrder.orderedScan(sort, rewrite)
+                        .filter(scan -> reachesLimitSooner(scan, sort.limit(), rewrite))
+                        .isPresent();
+    }
+
+    /** Supposes that the rows that pass the filter are spread evenly over the table. */
+    private boolean reachesLimitSooner(ScanNode scan, long limit, Rewrite rewrite) {
+        if (!(apply(scan, rewrite) instanceof ScanNode chosen && chosen.table() instanceof ProjectedTable)) {
+            return false;
+        }
+        ScanEstimate.Amount table = estimate(scan, rewrite.context()).orElse(ScanEstimate.Amount.NONE);
+        ScanEstimate.Amount projected = estimate(chosen, rewrite.context()).orElse(ScanEstimate.Amount.NONE);
+        // The first and the last granule of each part may have hardly any such row, and the key may serve only one condition.
+        double innerRows = projected.rows() * (1 - 2.0 * projected.parts() / projected.granules());
+        double passingRows = innerRows * Parts.conjuncts(scan.request().filter().orElseThrow().condition())
+                .stream()
+                .mapToDouble(Costs::passingShare)
+                .sorted()
+                .skip(1)
+                .reduce(1, (a, b) -> a * b);
+        return (double) limit * table.rows() < passingRows * projected.rows();
+    }
+
     private static Optional<ScanNode> scanBelow(PlanNode plan) {
         PlanNode node = plan;
-        while ((node instanceof FilterNode || node instanceof ProjectNode)
-                && node.expressions().stream().noneMatch(Bound::isVolatile)) {
+        while ((node instanceof FilterNode || node instanceof ProjectNode) && !Effects.isVolatile(node)) {
             node = node.inputs().getFirst();
         }
         return node instanceof ScanNode scan ? Optional.of(scan) : Optional.empty();
