@@ -117,7 +117,7 @@ final class KafkaPipelinesIT {
     void eachMessageGoesThroughOneViewWhileThatIsReplaced() throws Exception {
         broker.createTopic("replaced", 1);
         run("CREATE TABLE q (a UInt32, b UInt32) ENGINE = Kafka(local, kafka_topic_list = 'replaced', kafka_format = 'CSV')",
-                "CREATE TABLE t (n UInt32, version UInt8) ORDER BY n");
+                "CREATE TABLE t (n UInt32, version UInt8, PROJECTION p (SELECT sum(n) GROUP BY version)) ORDER BY n");
         for (int round = 0; round < 4; round++) {
             // Each view needs a column that the one before it did not read.
             run("CREATE OR REPLACE MATERIALIZED VIEW v TO t AS SELECT " + (round % 2 == 0 ? "a" : "b") + " AS n, "
@@ -132,6 +132,7 @@ final class KafkaPipelinesIT {
             }
         }
         await("SELECT count(), uniqExact(n), min(version), max(version) FROM t", "200\t200\t0\t3");
+        assertThat(answer(database, "SELECT sum(n) FROM t SETTINGS force_optimize_projection = 1")).isEqualTo("19900");
     }
 
     @Test

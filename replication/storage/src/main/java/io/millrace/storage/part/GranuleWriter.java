@@ -1,5 +1,6 @@
 package io.millrace.storage.part;
 
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.type.Block;
 import java.util.ArrayList;
@@ -32,12 +33,13 @@ public final class GranuleWriter {
     /**
      * @param usesTransforms whether the transforms of the columns' codecs may be written
      * @param splitsJson     see {@link PartScratch#splitJson}
+     * @param pieceMemory    see {@link PartScratch#holdPiecesIn}
      */
-    public GranuleWriter(PartSpec spec, boolean usesTransforms, boolean splitsJson) {
+    public GranuleWriter(PartSpec spec, boolean usesTransforms, boolean splitsJson, Allowance pieceMemory) {
         scratch.splitJson(splitsJson);
         this.usesTransforms = usesTransforms;
         this.spec = spec;
-        this.indexes = IndexChunks.of(spec.layout());
+        this.indexes = IndexChunks.of(spec.layout(), pieceMemory);
         this.columns = spec.layout()
                 .columns()
                 .stream()

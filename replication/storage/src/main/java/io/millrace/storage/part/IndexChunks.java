@@ -22,8 +22,12 @@ abstract sealed class IndexChunks permits SummaryChunks, ProjectionChunks {
     /** Gives the last chunks. */
     abstract IndexDirectory.Listed finish(GranuleWriter.Chunks to);
 
-    /** In the order of their ids. None for a table whose column ids have reached those of the indexes. */
-    static List<IndexChunks> of(TableLayout layout) {
+    /**
+     * In the order of their ids. None for a table whose column ids have reached those of the indexes.
+     *
+     * @param pieceMemory see {@link PartScratch#holdPiecesIn}
+     */
+    static List<IndexChunks> of(TableLayout layout, Allowance pieceMemory) {
         if (layout.indexes().isEmpty() && layout.projections().isEmpty()
                 || layout.columns().stream().anyMatch(column -> column.id() >= IndexDirectory.FIRST_INDEX_ID)) {
             return List.of();
@@ -37,7 +41,7 @@ abstract sealed class IndexChunks permits SummaryChunks, ProjectionChunks {
             PartScratch scratch = new PartScratch();
             long pieceBytes = ProjectionChunks.PIECE_BYTES / layout.projections().size();
             for (ProjectionRecipe projection : layout.projections()) {
-                all.add(new ProjectionChunks(projection, id, pieceBytes, scratch));
+                all.add(new ProjectionChunks(projection, id, pieceBytes, scratch, pieceMemory));
                 id += IndexDirectory.IDS_OF_A_PROJECTION;
             }
         }
@@ -45,12 +49,13 @@ abstract sealed class IndexChunks permits SummaryChunks, ProjectionChunks {
     }
 
     /** Writes all of them and the directory for the inserted rows {@code order[0, rowCount)}, or for the block as it is. */
-    static void write(PartSpec spec, Block block, int @Nullable [] order, int rowCount, ChunkSink sink) {
+    static void write(PartSpec spec, Block block, int @Nullable [] order, int rowCount, ChunkSink sink,
+            Allowance pieceMemory) {
         Map<Integer, Integer> counts = new HashMap<>();
         GranuleWriter.Chunks to = (id, bytes, length) -> sink
                 .put(PartLayout.key(spec.partId(), id, counts.merge(id, 1, Integer::sum) - 1), bytes, length);
         List<IndexDirectory.Listed> written = new ArrayList<>();
-        for (IndexChunks index : of(spec.layout().on(ProjectionRecipe.Occasion.INSERT))) {
+        for (IndexChunks index : of(spec.layout().on(ProjectionRecipe.Occasion.INSERT), pieceMemory)) {
             List<Field> fields = index.sources().stream().map(c -> new Field(c.name(), c.type())).toList();
             Block needed = new Block(new Schema(fields), fields.stream().map(f -> block.column(f.name())).toList(),
                     block.rowCount());

@@ -1,11 +1,14 @@
 package io.millrace.storage.part;
 
+import io.millrace.values.allowance.Allowance;
+
 /** Memory that one writing thread uses again from part to part. Owned by that thread. */
 public final class PartScratch {
     private final ChunkEncoder encoder = new ChunkEncoder();
     private final GranuleRows rows = new GranuleRows();
     private final ByteWriter chunk = new ByteWriter(1 << 16);
     private boolean splitsJson;
+    private Allowance pieceMemory = Allowance.unlimited();
 
     /** Whether the next parts may store the paths of JSON columns apart. That needs format level 7; at first they may not. */
     public void splitJson(boolean isAllowed) {
@@ -14,6 +17,15 @@ public final class PartScratch {
 
     boolean splitsJson() {
         return splitsJson;
+    }
+
+    /** The projections of the next parts get smaller pieces when this has no more. Whoever closes it frees what a failed write held. */
+    public void holdPiecesIn(Allowance memory) {
+        pieceMemory = memory;
+    }
+
+    Allowance pieceMemory() {
+        return pieceMemory;
     }
 
     ChunkEncoder encoder() {

@@ -51,7 +51,7 @@ public final class PartWriter {
             }
             written.put(column.id(), chunks.finish());
         }
-        IndexChunks.write(spec, block, order, rowCount, sink);
+        IndexChunks.write(spec, block, order, rowCount, sink, scratch.pieceMemory());
         List<ManifestColumn> columns = spec.layout()
                 .columns()
                 .stream()

@@ -19,8 +19,12 @@ import org.slf4j.LoggerFactory;
 /** Makes one projection for one part, piece by piece. Owned by one thread. */
 final class ProjectionChunks extends IndexChunks {
 
-    /** What the pieces of all projections of one part hold together, besides the last granule. */
+    /** What the pieces of all projections of one part hold together, besides the last step. */
     static final long PIECE_BYTES = 16 << 20;
+    /** A piece may always have this part of its size, so that few groups are not written again and again. */
+    private static final int UNCOUNTED_PART = 16;
+    /** A granule is added in several steps if the empty states of its groups could take more than this. */
+    private static final long STEP_BYTES = 4 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(ProjectionChunks.class);
     private static final Set<ErrorCode> NOT_OF_A_VALUE = Set.of(ErrorCode.MEMORY_LIMIT_EXCEEDED,
@@ -30,7 +34,9 @@ final class ProjectionChunks extends IndexChunks {
     private final List<Field> fields;
     private final int rowsId;
     private final long pieceBytes;
+    private final int stepRows;
     private final PartScratch scratch;
+    private final Allowance memory;
     private final List<Integer> pieceRows = new ArrayList<>();
     /** By the position of their column. */
     private final Map<Integer, GranuleStatistics> bounds = new HashMap<>();
@@ -38,14 +44,20 @@ final class ProjectionChunks extends IndexChunks {
     private ProjectionRecipe.@Nullable Piece open;
     private @Nullable String failure;
     private long encodedBytes;
+    private long heldBytes;
 
-    /** @param rowsId the manifest and the bounds take the next one */
-    ProjectionChunks(ProjectionRecipe recipe, int rowsId, long pieceBytes, PartScratch scratch) {
+    /**
+     * @param rowsId the manifest and the bounds take the next one
+     * @param memory counts the open piece, which ends early when there is no more
+     */
+    ProjectionChunks(ProjectionRecipe recipe, int rowsId, long pieceBytes, PartScratch scratch, Allowance memory) {
         this.recipe = recipe;
         this.fields = recipe.schema().fields();
         this.rowsId = rowsId;
         this.pieceBytes = pieceBytes;
+        this.stepRows = Math.clamp(STEP_BYTES / Math.max(1, recipe.emptyStateBytes()), 1, PartLayout.GRANULE_ROWS);
         this.scratch = scratch;
+        this.memory = memory;
         this.valueBytes = new long[fields.size()];
         for (int c = 0; c < fields.size(); c++) {
             if (GranuleStatistics.isKept(fields.get(c).type(), c < recipe.keyCount())) {
@@ -61,14 +73,35 @@ final class ProjectionChunks extends IndexChunks {
 
     @Override
     void add(Block granule, GranuleWriter.Chunks to) {
-        attempt(() -> {
-            ProjectionRecipe.Piece piece = open == null ? recipe.newPiece() : open;
-            open = piece;
-            piece.add(granule);
-            if (piece.sizeBytes() >= pieceBytes) {
-                endPiece(to);
-            }
-        });
+        for (int from = 0; from < granule.rowCount(); from += stepRows) {
+            Block rows = granule.slice(from, Math.min(granule.rowCount(), from + stepRows));
+            attempt(() -> step(rows, to));
+        }
+    }
+
+    private void step(Block rows, GranuleWriter.Chunks to) {
+        ProjectionRecipe.Piece piece = open == null ? recipe.newPiece() : open;
+        open = piece;
+        piece.add(rows);
+        long sizeBytes = piece.sizeBytes();
+        if (sizeBytes >= pieceBytes || !tryHold(sizeBytes)) {
+            endPiece(to);
+        }
+    }
+
+    private boolean tryHold(long sizeBytes) {
+        if (sizeBytes <= Math.max(heldBytes, pieceBytes / UNCOUNTED_PART)) {
+            return true;
+        }
+        boolean isHeld = memory.tryHold(sizeBytes - heldBytes);
+        heldBytes = isHeld ? sizeBytes : heldBytes;
+        return isHeld;
+    }
+
+    private void dropPiece() {
+        open = null;
+        memory.hold(-heldBytes);
+        heldBytes = 0;
     }
 
     /** A projection is only a shortcut: where a value makes it fail, queries read the rows of the part instead. */
@@ -87,16 +120,18 @@ final class ProjectionChunks extends IndexChunks {
             }
             LOG.warn("A part goes without projection {}: {}", recipe.name(), e.getMessage());
             failure = e.code() + ": " + e.getMessage();
-            open = null;
+            dropPiece();
         }
     }
 
     private void endPiece(GranuleWriter.Chunks to) {
-        ProjectionRecipe.Piece piece = open;
-        open = null;
-        if (piece == null || piece.rowCount() == 0) {
-            return;
+        if (open != null && open.rowCount() > 0) {
+            write(open, to);
         }
+        dropPiece();
+    }
+
+    private void write(ProjectionRecipe.Piece piece, GranuleWriter.Chunks to) {
         int rowCount = piece.rowCount();
         List<Field> keyFields = fields.subList(0, recipe.keyCount());
         List<Column> keys = IntStream.range(0, keyFields.size()).mapToObj(piece::copyColumn).toList();

@@ -45,6 +45,9 @@ public interface ProjectionRecipe {
     /** A piece is sorted by so many columns, from the first. */
     int keyCount();
 
+    /** What each row of a piece takes in memory whatever its values are, roughly. */
+    long emptyStateBytes();
+
     boolean isBuiltOn(Occasion occasion);
 
     Piece newPiece();

@@ -17,6 +17,8 @@ import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.rocks.DatabaseOpening;
 import io.millrace.storage.rocks.RocksMedium;
 import io.millrace.storage.rocks.StoreOptions;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.type.dynamic.JsonType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -54,6 +56,8 @@ public final class PartStore implements AutoCloseable {
     private final DamageReports damage = new DamageReports();
     private final PartDeletion deletion = new PartDeletion(this);
     private final ManifestCache manifests = new ManifestCache();
+    /** Of the projections that are being built. One budget for all writers, as neither their number nor their rows bound the pieces. */
+    private final MemoryBudget pieceMemory = new MemoryBudget(Runtime.getRuntime().maxMemory() / 16);
     private final PartEvents events = new PartEvents();
     private final OperationGate gate = new OperationGate();
     private final Map<PartId, StoredPart> stored = new ConcurrentHashMap<>();
@@ -135,6 +139,11 @@ public final class PartStore implements AutoCloseable {
     boolean splitsJson(PartSpec spec) {
         return spec.layout().columns().stream().anyMatch(column -> column.type() instanceof JsonType)
                 && isClusterCurrent.getAsBoolean();
+    }
+
+    /** For the projections of one part; close it. */
+    Allowance newPieceMemory() {
+        return new Allowance(pieceMemory, 0, 0, false);
     }
 
     /** Starts to take in the parts of one block; {@code token} is how the inserter knows its own log entry again. */

@@ -11,6 +11,7 @@ import io.millrace.storage.part.PartScratch;
 import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.PartWriter;
 import io.millrace.storage.part.SortKey;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.type.Block;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,9 @@ public final class Preparation implements AutoCloseable {
         try {
             PartManifest manifest;
             PartOutput.Finished file;
-            try (PartOutput output = store.medium().create(spec.partId())) {
+            try (Allowance pieceMemory = store.newPieceMemory();
+                    PartOutput output = store.medium().create(spec.partId())) {
+                scratch.part.holdPiecesIn(pieceMemory);
                 output.compressWith(spec.codecs(ColumnCodec.LZ4));
                 manifest = PartWriter.write(spec, block, key, rows, rowCount, output, scratch.part);
                 file = output.finish();

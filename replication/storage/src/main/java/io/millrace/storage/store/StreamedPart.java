@@ -8,6 +8,7 @@ import io.millrace.storage.part.GranuleWriter;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.SortKey;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.type.Block;
 import java.util.function.BiConsumer;
 
@@ -22,6 +23,7 @@ public final class StreamedPart implements AutoCloseable {
     private final PartStore store;
     private final PartSpec spec;
     private final BiConsumer<PartManifest, PartFact> onWritten;
+    private final Allowance pieceMemory;
     private final GranuleWriter writer;
     private final ChunkSpool spool;
     private boolean hasUnfinishedFile;
@@ -30,7 +32,8 @@ public final class StreamedPart implements AutoCloseable {
         this.store = store;
         this.spec = spec;
         this.onWritten = onWritten;
-        this.writer = new GranuleWriter(spec, spec.hasTransforms(), store.splitsJson(spec));
+        this.pieceMemory = store.newPieceMemory();
+        this.writer = new GranuleWriter(spec, spec.hasTransforms(), store.splitsJson(spec), pieceMemory);
         this.spool = new ChunkSpool(store, spec.partId());
     }
 
@@ -88,6 +91,7 @@ public final class StreamedPart implements AutoCloseable {
 
     @Override
     public void close() {
+        pieceMemory.close();
         spool.close();
         if (hasUnfinishedFile) {
             hasUnfinishedFile = false;

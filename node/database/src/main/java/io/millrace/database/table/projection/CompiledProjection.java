@@ -147,6 +147,14 @@ public final class CompiledProjection implements ProjectionRecipe {
     }
 
     @Override
+    public long emptyStateBytes() {
+        return query.calls().stream().map(call -> call.function().newAccumulator()).mapToLong(states -> {
+            states.reserve(1);
+            return states.sizeBytes(1);
+        }).sum();
+    }
+
+    @Override
     public boolean isBuiltOn(Occasion occasion) {
         return modes.buildsOn(occasion);
     }

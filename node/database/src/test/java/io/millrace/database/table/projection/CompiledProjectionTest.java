@@ -23,10 +23,13 @@ import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartScratch;
 import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.PartWriter;
+import io.millrace.storage.part.ProjectionManifest;
 import io.millrace.storage.part.ProjectionRecipe;
 import io.millrace.storage.part.ProjectionRows;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.column.Column;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
@@ -91,6 +94,12 @@ final class CompiledProjectionTest {
 
     /** Id, number and bytes of each chunk. */
     private static byte[] write(TableLayout layout, Block rows) {
+        return write(layout, rows, Allowance.unlimited());
+    }
+
+    private static byte[] write(TableLayout layout, Block rows, Allowance pieceMemory) {
+        PartScratch scratch = new PartScratch();
+        scratch.holdPiecesIn(pieceMemory);
         ByteWriter out = new ByteWriter(1024);
         PartWriter.write(new PartSpec(new PartId(1, 2), new UUID(3, 4), "all", layout, 0, List.of()), rows,
                 SortKey.NONE,
@@ -101,7 +110,7 @@ final class CompiledProjectionTest {
                         out.i32(java.nio.ByteBuffer.wrap(key).getInt(18));
                         out.sized(Arrays.copyOf(value, length));
                     }
-                }, new PartScratch());
+                }, scratch);
         return out.copyBytes();
     }
 
@@ -156,6 +165,29 @@ final class CompiledProjectionTest {
             answers.add(String.join(" ", texts(call.function().type(), states.result(3))));
         }
         return answers;
+    }
+
+    @Test
+    void piecesEndEarlyWhenOtherWritersHaveTheMemory() {
+        TableLayout layout = layout("k UInt32, pad String, PROJECTION p (SELECT * ORDER BY k)");
+        Block block = select(
+                "SELECT toUInt32(number) AS k, concat(repeat('x', 200), toString(k)) AS pad FROM numbers(20000)");
+        Allowance memory = new Allowance(new MemoryBudget(3 << 20), 0, 0, false);
+
+        assertThat(read(write(layout, block, memory)).rows(layout.projections().getFirst()).manifest().pieceRows())
+                .containsExactly(2 * PartLayout.GRANULE_ROWS, 20_000 - 2 * PartLayout.GRANULE_ROWS);
+        assertThat(memory.peakBytes()).isPositive();
+        assertThat(memory.recentBytes()).isZero();
+    }
+
+    @Test
+    void largeStatesEndAPieceWithinAGranule() {
+        TableLayout layout = layout("k UInt32, PROJECTION p (SELECT sumResample(0, 1000, 1)(k, k) GROUP BY k)");
+        Block block = select("SELECT toUInt32(number) AS k FROM numbers(3000)");
+
+        ProjectionManifest written = read(write(layout, block)).rows(layout.projections().getFirst()).manifest();
+        assertThat(written.pieceRows()).hasSizeGreaterThan(1);
+        assertThat(written.rowCount()).isEqualTo(3000);
     }
 
     @Test
