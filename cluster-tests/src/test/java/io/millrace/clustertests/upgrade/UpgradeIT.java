@@ -260,7 +260,7 @@ class UpgradeIT {
         }
         compare(book);
         run(cluster.nodes().getFirst(), "ALTER TABLE stored MATERIALIZE PROJECTION counts SETTINGS mutations_sync = 2");
-        awaitRows("SELECT count() FROM stored WHERE partition >= 0 SETTINGS force_optimize_projection = 1",
+        awaitRows("SELECT count() FROM stored WHERE partition < 100 SETTINGS force_optimize_projection = 1",
                 List.of(List.of(Long.toString(MESSAGES))));
     }
 
