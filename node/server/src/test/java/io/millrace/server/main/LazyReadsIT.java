@@ -149,6 +149,16 @@ class LazyReadsIT {
     }
 
     @Test
+    void explainShowsASortThatGuardsRefuse() throws Exception {
+        for (String guard : List.of("force_primary_key = 1", "max_partitions_to_read = 1",
+                "force_data_skipping_indices = 'none'")) {
+            String query = "SELECT k FROM parts ORDER BY low, k LIMIT 1 SETTINGS " + guard;
+            assertThat(node.ask(query)).contains("Exception");
+            assertThat(node.ask("EXPLAIN " + query)).contains("reads in order");
+        }
+    }
+
+    @Test
     void groupsGetTheSameRowsInTheSameOrder() throws Exception {
         Random random = new Random(SEED);
         for (int round = 0; round < ROUNDS; round++) {

@@ -25,10 +25,13 @@ public final class QueryContext implements FunctionContext {
     private final SettingValues settings;
     /** The query that this one is a part of, with settings of its own; null at the top. */
     private final @Nullable QueryContext whole;
+    private final boolean hasGuards;
     private final LongAdder readRows = new LongAdder();
     private final LongAdder readBytes = new LongAdder();
 
-    private QueryContext(Builder made, SettingValues settings, @Nullable QueryContext whole, Instant now) {
+    private QueryContext(Builder made, SettingValues settings, @Nullable QueryContext whole, Instant now,
+            boolean hasGuards) {
+        this.hasGuards = hasGuards;
         this.now = now;
         this.made = made;
         this.settings = settings;
@@ -37,7 +40,12 @@ public final class QueryContext implements FunctionContext {
 
     /** The surroundings of a subquery with a SETTINGS clause. What it reads counts here too. */
     public QueryContext withSettings(SettingValues changed) {
-        return new QueryContext(made, made.profileLimits.held(settings.with(changed)), this, now);
+        return new QueryContext(made, made.profileLimits.held(settings.with(changed)), this, now, hasGuards);
+    }
+
+    /** For opening a scan only to see how it would be read. */
+    public QueryContext withoutGuards() {
+        return new QueryContext(made, settings, this, now, false);
     }
 
     /** The surroundings of the whole statement. */
@@ -51,7 +59,7 @@ public final class QueryContext implements FunctionContext {
 
     /** The same at another time. */
     public QueryContext withNow(Instant time) {
-        return new QueryContext(made, settings, this, time);
+        return new QueryContext(made, settings, this, time, hasGuards);
     }
 
     /** These surroundings for work that another statement pays for. */
@@ -182,7 +190,12 @@ public final class QueryContext implements FunctionContext {
      * own work has none, whatever a profile or a stored query says, so that no guard stops ingestion or keeps a table from opening.
      */
     public SettingValues guards() {
-        return made.principal.isNode() ? SettingValues.DEFAULTS : settings;
+        return hasGuards ? settings : SettingValues.DEFAULTS;
+    }
+
+    /** Whether guards hold, also those that are settings of a table. */
+    public boolean hasGuards() {
+        return hasGuards;
     }
 
     @Override
@@ -335,7 +348,7 @@ public final class QueryContext implements FunctionContext {
         }
 
         public QueryContext build() {
-            return new QueryContext(this, settings, null, now);
+            return new QueryContext(this, settings, null, now, !principal.isNode());
         }
     }
 }

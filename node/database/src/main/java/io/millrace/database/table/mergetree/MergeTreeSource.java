@@ -130,7 +130,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
     private IndexPruner indexPruner(ScanRequest request, boolean checksForced, QueryContext context) {
         IndexPruner indexes = new IndexPruner(pruner(request, meaning.layout(), _ -> true), meaning.layout(), request,
                 context, _ -> true);
-        if (checksForced) {
+        if (checksForced && context.hasGuards()) {
             indexes.requireForced(request, context);
         }
         return indexes;

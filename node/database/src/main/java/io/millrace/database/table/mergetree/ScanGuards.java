@@ -47,7 +47,7 @@ record ScanGuards(MergeTreeSource table, QueryContext context) {
 
     /** @param read asked only if there is a limit */
     void checkPartitions(Supplier<Stream<VisiblePart>> read) {
-        long most = context.principal().isNode() || context.guards().isSet(QuerySettings.MAX_PARTITIONS_TO_READ)
+        long most = !context.hasGuards() || context.guards().isSet(QuerySettings.MAX_PARTITIONS_TO_READ)
                 ? context.guards().get(QuerySettings.MAX_PARTITIONS_TO_READ)
                 : table.meaning().maxPartitionsToRead();
         long count = most <= 0 ? 0 : read.get().map(part -> part.fact().tablePartition()).distinct().count();
