@@ -108,24 +108,24 @@ public final class DistinctRows implements AutoCloseable {
     }
 
     private void siftInOrder(List<RowRange> round) {
-        if (seen.getFirst().size() > thresholds.frontGroups()
-                || seen.getFirst().sizeBytes() > thresholds.frontBytes()) {
-            partitionSeen();
-            siftByPartition(round);
-            return;
-        }
-        Consumer<Batch> sift = batch -> keep(newRows(batch, byKeys, seen.getFirst()));
+        List<RowRange> left = new ArrayList<>();
+        KeyIndex index = seen.getFirst();
+        Consumer<Batch> sift = batch -> {
+            if (index.size() > thresholds.frontGroups() || index.sizeBytes() > thresholds.frontBytes()) {
+                left.add(RowRange.of(List.of(batch)));
+            } else {
+                keep(newRows(batch, byKeys, index));
+            }
+        };
         if (round.size() == 1) {
             round.getFirst().forEach(sift);
-            return;
+        } else {
+            ofEach(round, range -> candidates(range, byKeys), Batch::sizeOf).forEach(batches -> batches.forEach(sift));
         }
-        List<List<Batch>> candidates = ofEach(round, range -> candidates(range, byKeys), Batch::sizeOf);
-        int sifted = 0;
-        while (sifted < round.size() && seen.getFirst().size() <= thresholds.frontGroups()) {
-            candidates.get(sifted++).forEach(sift);
-        }
-        if (sifted < round.size()) {
-            siftInOrder(candidates.stream().skip(sifted).map(RowRange::of).toList());
+        if (!left.isEmpty()) {
+            context.allowance().nextBatch(); // the index is about to become garbage
+            partitionSeen();
+            siftByPartition(left);
         }
     }
 

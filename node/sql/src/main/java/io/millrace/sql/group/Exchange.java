@@ -147,10 +147,6 @@ final class Exchange implements AutoCloseable {
 
     private void spill() {
         hasSpilled = true;
-        context.workers().forEach(waiting.size(), i -> {
-            Partial partial = waiting.get(i);
-            waiting.set(i, new Partial(partial.piece().written(), partial.starts()));
-        });
         SpillFile out = file();
         context.workers().forEach(partitions.size(), p -> partitions.get(p).spill(waiting, out));
         forgetWaiting();

@@ -32,7 +32,7 @@ sealed interface GroupPiece {
     /** Some of the rows, in the given order. */
     GroupPiece gather(int[] rows, int count);
 
-    /** The same as nothing but columns. Not for several threads at once, since writing may change an accumulator. */
+    /** The same as nothing but columns. Threads take turns at an accumulator, since writing may change it. */
     Rows written();
 
     long sizeBytes();
@@ -205,9 +205,11 @@ sealed interface GroupPiece {
         private Column write(Accumulator accumulator) {
             ByteSink out = new ByteSink(groups.length);
             int[] offsets = new int[groups.length + 1];
-            for (int row = 0; row < groups.length; row++) {
-                accumulator.write(groups[row], out);
-                offsets[row + 1] = out.length();
+            synchronized (accumulator) {
+                for (int row = 0; row < groups.length; row++) {
+                    accumulator.write(groups[row], out);
+                    offsets[row + 1] = out.length();
+                }
             }
             return new StringColumn(out.array(), offsets, 0, groups.length);
         }

@@ -77,12 +77,11 @@ final class Partition {
         takenCount = waiting.size();
     }
 
-    /** @param waiting with their states written */
     void spill(List<Partial> waiting, SpillFile file) {
         List<GroupPiece.Rows> run = new ArrayList<>();
         long runBytes = 0;
         for (GroupPiece slice : slices(waiting)) {
-            GroupPiece.Rows rows = (GroupPiece.Rows) slice;
+            GroupPiece.Rows rows = Allowance.leaving(_ -> 0, slice::written);
             if (!run.isEmpty() && (runBytes >= EXTENT_BYTES || !rows.form().equals(run.getFirst().form()))) {
                 write(run, file);
                 runBytes = 0;

@@ -77,6 +77,14 @@ class LargeGroupsTest {
     }
 
     @Test
+    void arraysOfWideValuesSpillWithoutCopiesOfThem() {
+        assertThat(rows("SELECT count(), sum(length(a)) FROM (SELECT groupArray(leftPad(toString(number), 500)) AS a"
+                + " FROM numbers(60000) GROUP BY number % 2000)",
+                "max_block_size = 4096, group_by_two_level_threshold = 16384, max_memory_usage = 36000000, max_threads = 1"))
+                .containsExactly("2000|60000");
+    }
+
+    @Test
     void distinctEndsAtALimit() {
         assertThat(rows("SELECT DISTINCT intDiv(number, 2) FROM system.numbers WHERE number < 2000 LIMIT 1000",
                 PARTITIONS))

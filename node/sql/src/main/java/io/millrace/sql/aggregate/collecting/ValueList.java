@@ -96,10 +96,22 @@ final class ValueList extends Accumulator {
             for (int i = 0; i < keptCount; i++) {
                 rows[next[groupOf[i]]++] = i;
             }
-            Column all = blocks.isEmpty() ? type.newBuilder(0).build() : Columns.concat(type, blocks);
-            arranged = new ArrayColumn(offsets, 0, counts.length, all.gather(rows, keptCount));
+            Column sorted = Allowance.leaving(_ -> 0,
+                    () -> keepOnly(keepOnly(Columns.concat(type, blocks)).gather(rows, keptCount)));
+            for (int g = 0; g < counts.length; g++) {
+                Arrays.fill(groupOf, offsets[g], offsets[g + 1], g);
+            }
+            arranged = new ArrayColumn(offsets, 0, counts.length, sorted);
         }
         return arranged;
+    }
+
+    /** A copy of all values takes the place of the blocks, so that they are not in memory twice. */
+    private Column keepOnly(Column all) {
+        blocks.clear();
+        blockBytes = 0;
+        keep(all);
+        return all;
     }
 
     @Override
