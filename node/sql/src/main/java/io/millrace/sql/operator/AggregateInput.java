@@ -26,6 +26,7 @@ final class AggregateInput implements AutoCloseable {
     /** Exactly one of the two is there. */
     private final @Nullable Operator inOrder;
     private final @Nullable RowRanges ranges;
+    private boolean isClosed;
 
     AggregateInput(AggregateNode node, Run run) {
         Map<Bound, Bound.Slot> slots = new LinkedHashMap<>();
@@ -54,17 +55,27 @@ final class AggregateInput implements AutoCloseable {
         return groupBy;
     }
 
-    /** @param enoughGroups any this many groups will do */
+    /**
+     * Then closes the input, so that the steps above get the memory and the disk of a join below.
+     *
+     * @param enoughGroups any this many groups will do
+     */
     void feed(Aggregator aggregator, long enoughGroups) {
         if (inOrder != null) {
             aggregator.readInOrder(inOrder::next, limit);
         } else {
             aggregator.read(Objects.requireNonNull(ranges)::next, enoughGroups);
         }
+        close();
     }
 
+    /** Idempotent. */
     @Override
     public void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
         if (inOrder != null) {
             inOrder.close();
         }

@@ -109,7 +109,8 @@ final class SortOperator implements Operator {
     private void read() {
         SizeLimit most = SizeLimit.of(SizeLimit.Kind.SORT, run.context());
         long rowCount = 0;
-        try (Workers.Results<Sorted> results = run.context().workers().inOrder(this::nextTask, Sorted::sizeBytes)) {
+        try (ranges;
+                Workers.Results<Sorted> results = run.context().workers().inOrder(this::nextTask, Sorted::sizeBytes)) {
             for (Sorted sorted = results.next(); sorted != null; sorted = results.next()) {
                 rowCount += sorted.rowCount;
                 sorted.ended.forEach(runs::add);
@@ -139,7 +140,7 @@ final class SortOperator implements Operator {
 
     @Override
     public void close() {
-        try (ranges) {
+        try (RowRanges _ = isRead ? null : ranges) {
             runs.close();
         }
     }
