@@ -55,7 +55,7 @@ public final class EvenBatches {
             } else {
                 waiting.add(batch);
                 rowCount += batch.rowCount();
-                weight += RowWeight.of(batch);
+                weight += RowWeight.exact(batch);
             }
         }
     }
@@ -73,6 +73,6 @@ public final class EvenBatches {
     }
 
     private static long weightOf(Collection<Batch> batches) {
-        return batches.stream().mapToLong(RowWeight::of).sum();
+        return batches.stream().mapToLong(RowWeight::exact).sum();
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,29 +22,48 @@ public final class RowWeight {
     private RowWeight() {}
 
     public static long of(Batch batch) {
-        return BYTES_PER_ROW * batch.rowCount() + of(batch.columns());
+        return BYTES_PER_ROW * batch.rowCount() + of(batch.columns(), false);
     }
 
-    private static long of(List<Column> columns) {
+    /** The bytes of the values alone, whatever the dictionaries that they happen to have. It looks at every code. */
+    public static long exactBytes(List<Column> columns) {
+        return of(columns, true);
+    }
+
+    static long exact(Batch batch) {
+        return BYTES_PER_ROW * batch.rowCount() + exactBytes(batch.columns());
+    }
+
+    private static long of(List<Column> columns, boolean isExact) {
         long bytes = 0;
         for (Column column : columns) {
-            bytes += of(column);
+            bytes += of(column, isExact);
         }
         return bytes;
     }
 
-    private static long of(Column column) {
+    private static long of(Column column, boolean isExact) {
         long count = column.rowCount();
         return count == 0 ? 0 : switch (column) {
-            case ConstColumn c -> count * of(c.single());
-            case DictionaryColumn d -> Integer.BYTES * count
-                    + d.dictionary().sizeBytes() * count / Math.max(count, d.dictionary().rowCount());
+            case ConstColumn c -> count * of(c.single(), isExact);
+            case DictionaryColumn d -> Integer.BYTES * count + (isExact ? stringBytes(d)
+                    : d.dictionary().sizeBytes() * count / Math.max(count, d.dictionary().rowCount()));
             case ArrayColumn a ->
-                Integer.BYTES * count + of(a.elements().slice(a.startAt(0), a.endAt(a.rowCount() - 1)));
-            case NullableColumn n -> count + of(n.values());
-            case TupleColumn t -> of(t.elements());
+                Integer.BYTES * count + of(a.elements().slice(a.startAt(0), a.endAt(a.rowCount() - 1)), isExact);
+            case NullableColumn n -> count + of(n.values(), isExact);
+            case TupleColumn t -> of(t.elements(), isExact);
             default -> column.sizeBytes();
         };
+    }
+
+    private static long stringBytes(DictionaryColumn column) {
+        long bytes = 0;
+        if (column.dictionary() instanceof StringColumn entries) {
+            for (int row = 0; row < column.rowCount(); row++) {
+                bytes += entries.lengthAt(column.codeAt(row));
+            }
+        }
+        return bytes;
     }
 
     /** Slices of at most this weight, or of one row. */

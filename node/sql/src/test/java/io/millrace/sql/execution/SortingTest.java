@@ -3,7 +3,9 @@ package io.millrace.sql.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TestMachine;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.type.Block;
 import java.util.List;
@@ -40,6 +42,32 @@ class SortingTest {
         assertThat(blocks).extracting(Block::rowCount).containsExactly(65_536, 65_536, 8928);
         assertThat(blocks).extracting(block -> Blocks.text(block, 0, 0)).containsExactly("139999", "74463", "8927");
         assertThat(machine.spilledBytes() > 0).isEqualTo(settings.equals(SPILLED));
+    }
+
+    @Test
+    void theBlocksOfASortDoNotDependOnItsDictionaries() {
+        String sql = "SELECT number AS n, toLowCardinality(leftPad(toString(n % 100), 2000)) FROM numbers(70000) ORDER BY 1 DESC"
+                + " SETTINGS query_plan_execute_functions_after_sorting = 0, max_block_size = 1000";
+
+        assertThat(Answers.blocks(sql, machine.context(SPILLED)).stream().map(Block::rowCount))
+                .isEqualTo(Answers.blocks(sql, machine.context("")).stream().map(Block::rowCount).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"query_plan_join_swap_table = 0",
+        "query_plan_join_swap_table = 0, max_bytes_before_external_join = 1"})
+    void sortsAndGroupsFreeTheirInputBeforeTheirFirstRow(String settings) {
+        String join = " FROM numbers(100) AS a JOIN numbers(100000) AS b USING number ";
+        for (String end : List.of("ORDER BY n", "GROUP BY n")) {
+            QueryContext context = machine.context(settings);
+            try (Allowance allowance = context.allowance();
+                    SelectResult result = SelectExecutor.execute(Blocks.query("SELECT number AS n" + join + end),
+                            context, new MemoryTables())) {
+                assertThat(result.next()).isNotNull();
+                assertThat(allowance.recentBytes()).isLessThan(1 << 20);
+                assertThat(machine.openFileCount()).isZero();
+            }
+        }
     }
 
     @ParameterizedTest

@@ -27,6 +27,7 @@ import io.millrace.formats.input.StreamDecoder;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.function.CastSettings;
+import io.millrace.sql.order.RowWeight;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
@@ -54,6 +55,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** INSERT. Stateless; any thread. */
@@ -227,7 +229,12 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         try (SelectResult result = SelectExecutor.execute(query, context, tables)) {
             SelectedColumns selected = new SelectedColumns(result.schema(), schema(columns),
                     context.settings().get(QuerySettings.INSERT_NULL_AS_DEFAULT), CastSettings.of(context));
-            fromBlocks(result::next, _ -> selected, columns, writer, context);
+            // The dictionaries of sorted rows depend on whether the sort has spilled, and must not decide where a block ends.
+            boolean isRepeatableSort = query instanceof Query.Select select && !select.orderBy().isEmpty()
+                    && options(new Statement.InsertSource.FromQuery(query), context.settings()).deduplicate();
+            fromBlocks(result::next, _ -> selected,
+                    isRepeatableSort ? block -> RowWeight.exactBytes(block.columns()) : Block::sizeBytes, columns,
+                    writer, context);
         }
     }
 
@@ -269,8 +276,8 @@ public final class Inserts implements StatementTask<Statement.Insert> {
             context.allowance().nextBatch();
             Block block = sent.get();
             return block == null ? null : inOrderOf(target, block);
-        }, source -> new SelectedColumns(source, target, nullAsDefault, CastSettings.of(context)), columns, writer,
-                context);
+        }, source -> new SelectedColumns(source, target, nullAsDefault, CastSettings.of(context)), Block::sizeBytes,
+                columns, writer, context);
     }
 
     private static Block inOrderOf(Schema target, Block block) {
@@ -284,18 +291,23 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     }
 
     private static void fromBlocks(Supplier<@Nullable Block> blocks, Function<Schema, SelectedColumns> conversion,
+            ToLongFunction<Block> weight,
             List<ColumnDefinition> columns, InsertWriter writer, QueryContext context) {
         long blockRows = context.settings().get(QuerySettings.MIN_INSERT_BLOCK_SIZE_ROWS);
         long blockBytes = Math.min(context.settings().get(QuerySettings.MIN_INSERT_BLOCK_SIZE_BYTES),
                 mostBlockBytes(context));
         BlockGatherer gathered = new BlockGatherer(schema(columns), context.allowance());
         OmittedMask omitted = mask(columns);
+        long gatheredWeight = 0;
         for (Block block = blocks.get(); block != null; block = blocks.get()) {
             if (block.rowCount() > 0) {
-                gathered.add(conversion.apply(block.schema()).apply(block, omitted, gathered.rowCount()));
+                Block converted = conversion.apply(block.schema()).apply(block, omitted, gathered.rowCount());
+                gathered.add(converted);
+                gatheredWeight += weight.applyAsLong(converted);
             }
-            if (gathered.rowCount() >= blockRows || gathered.sizeBytes() >= blockBytes) {
+            if (gathered.rowCount() >= blockRows || gatheredWeight >= blockBytes) {
                 write(gathered, omitted, writer);
+                gatheredWeight = 0;
                 omitted = mask(columns);
             }
         }
