@@ -369,6 +369,8 @@ final class KafkaPipelinesIT {
         assertThat(node.client().send(get.build(), HttpResponse.BodyHandlers.ofString()).body())
                 .contains("Code: 164");
         assertThat(answer(database + "&readonly=2", select + ", readonly = 0")).contains("Code: 164");
+        assertThat(answer("SELECT DISTINCT n FROM q LIMIT 1" + DIRECT)).isEqualTo("1");
+        assertThat(answer("SELECT n FROM q JOIN numbers(3) AS t ON n = number LIMIT 1" + DIRECT)).isEqualTo("1");
         assertThat(answer(select)).isEqualTo("1");
         assertThat(answer(select)).isEmpty();
         run("CREATE TABLE t (n UInt8) ORDER BY n", "CREATE MATERIALIZED VIEW v TO t AS SELECT n FROM q",

@@ -77,7 +77,8 @@ public final class DistinctRows implements AutoCloseable {
 
     private void readRound() {
         holdForRound(-roundBytes);
-        long most = Math.min(Math.min(rangeCount, MAX_ROUND_RANGES), room.limitBytes() / rangeBytes);
+        long most = Math.min(Math.min(rangeCount, context.mayReadAhead() ? MAX_ROUND_RANGES : 1),
+                room.limitBytes() / rangeBytes);
         List<RowRange> round = new ArrayList<>();
         while (!isAtEnd && (round.isEmpty() || round.size() < most)) {
             RowRange range = ranges.get();

@@ -49,7 +49,7 @@ final class HashJoin implements Operator {
 
     /** The same rows as ranges, which take ownership of this. Where the table allows it, the tasks of the stream also join. */
     RowRanges asRanges() {
-        RowRanges pulled = new PulledRanges(this);
+        RowRanges pulled = new PulledRanges(this, run.context());
         return new RowRanges() {
             @Override
             public @Nullable RowRange next() {

@@ -2,6 +2,7 @@ package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.RowRange;
+import io.millrace.sql.table.QueryContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,12 +14,12 @@ final class PulledRanges implements RowRanges {
     private boolean isAtEnd;
 
     /** Takes ownership of the operator. */
-    PulledRanges(Operator source) {
-        this(source, FULL_ROWS);
+    PulledRanges(Operator source, QueryContext context) {
+        this(source, FULL_ROWS, context);
     }
 
-    PulledRanges(Operator source, int fullRows) {
-        this.fullRows = fullRows;
+    PulledRanges(Operator source, int fullRows, QueryContext context) {
+        this.fullRows = context.mayReadAhead() ? fullRows : 1;
         this.source = source;
     }
 

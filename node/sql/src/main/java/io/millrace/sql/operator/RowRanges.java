@@ -55,10 +55,11 @@ interface RowRanges extends AutoCloseable {
                 open(node.input(), cut.withoutCodes(), run).map(batch -> ProjectOperator.project(node, batch));
             case JoinNode node -> {
                 Operator join = run.join(node);
-                yield join instanceof HashJoin own ? own.asRanges() : new PulledRanges(join, cut.pulledRows());
+                yield join instanceof HashJoin own ? own.asRanges()
+                        : new PulledRanges(join, cut.pulledRows(), run.context());
             }
             case SettingsNode node -> open(node.input(), cut, run.withSettings(node.settings()));
-            default -> new PulledRanges(Operator.open(plan, run), cut.pulledRows());
+            default -> new PulledRanges(Operator.open(plan, run), cut.pulledRows(), run.context());
         };
     }
 

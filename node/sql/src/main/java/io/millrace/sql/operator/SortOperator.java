@@ -92,7 +92,8 @@ final class SortOperator implements Operator {
     }
 
     private static RowRanges rangesOf(GranuleSteps steps, Layout layout, Run run) {
-        return new ReadLimits(run.context()).limitsSize() ? new PulledRanges(GranuleOperator.over(steps, layout, run))
+        return new ReadLimits(run.context()).limitsSize()
+                ? new PulledRanges(GranuleOperator.over(steps, layout, run), run.context())
                 : new GranuleRanges(steps, layout, run.context());
     }
 

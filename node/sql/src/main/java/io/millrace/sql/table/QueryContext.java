@@ -117,6 +117,16 @@ public final class QueryContext implements FunctionContext {
         made.isOnOneThread = true;
     }
 
+    /** For a table whose reading has an effect, so that no step reads further than a LIMIT needs. Say so when the scan is opened. */
+    public void forbidReadingAhead() {
+        stayOnOneThread();
+        made.mayReadAhead = false;
+    }
+
+    public boolean mayReadAhead() {
+        return made.mayReadAhead;
+    }
+
     /** The client will see how many rows there were before LIMIT, and may page by that. So a sort counts even those that it could skip. */
     public void showRowsBeforeLimit() {
         made.showsRowsBeforeLimit = true;
@@ -262,6 +272,7 @@ public final class QueryContext implements FunctionContext {
         private Allowance allowance = Allowance.unlimited();
         private Crew crew = new Crew(WorkerPool.NONE);
         private boolean isOnOneThread;
+        private boolean mayReadAhead = true;
         private boolean showsRowsBeforeLimit;
         private @Nullable TemporaryFiles temporaryFiles;
         private @Nullable TableResolver dictionaries;

@@ -189,6 +189,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
         boolean commits = settings.reading().commitsOnSelect();
         if (commits) {
             requireMayCommit(context);
+            context.forbidReadingAhead(); // reaching the end commits
         }
         KafkaTableReader reader = KafkaTableReader.open(settings, config, table, columns, Set.copyOf(request.columns()),
                 formats, kafka.ledgers(), ANSWER_TIMEOUT);
