@@ -53,9 +53,8 @@ record LocalLayout(Path directory, Path java, String classPath) {
                 });
             }
         }
-        command.addAll(heapMb <= SERIAL_GC_MAX_HEAP_MB ? List.of("-XX:+UseSerialGC")
-                : heapMb <= PARALLEL_GC_MAX_HEAP_MB ? List.of("-XX:+UseParallelGC", "-XX:MaxNewSize=384m")
-                        : List.of("-XX:+UseG1GC"));
+        command.add(heapMb <= SERIAL_GC_MAX_HEAP_MB ? "-XX:+UseSerialGC"
+                : heapMb <= PARALLEL_GC_MAX_HEAP_MB ? "-XX:+UseParallelGC" : "-XX:+UseG1GC");
         command.add("-Xss8m");
         command.add("-Djava.awt.headless=true");
         command.add("--enable-native-access=ALL-UNNAMED");

@@ -59,7 +59,7 @@ class LocalLayoutTest {
                 .matcher(ofServers)
                 .results()
                 .map(MatchResult::group)
-                .filter(option -> !option.matches(".*(G1GC|ParallelGC|MaxNewSize).*")) // for larger heaps
+                .filter(option -> !option.matches(".*(G1|Parallel)GC")) // for larger heaps
                 .toList();
         assertThat(expected).contains("-XX:+UseSerialGC", "-XX:+UseTransparentHugePages").hasSizeGreaterThan(6);
         // Without it a statement's loop over a large array stops the whole JVM for as long as it takes.

@@ -20,7 +20,7 @@ public final class ClickBench {
             of each, and their ratio, with 10 ms added to both. The exit status is 1 if the answers
             differ, if the geometric mean of the ratios is over 1.2, or if one is over 3.
 
-            It takes about six minutes and 8 GB of disk, and needs Node.js with npm. The first run
+            It takes about seven minutes and 8 GB of disk, and needs Node.js with npm. The first run
             installs ClickHouse (550 MB). Without --heap the start script chooses the heap.
 
               git clone --depth 1 https://github.com/ClickHouse/ClickBench /tmp/ClickBench

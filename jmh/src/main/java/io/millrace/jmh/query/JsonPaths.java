@@ -35,7 +35,7 @@ public final class JsonPaths {
             Fills a JSON column of a new node with documents of 200 paths, and two plain columns with
             the values of two of these paths. Times queries for a path and for its column, in turn.
             The exit status is 1 if the answers differ, or a path takes over twice the time.
-            It takes two minutes.
+            It takes three minutes.
             """)
     private static final class Options {
         @Option(names = "--rows", paramLabel = "N", description = "in the table")
