@@ -41,8 +41,8 @@ record Target(Workload workload, String what, double wanted, boolean isAtMost, S
         String perCpu = "rows/CPU-s, ";
         switch (workload) {
             case GITHUB -> {
-                lines.ratio(perCpu, Engine.TUTORIAL, 10, Measured::rowsPerCpuSecond);
-                lines.ratio(perCpu, Engine.EXPERT, 2.5, Measured::rowsPerCpuSecond);
+                lines.ratio(perCpu, Engine.TUTORIAL, 20, Measured::rowsPerCpuSecond);
+                lines.ratio(perCpu, Engine.EXPERT, 5, Measured::rowsPerCpuSecond);
                 lines.ratio(perCpu, Engine.FILE, 1.5, Measured::rowsPerCpuSecond);
                 lines.ratio(perCpu, Engine.JACKSON, 1, Measured::rowsPerCpuSecond);
                 lines.derived(Engine.STRING, 1.5, GITHUB_18_16, GITHUB_26_7_STRING);

@@ -28,7 +28,7 @@ final class TargetTest {
         assertThat(cpu.figure().least()).isEqualTo(8, within(1e-9));
         assertThat(cpu.figure().median()).isEqualTo(10, within(1e-9));
         assertThat(cpu.figure().most()).isEqualTo(11, within(1e-9));
-        assertThat(cpu.wanted()).isEqualTo(10);
+        assertThat(cpu.wanted()).isEqualTo(20);
         assertThat(named(targets, "wall clock, " + Engine.TUTORIAL.title(), "measured").isMet()).isTrue();
     }
 
