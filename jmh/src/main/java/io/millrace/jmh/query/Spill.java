@@ -69,7 +69,9 @@ public final class Spill {
             System.err.println("filling the tables");
             node.run(Scripts.lines("permutation.sql", options.rowCount));
             if (clickBench != null) {
-                node.run(clickBench.fill(options.hitCount));
+                List<String> fill = clickBench.fill(options.hitCount);
+                // The usual blocks of 105 columns take 200 MB, which is nearly all that statements get.
+                node.run(List.of(fill.getFirst(), fill.getLast() + " SETTINGS max_block_size = 8192"));
             }
             node.run(List.of(Workload.GITHUB.createTarget(TOPIC),
                     Workload.GITHUB.createQueue("queue", services.bootstrap(), TOPIC,
