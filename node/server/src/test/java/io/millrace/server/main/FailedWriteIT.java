@@ -29,8 +29,10 @@ final class FailedWriteIT {
             // The comment makes RocksDB's write-ahead log longer than the node's log and the files of new parts.
             assertThat(node.ask("CREATE TABLE t (n UInt32) ENGINE = MergeTree ORDER BY n COMMENT '"
                     + "x".repeat(100_000) + "'")).isEmpty();
-            // ZooKeeper's log has that comment too, but once; the store gets the whole definition again.
-            assertThat(node.ask("ALTER TABLE t COMMENT COLUMN n 'a number'")).isEmpty();
+            // ZooKeeper's log has that comment twice, and must stay shorter. The store gets the whole definition with each ALTER.
+            for (int i = 0; i < 4; i++) {
+                assertThat(node.ask("ALTER TABLE t COMMENT COLUMN n 'number " + i + "'")).isEmpty();
+            }
             assertThat(node.ask("SYSTEM STOP MERGES t")).isEmpty();
             for (int n = 0; n < ACKNOWLEDGED; n++) {
                 assertThat(node.ask("INSERT INTO t VALUES (" + n + ")")).isEmpty();
