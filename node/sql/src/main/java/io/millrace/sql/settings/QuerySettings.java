@@ -217,6 +217,37 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> USE_WITH_FILL_BY_SORTING_PREFIX = bool("use_with_fill_by_sorting_prefix",
             true, "WITH FILL fills each value of the ORDER BY keys before it separately.");
 
+    // Reading from shards
+
+    public static final SettingKey<Boolean> FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES = bool(
+            "fallback_to_stale_replicas_for_distributed_queries", true,
+            "If no replica of a shard has all rows, answer with a notice instead of failing.");
+    public static final SettingKey<Long> FORCE_OPTIMIZE_SKIP_UNUSED_SHARDS = unsigned(
+            "force_optimize_skip_unused_shards", 0,
+            "Fail if the key cannot choose the shards: 1 for tables with a sharding key, 2 for all.");
+    public static final SettingKey<String> LOAD_BALANCING = word("load_balancing", "random", "LoadBalancing",
+            "Which of a shard's equally healthy replicas is asked first.");
+    public static final SettingKey<Long> LOAD_BALANCING_FIRST_OFFSET = unsigned("load_balancing_first_offset", 0,
+            "The replica that first_or_random prefers, counted from 0.");
+    public static final SettingKey<Long> MAX_DISTRIBUTED_DEPTH = unsigned("max_distributed_depth", 5,
+            "How often a query may be passed on from node to node.");
+    public static final SettingKey<Long> MAX_REPLICA_DELAY_FOR_DISTRIBUTED_QUERIES = unsigned(
+            "max_replica_delay_for_distributed_queries", 300,
+            "Seconds that a replica may have lacked a part and still be waited for; 0 is no limit.");
+    public static final SettingKey<Long> MAX_SKIP_UNAVAILABLE_SHARDS_NUM = unsigned("max_skip_unavailable_shards_num",
+            0, "Shards that skip_unavailable_shards may leave out; 0 is no limit.");
+    public static final SettingKey<Double> MAX_SKIP_UNAVAILABLE_SHARDS_RATIO = real(
+            "max_skip_unavailable_shards_ratio", "0",
+            "The part of all shards that skip_unavailable_shards may leave out; 0 is no limit.");
+    public static final SettingKey<Boolean> OPTIMIZE_SKIP_UNUSED_SHARDS = bool("optimize_skip_unused_shards", false,
+            "Ask only the shards that have the values to which WHERE binds the sharding key.");
+    public static final SettingKey<Long> OPTIMIZE_SKIP_UNUSED_SHARDS_LIMIT = unsigned(
+            "optimize_skip_unused_shards_limit", 1000, "With more values of the sharding key, all shards are asked.");
+    public static final SettingKey<Boolean> PREFER_LOCALHOST_REPLICA = bool("prefer_localhost_replica", true,
+            "Read the node's own shard on the node itself.");
+    public static final SettingKey<Boolean> SKIP_UNAVAILABLE_SHARDS = bool("skip_unavailable_shards", false,
+            "If no replica of a shard answers, leave the shard out with a notice instead of failing.");
+
     // The rules that rewrite plans
 
     public static final SettingKey<Boolean> OPTIMIZE_ARITHMETIC_OPERATIONS_IN_AGGREGATE_FUNCTIONS = bool(
