@@ -1,5 +1,6 @@
 package io.millrace.database.table.definition;
 
+import io.millrace.coordination.order.Orders;
 import io.millrace.coordination.rescue.RescueMode;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.storage.replica.BlockInserter;
@@ -16,6 +17,10 @@ public record StorageServices(Replicas replicas, BlockInserter inserter, MergeSe
 
     public ReplicaContext context() {
         return inserter.context();
+    }
+
+    public Orders orders() {
+        return new Orders(context().znodes(), context().fence());
     }
 
     public String nodeName() {
