@@ -32,6 +32,7 @@ import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
+import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
@@ -86,7 +87,7 @@ final class ScratchNode implements AutoCloseable {
                         new MergeServices(merges, limits, new Counter(), new Counter()),
                         new Retention(context, merges,
                                 new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)),
-                        new Macros(Map.of("replica", NAME))),
+                        new Macros(Map.of("replica", NAME)), NodeCalls.alone(context.fence().node())),
                 new KafkaServices(() -> KafkaSection.EMPTY, KafkaTableSettings.SessionDefaults.CLICKHOUSE, 0,
                         new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()), Meters.NONE)));
         teardown.add(new TableLifecycle(tables));

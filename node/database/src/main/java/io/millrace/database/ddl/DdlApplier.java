@@ -65,6 +65,7 @@ public final class DdlApplier implements Runnable {
     private final AtomicLong absences = new AtomicLong();
     /** That count, as it was before the last read that found the end of the log. */
     private volatile long absencesMadeUp = -1;
+    private volatile long appliedIndex;
     private volatile boolean stopping;
     private boolean hasRepeatedDrops;
     /** The index that the cluster was told last; none until the end of the log was reached once. */
@@ -81,6 +82,7 @@ public final class DdlApplier implements Runnable {
         this.log = log;
         this.progress = progress;
         this.holder = holder;
+        this.appliedIndex = holder.catalog().ddlIndex();
         this.store = store;
         this.drops = new UnfinishedDrops(store);
         this.host = host;
@@ -120,6 +122,11 @@ public final class DdlApplier implements Runnable {
     /** Whether the tables have all statements that were logged while this node was stopped or cut off. For any thread. */
     public boolean hasCaughtUp() {
         return absencesMadeUp == absences.get();
+    }
+
+    /** The last statement that the tables have followed. The catalog shows a statement a little earlier. For any thread. */
+    public long appliedIndex() {
+        return appliedIndex;
     }
 
     /** Makes the tables follow the configuration, on the thread that they are owned by. */
@@ -201,6 +208,7 @@ public final class DdlApplier implements Runnable {
                 return 0;
             }
             unpublished.add(new Unpublished(statement.index(), apply(statement)));
+            appliedIndex = statement.index();
             publish();
         }
         if (!statements.isEmpty()) {

@@ -42,6 +42,7 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
+import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.replica.BlockInserter;
@@ -104,7 +105,7 @@ final class RefreshNode implements AutoCloseable {
                 new ServerDefaults(TableFixture.CONTEXTS, TableFixture.ZONE, null, Path.of("user_files")),
                 new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
                         MergeServices.of(merges, limits, Meters.NONE), new Retention(context, merges, current),
-                        new Macros(Map.of("shard", "01", "replica", name))),
+                        new Macros(Map.of("shard", "01", "replica", name)), NodeCalls.alone(context.fence().node())),
                 new KafkaServices(() -> KafkaSection.EMPTY, null, 100, null, Meters.NONE)));
         TableLifecycle lifecycle = new TableLifecycle(tables);
         pieces = List.of(lifecycle, merges, replicas, ephemerals, znodes, store);

@@ -57,6 +57,7 @@ import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
+import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.part.ContentHash;
 import io.millrace.storage.replica.BlockInserter;
@@ -130,7 +131,7 @@ final class DeadLettersIT {
             new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
                     MergeServices.of(merges, limits, Meters.NONE),
                     new Retention(context, merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> catalog)),
-                    new Macros(Map.of("shard", "01", "replica", "n1"))),
+                    new Macros(Map.of("shard", "01", "replica", "n1")), NodeCalls.alone(context.fence().node())),
             new KafkaServices(() -> KafkaSection.EMPTY,
                     new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
                     new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()), Meters.NONE));

@@ -48,6 +48,7 @@ import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
+import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.merge.MergeSettings;
@@ -137,7 +138,8 @@ final class LiveTablesTest {
                     new StorageServices(replicas, inserter, MergeServices.of(merges, limits, Meters.NONE),
                             new Retention(context, merges,
                                     new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)),
-                            new Macros(Map.of("shard", "01", "replica", "n1"))),
+                            new Macros(Map.of("shard", "01", "replica", "n1")),
+                            NodeCalls.alone(context.fence().node())),
                     new KafkaServices(() -> kafka,
                             new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
                             new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),

@@ -9,6 +9,7 @@ import io.millrace.database.gauge.MergeMeters;
 import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
+import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.ReplicaMeters;
 import io.millrace.storage.replica.Replicas;
@@ -24,7 +25,7 @@ import java.time.InstantSource;
  * @param memory the node's, which merges, consumers and statements share
  */
 record StorageParts(ReplicaContext context, Replicas replicas, TransferPorts transfer, MemoryBudget memory,
-        IngestBudget ingestMemory, MergeLimits mergeLimits, Merges merges) {
+        IngestBudget ingestMemory, MergeLimits mergeLimits, Merges merges, NodeCalls calls) {
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -38,6 +39,7 @@ record StorageParts(ReplicaContext context, Replicas replicas, TransferPorts tra
                 cluster.ephemerals, cluster.members, client, Ticker.SYSTEM, Threads.PLATFORM, InstantSource.system(),
                 TableStorage.randomPartIds(), start.failpoints(), start.end(), new ReplicaMeters(start.meters()));
         Replicas replicas = start.keep(new Replicas(context));
+        NodeCalls calls = NodeCalls.alone(cluster.fence.node());
         TransferPorts transfer = start
                 .keep(TransferPorts.open(start.inForce(), start.certificates(), cluster.clusterId, replicas.source()));
         transfer.showIn(start.meters());
@@ -46,6 +48,6 @@ record StorageParts(ReplicaContext context, Replicas replicas, TransferPorts tra
         MergeLimits mergeLimits = start.config().merges().limits();
         Merges merges = start.keep(new Merges(context, mergeLimits, memory));
         MergeMeters.showIn(start.meters(), merges);
-        return new StorageParts(context, replicas, transfer, memory, ingestMemory, mergeLimits, merges);
+        return new StorageParts(context, replicas, transfer, memory, ingestMemory, mergeLimits, merges, calls);
     }
 }

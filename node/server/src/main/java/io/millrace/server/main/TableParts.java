@@ -60,6 +60,7 @@ import io.millrace.values.text.FormatSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -85,6 +86,7 @@ final class TableParts {
     private final MeterHistory history;
     /** Of the default profile, for what belongs to no session. Follows the configuration. */
     private volatile SettingValues serverSettings;
+    private volatile boolean isOpen;
 
     /** What statements need, and what exists only when the tables are open. */
     record Opened(DdlService ddl, AsyncInserts asyncInserts) {}
@@ -95,6 +97,7 @@ final class TableParts {
         this.config = start.config();
         this.cluster = cluster;
         this.storage = storage;
+        storage.calls().addGate(_ -> isOpen ? Optional.empty() : Optional.of("is starting"));
         MeterList meters = start.meters();
         serverSettings = serverSettings(config);
         log = new DdlLog(cluster.znodes, cluster.fence);
@@ -137,7 +140,7 @@ final class TableParts {
                         FormatSettings.defaults(config.zone()).withSchemas(schemas), config.userFilesPath(),
                         () -> start.inForce().get().allowedHosts()),
                 new StorageServices(storage.replicas(), new BlockInserter(storage.context(), VISIBLE_TIMEOUT), merging,
-                        retention, new Macros(config.macros())),
+                        retention, new Macros(config.macros()), storage.calls()),
                 new KafkaServices(new NodeKafkaSetup(start.inForce(), catalog::catalog, storage.ingestMemory()),
                         kafkaDefaults(), config.profile().get(QuerySettings.MAX_PARTITIONS_PER_INSERT_BLOCK), ledgers,
                         start.meters()));
@@ -179,6 +182,8 @@ final class TableParts {
                 Ticker.SYSTEM, start.end(), start.failpoints());
         startMaintenance(ddl);
         start.keep(asyncInserts);
+        start.keep(storage.calls()).followDdl(applier::appliedIndex);
+        isOpen = true;
         return new Opened(ddl, asyncInserts);
     }
 

@@ -15,6 +15,7 @@ import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
+import io.millrace.storage.call.NodeCalls;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.LongColumnBuilder;
@@ -44,7 +45,7 @@ public final class TableFixture implements TableResolver {
     /** Enough for engines that are not opened. */
     private static final TableServices SERVICES = new TableServices(
             new ServerDefaults(CONTEXTS, ZONE, null, Path.of("user_files")),
-            new StorageServices(null, null, null, null, new Macros(Map.of())),
+            new StorageServices(null, null, null, null, new Macros(Map.of()), NodeCalls.alone("n1")),
             new KafkaServices(null, new KafkaTableSettings.SessionDefaults(false, Duration.ofSeconds(1),
                     Duration.ofSeconds(1), 1000, 1000), 100, null, Meters.NONE));
 

@@ -48,6 +48,7 @@ import io.millrace.storage.background.Merges;
 import io.millrace.storage.background.MutationFailpoints;
 import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.background.TableMutations;
+import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.replica.BlockInserter;
@@ -110,7 +111,8 @@ final class RetentionTest {
             new TableServices(new ServerDefaults(TableFixture.CONTEXTS, TableFixture.ZONE, null, Path.of("user_files")),
                     new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
                             MergeServices.of(merges, limits, Meters.NONE), retention,
-                            new Macros(Map.of("shard", "01", "replica", "n1"))),
+                            new Macros(Map.of("shard", "01", "replica", "n1")),
+                            NodeCalls.alone(context.fence().node())),
                     new KafkaServices(() -> KafkaSection.EMPTY, null, 100, null, Meters.NONE)));
     private final TableLifecycle lifecycle = new TableLifecycle(tables);
 

@@ -1,0 +1,10 @@
+package io.millrace.storage.call;
+
+import java.util.Optional;
+
+/** A condition for serving calls. Asked on the thread of each call, and again every few milliseconds while it is closed. */
+@FunctionalInterface
+public interface CallGate {
+    /** Why calls of that service must wait now, to follow "node n1 ", such as "is starting". Empty if the gate is open. */
+    Optional<String> whyClosed(String service);
+}
