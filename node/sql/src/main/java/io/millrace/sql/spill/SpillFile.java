@@ -5,6 +5,7 @@ import io.millrace.sql.table.QueryUsage;
 import io.millrace.sql.table.TemporaryFiles.TemporaryFile;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBytes;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
@@ -45,11 +46,9 @@ public final class SpillFile implements AutoCloseable {
      */
     public Extent append(List<Column> columns, int rowCount) {
         return Allowance.leaving(_ -> 0, () -> {
-            SpillCodec encoded = SpillCodec.encode(columns);
-            int length = encoded.length();
-            usage.addSpilled(0, length);
-            return new Extent(file.append(encoded.bytes(), 0, length), length, checksum(encoded.bytes(), length),
-                    rowCount);
+            byte[] bytes = ColumnBytes.encode(columns);
+            usage.addSpilled(0, bytes.length);
+            return new Extent(file.append(bytes, 0, bytes.length), bytes.length, checksum(bytes), rowCount);
         });
     }
 
@@ -58,18 +57,17 @@ public final class SpillFile implements AutoCloseable {
         return Allowance.leaving(_ -> 0, () -> {
             byte[] bytes = new byte[Allowance.arrayLength(extent.lengthBytes(), 1)];
             file.read(extent.position(), bytes);
-            if (checksum(bytes, bytes.length) != extent.checksum()) {
+            if (checksum(bytes) != extent.checksum()) {
                 throw new UserException(ErrorCode.CHECKSUM_DOESNT_MATCH, "A temporary file is damaged in the "
                         + bytes.length + " bytes from position " + extent.position() + ". Check the disk");
             }
-            Allowance.ask(bytes.length);
-            return SpillCodec.decode(bytes);
+            return ColumnBytes.decode(bytes);
         });
     }
 
-    private static int checksum(byte[] bytes, int length) {
+    private static int checksum(byte[] bytes) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
+        crc.update(bytes);
         return (int) crc.getValue();
     }
 
