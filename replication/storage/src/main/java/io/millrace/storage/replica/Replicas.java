@@ -4,6 +4,7 @@ import io.millrace.coordination.commit.WindowLimits;
 import io.millrace.coordination.failure.FaultHandler;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.thread.Task;
@@ -45,6 +46,7 @@ public final class Replicas implements AutoCloseable {
     private final Map<UUID, Running> tables = new ConcurrentHashMap<>();
     private final Map<UUID, WindowLimits> windows = new ConcurrentHashMap<>();
     private final MetaSpace drops;
+    private final Placements placements;
 
     /** A replica and the thread that owns it. */
     private static final class Running {
@@ -124,6 +126,11 @@ public final class Replicas implements AutoCloseable {
         this.context = context;
         this.fetches = new FetchQueue(context, FETCH_THREADS);
         this.drops = context.store().space("drops");
+        this.placements = new Placements(context.znodes(), context.ticker());
+    }
+
+    public Placements placements() {
+        return placements;
     }
 
     /** Opens a table's replica, which then follows the table's log by itself, as soon as ZooKeeper answers. */
@@ -182,6 +189,7 @@ public final class Replicas implements AutoCloseable {
                 context.store()
                         .looseFiles()
                         .ifPresent(files -> new DetachedParts(files, UUID.fromString(tableId)).deleteAll());
+                placements.delete(UUID.fromString(tableId));
                 drops.delete(tableId);
             } catch (RetriableException e) {
                 LOG.info("Dropped table {} is still in ZooKeeper, trying again later: {}", tableId, e.getMessage());
