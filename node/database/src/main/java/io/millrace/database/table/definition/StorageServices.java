@@ -2,6 +2,7 @@ package io.millrace.database.table.definition;
 
 import io.millrace.coordination.order.Orders;
 import io.millrace.coordination.rescue.RescueMode;
+import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.replica.BlockInserter;
@@ -22,6 +23,10 @@ public record StorageServices(Replicas replicas, BlockInserter inserter, MergeSe
 
     public Orders orders() {
         return new Orders(context().znodes(), context().fence());
+    }
+
+    public Placements placements() {
+        return replicas.placements();
     }
 
     public String nodeName() {
