@@ -67,7 +67,8 @@ public final class Placements {
         if (known != null && known.writtenTxn() == writtenTxn) {
             return known;
         }
-        Seen now = new Seen(found.map(znode -> new Versioned<>(Placement.decode(znode.text(), path(table)), znode.version())),
+        Seen now = new Seen(
+                found.map(znode -> new Versioned<>(Placement.decode(znode.text(), path(table)), znode.version())),
                 writtenTxn, Deadline.after(ticker, LONGEST_FREEZE));
         // Of two threads, the one with the older answer may come last.
         seen.merge(table, now, (old, _) -> old.writtenTxn() < writtenTxn ? now : old);
@@ -92,7 +93,8 @@ public final class Placements {
                 LOG.warn("Node {} has not finished its move of table {} within {}; the move is given up", mover, table,
                         LONGEST_FREEZE);
             } else if (!retry.pause(deadline)) {
-                throw new RetriableException("node " + mover + " is moving rows of table " + table + " to another shard");
+                throw new RetriableException(
+                        "node " + mover + " is moving rows of table " + table + " to another shard");
             }
         }
     }

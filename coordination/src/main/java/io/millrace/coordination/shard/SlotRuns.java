@@ -63,9 +63,12 @@ final class SlotRuns {
             throw new CorruptionException("unreadable znode " + where + ": runs=" + runs + " shards=" + shards, e);
         }
         if (stride < 1 || listed.size() % stride != 0) {
-            throw new CorruptionException("unreadable znode " + where + ": stride=" + stride + " slots=" + listed.size());
+            throw new CorruptionException(
+                    "unreadable znode " + where + ": stride=" + stride + " slots=" + listed.size());
         }
         int each = listed.size() / stride;
-        return IntStream.range(0, listed.size()).mapToObj(slot -> listed.get(slot % stride * each + slot / stride)).toList();
+        return IntStream.range(0, listed.size())
+                .mapToObj(slot -> listed.get(slot % stride * each + slot / stride))
+                .toList();
     }
 }

@@ -87,7 +87,7 @@ public final class ColumnBytes {
     private static long lengthOf(Column column) {
         long count = column.rowCount();
         return HEADER_BYTES + switch (column) {
-            case ByteColumn _, ShortColumn _, IntColumn _, LongColumn _, FloatColumn _, DoubleColumn _, StringColumn _ ->
+            case ByteColumn _,ShortColumn _,IntColumn _,LongColumn _,FloatColumn _,DoubleColumn _,StringColumn _ ->
                 column.sizeBytes();
             case FixedBytesColumn c -> 4 + c.sizeBytes();
             case DictionaryColumn c -> 4 * count + 1 + lengthOf(c.dictionary());

@@ -31,7 +31,8 @@ final class ColumnBytesTest {
         ColumnFixtures.allTypes().forEach(type -> {
             Column column = ColumnFixtures.column(type, 50, ColumnFixtures.Draw.WILD, random).slice(7, 20);
             Column back = ColumnBytes.decode(ColumnBytes.encode(List.of(column))).getFirst();
-            assertThat(ColumnFixtures.plainValues(back)).as(type.toString()).isEqualTo(ColumnFixtures.plainValues(column));
+            assertThat(ColumnFixtures.plainValues(back)).as(type.toString())
+                    .isEqualTo(ColumnFixtures.plainValues(column));
         });
     }
 
