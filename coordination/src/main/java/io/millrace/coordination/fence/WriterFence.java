@@ -139,6 +139,31 @@ public final class WriterFence {
         return rescue;
     }
 
+    /**
+     * For parts that are prepared already. Whoever judges them later must {@linkplain #settle settle} first. It asks nobody, so it may be
+     * stale; then a commit that checks it fails.
+     *
+     * @throws RetriableException the fence is not raised yet
+     */
+    public Pledge pledge() {
+        rescue.requireOff();
+        int seen = version.get();
+        if (seen == NOT_RAISED) {
+            throw new RetriableException("node " + node + " has not raised its fence yet");
+        }
+        return new Pledge(node, seen);
+    }
+
+    /**
+     * In the place of a pledge that was stale. It asks ZooKeeper, and does not raise the fence, so the node's other pledges stay good.
+     *
+     * @throws SupersededException another instance of this node has started
+     */
+    public Pledge renewedPledge() {
+        refresh();
+        return pledge();
+    }
+
     /** The node's name. */
     public String node() {
         return node;

@@ -21,6 +21,9 @@
  * will be; send it again with the new version.</li>
  * </ol>
  * What is only a note of how far a node is, and written again and again, checks the fence and is not settled.
+ * <p>
+ * Another node may commit parts that this one has prepared. Its multi then checks this fence too, at the version of a <i>pledge</i>. So
+ * step 3 also ends what other nodes have under way with this node's parts.
  *
  * <h2>Failpoints</h2>
  * {@link io.millrace.coordination.fence.FenceFailpoints}; step 1 is start.3, and 2 is commit.3 and change.3.

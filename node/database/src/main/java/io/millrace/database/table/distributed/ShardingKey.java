@@ -1,0 +1,167 @@
+package io.millrace.database.table.distributed;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.database.catalog.EngineClause;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.definition.ExpressionTraits;
+import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * The expression by which a Distributed table chooses the slot of a row. As in ClickHouse, a value of up to 32 bits is read as UInt32
+ * and a wider one as UInt64. Immutable; any thread.
+ */
+public final class ShardingKey {
+    private static final int KEY_ARGUMENT = 3;
+
+    private final Expression expression;
+    private final String unsigned;
+    private final CompiledExpressions values;
+    private final boolean isDeterministic;
+
+    /**
+     * @param source has the columns that the key is computed of
+     * @param destination is to have them too
+     */
+    private ShardingKey(Expression expression, TableEntry source, TableEntry destination,
+            Supplier<QueryContext> contexts) {
+        Schema schema = storedColumns(source);
+        DataType type = TypeTraits.plain(
+                CompiledExpressions.compile(List.of(expression), schema, contexts).fields().getFirst().type());
+        this.expression = expression;
+        this.unsigned = TypeTraits.isLongBacked(type) && TypeTraits.widthBytes(type) <= Integer.BYTES ? "toUInt32"
+                : "toUInt64";
+        this.values = CompiledExpressions.compile(
+                List.of(Expression.FunctionCall.of("toUInt64", Expression.FunctionCall.of(unsigned, expression))),
+                schema, contexts);
+        Schema stored = storedColumns(destination);
+        this.isDeterministic = ExpressionTraits.find(expression, Trait.VOLATILE, Trait.PER_QUERY).isEmpty()
+                && values.requiredColumns()
+                        .stream()
+                        .allMatch(name -> stored.indexOf(name) >= 0
+                                && typeOf(stored, name).equals(typeOf(schema, name)));
+    }
+
+    /**
+     * The key of a Distributed table; empty if it has none.
+     *
+     * @throws UserException if it does not fit the table's columns
+     */
+    public static Optional<ShardingKey> of(Catalog catalog, TableEntry distributed, Supplier<QueryContext> contexts) {
+        List<Expression> arguments = new EngineClause(distributed).arguments();
+        return arguments.size() <= KEY_ARGUMENT ? Optional.empty()
+                : Optional.of(new ShardingKey(arguments.get(KEY_ARGUMENT), distributed,
+                        tableBehind(catalog, distributed).orElse(distributed), contexts));
+    }
+
+    /**
+     * The key of a placement, for the rows of its table.
+     *
+     * @throws UserException if it does not fit the table's columns any more
+     */
+    public static ShardingKey parse(String text, TableEntry table, Supplier<QueryContext> contexts) {
+        return new ShardingKey(SqlParser.parseExpression(text), table, table, contexts);
+    }
+
+    /** The keys of all attached Distributed tables over a table, each text once. */
+    public static List<ShardingKey> namedFor(Catalog catalog, TableEntry table, Supplier<QueryContext> contexts) {
+        Map<String, ShardingKey> byText = new TreeMap<>();
+        catalog.tables()
+                .filter(each -> each.kind() == TableKind.DISTRIBUTED && !each.isDetached())
+                .filter(each -> tableBehind(catalog, each).filter(it -> it.uuid().equals(table.uuid())).isPresent())
+                .flatMap(each -> of(catalog, each, contexts).stream())
+                .forEach(key -> byText.merge(key.text(), key, (a, b) -> a.isDeterministic() ? a : b));
+        return List.copyOf(byText.values());
+    }
+
+    /** The table whose rows a Distributed table stands for: its destination, or what a Buffer or a materialized view there writes to. */
+    public static Optional<TableEntry> tableBehind(Catalog catalog, TableEntry distributed) {
+        Set<UUID> seen = new HashSet<>();
+        Optional<TableEntry> table = TableArguments.destination(distributed).flatMap(catalog::entry);
+        while (table.isPresent()
+                && (table.get().kind() == TableKind.BUFFER || table.get().kind() == TableKind.MATERIALIZED_VIEW)) {
+            if (!seen.add(table.get().uuid())) {
+                return Optional.empty();
+            }
+            TableEntry passing = table.get();
+            table = passing.target().or(() -> TableArguments.destination(passing)).flatMap(catalog::entry);
+        }
+        return table;
+    }
+
+    private static Schema storedColumns(TableEntry table) {
+        return new Schema(table.columns()
+                .stream()
+                .filter(CatalogColumn::isStored)
+                .map(column -> new Field(column.name(), column.type()))
+                .toList());
+    }
+
+    private static DataType typeOf(Schema schema, String column) {
+        return TypeTraits.withoutLowCardinality(schema.field(schema.indexOf(column)).type());
+    }
+
+    public Expression expression() {
+        return expression;
+    }
+
+    /** The same for all spellings that differ only in white space, quotes or brackets. */
+    public String text() {
+        return SqlText.format(expression);
+    }
+
+    /** The names of the columns that it reads. */
+    public Set<String> columns() {
+        return values.requiredColumns();
+    }
+
+    /**
+     * Whether a stored row tells its slot, now and later. Not if the key calls {@code rand()} or {@code now()}, or reads a column that
+     * the table behind does not store with the same type.
+     */
+    public boolean isDeterministic() {
+        return isDeterministic;
+    }
+
+    /**
+     * The slot of each row.
+     *
+     * @param rows has at least the key's {@link #columns}
+     */
+    public int[] slotsOf(Block rows, int slotCount) {
+        LongColumn keys = (LongColumn) ColumnShapes.flat(values.apply(rows).getFirst());
+        int[] slots = new int[Allowance.arrayLength(rows.rowCount(), Integer.BYTES)];
+        for (int row = 0; row < slots.length; row++) {
+            slots[row] = (int) Long.remainderUnsigned(keys.valueAt(row), slotCount);
+        }
+        return slots;
+    }
+
+    /** The same as an expression. */
+    public String slotSql(int slotCount) {
+        return "modulo(" + unsigned + "(" + text() + "), " + slotCount + ")";
+    }
+}
