@@ -14,6 +14,8 @@ import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.ReplicaMeters;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.transfer.CallClient;
+import io.millrace.storage.transfer.CallDoor;
 import io.millrace.storage.transfer.TransferClient;
 import io.millrace.values.allowance.MemoryBudget;
 import java.time.Duration;
@@ -39,9 +41,13 @@ record StorageParts(ReplicaContext context, Replicas replicas, TransferPorts tra
                 cluster.ephemerals, cluster.members, client, Ticker.SYSTEM, Threads.PLATFORM, InstantSource.system(),
                 TableStorage.randomPartIds(), start.failpoints(), start.end(), new ReplicaMeters(start.meters()));
         Replicas replicas = start.keep(new Replicas(context));
-        NodeCalls calls = NodeCalls.alone(cluster.fence.node());
+        NodeCalls calls = new NodeCalls(cluster.fence.node(),
+                start.keep(
+                        new CallClient(cluster.clusterId, TransferPorts.guard(start.inForce(), start.certificates()))),
+                Threads.PLATFORM, Ticker.SYSTEM);
         TransferPorts transfer = start
-                .keep(TransferPorts.open(start.inForce(), start.certificates(), cluster.clusterId, replicas.source()));
+                .keep(TransferPorts.open(start.inForce(), start.certificates(), cluster.clusterId, replicas.source(),
+                        new CallDoor(cluster.fence.instanceId(), calls)));
         transfer.showIn(start.meters());
         MemoryBudget memory = MemoryBudget.ofHeap();
         IngestBudget ingestMemory = IngestBudget.ofHeap(memory).shownIn(start.meters());

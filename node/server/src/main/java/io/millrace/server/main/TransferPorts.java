@@ -4,6 +4,7 @@ import io.millrace.api.configfile.ConfigException;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.storage.transfer.CallDoor;
 import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.TransferGuard;
@@ -38,23 +39,23 @@ final class TransferPorts implements AutoCloseable {
 
     /** @throws ConfigException when a port cannot be bound; says which key to change */
     static TransferPorts open(ConfigInForce inForce, NodeCertificates certificates, String clusterId,
-            TransferSource source) {
+            TransferSource source, CallDoor door) {
         NodeConfig config = inForce.get();
         if (config.secret().allowsNone() && !config.secret().credentials().isEmpty()) {
-            LOG.warn("Nodes without the secret can still fetch parts, because allow_empty is set in"
+            LOG.warn("Nodes without the secret can still fetch parts and run queries, because allow_empty is set in"
                     + " interserver_http_credentials. Remove it when all nodes have the secret");
         }
         TransferPorts ports = new TransferPorts();
         try {
             if (config.securePorts().isTransferPlain()) {
                 int port = ports.open("interserver_http_port", config.listenHost(), config.transferPort(), clusterId,
-                        source, new TransferGuard(() -> inForce.get().secret(), Optional.empty()));
+                        source, new TransferGuard(() -> inForce.get().secret(), Optional.empty(), Optional.of(door)));
                 ports.addresses.put(PeerAddress.PLAIN, config.advertisedHost() + ":" + port);
             }
             if (config.securePorts().transfer().isPresent()) {
                 int port = ports.open("interserver_https_port", config.listenHost(),
                         config.securePorts().transfer().getAsInt(), clusterId, source,
-                        new TransferGuard(() -> inForce.get().secret(), certificates.server()));
+                        new TransferGuard(() -> inForce.get().secret(), certificates.server(), Optional.of(door)));
                 ports.addresses.put(PeerAddress.SECURE,
                         config.securePorts().transferHost().orElse(config.advertisedHost()) + ":" + port);
             }
@@ -78,7 +79,7 @@ final class TransferPorts implements AutoCloseable {
 
     void showIn(Meters meters) {
         meters.gauge("ClickHouseMetrics_InterserverConnection",
-                "Open connections of nodes that fetch parts from this one.",
+                "Open connections of nodes that fetch parts from this one, or call it.",
                 () -> open.stream().mapToInt(TransferServer::connectionCount).sum());
     }
 

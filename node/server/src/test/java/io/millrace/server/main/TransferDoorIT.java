@@ -4,10 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.coordination.tls.TlsSettings;
 import io.millrace.coordination.tls.TlsSettings.Check;
 import io.millrace.coordination.tls.TlsSettings.Names;
+import io.millrace.storage.call.NodeCalls;
+import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.transfer.CallClient;
+import io.millrace.storage.transfer.CallDoor;
 import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.ClusterSecret;
 import io.millrace.storage.transfer.ClusterSecret.Credentials;
@@ -26,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -182,6 +191,25 @@ final class TransferDoorIT {
                     .appliedIndex()).isEqualTo(7);
             silent.setSoTimeout(20_000);
             assertThat(silent.getInputStream().read()).as("the end").isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void callsTravelInsideTls() throws Exception {
+        NodeCalls callee = NodeCalls.alone("b");
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
+        callee.serve("echo", call -> call.send(call.receive(deadline)));
+        TransferGuard door = new TransferGuard(known("a/1"), tls(authority, authority, "good"),
+                Optional.of(new CallDoor("i", callee)));
+        try (TransferServer server = TransferServer.start("127.0.0.1", 0, "c", SOURCE, TIMEOUT, door);
+                CallClient client = new CallClient("c",
+                        new ClientGuard(known("a/1"), tls(authority, authority, "good"), false));
+                PeerCall call = new NodeCalls("a", client, Threads.PLATFORM, Ticker.SYSTEM).open(
+                        NodeInfo.of("b", "b", "i", "test", 0, Map.of(PeerAddress.SECURE, "127.0.0.1:" + server.port()),
+                                Map.of()),
+                        "echo", deadline)) {
+            call.send(new byte[2 << 20]);
+            assertThat(call.receive(deadline)).hasSize(2 << 20);
         }
     }
 }

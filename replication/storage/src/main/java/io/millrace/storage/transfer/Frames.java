@@ -30,6 +30,13 @@ final class Frames {
     static final byte HAS_COPY = 20;
     static final byte COPY = 21;
     static final byte GET_HOLDINGS = 12;
+    static final byte OPEN_CALLS = 30;
+    static final byte CALLS_OPEN = 31;
+    static final byte CALL = 32;
+    static final byte PIECE = 33;
+    static final byte TAKEN = 34;
+    static final byte END = 35;
+    static final byte BEAT = 36;
 
     static final byte NOT_HERE = 1;
     static final byte WRONG_CLUSTER = 2;

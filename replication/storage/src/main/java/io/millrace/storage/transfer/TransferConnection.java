@@ -2,6 +2,7 @@ package io.millrace.storage.transfer;
 
 import io.millrace.coordination.log.PartId;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -44,10 +45,12 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final Introduction introduction;
     private final Duration introductionTimeout;
     private final Complaints complaints;
+    private final ConnectionPlaces places;
     private boolean hasAsked;
 
     TransferConnection(String clusterId, TransferSource source, Executor checks, TransferGuard guard,
-            Duration introductionTimeout, Complaints complaints) {
+            Duration introductionTimeout, Complaints complaints, ConnectionPlaces places) {
+        this.places = places;
         this.clusterId = clusterId;
         this.source = source;
         this.checks = checks;
@@ -100,6 +103,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
             case Frames.GET_PART -> argumentBytes == 24;
             case Frames.GET_STATE, Frames.GET_HOLDINGS -> argumentBytes == 16;
             case Frames.HAS_COPY -> argumentBytes > CopyQuestion.FIXED_BYTES;
+            case Frames.OPEN_CALLS -> guard.door().isPresent() && argumentBytes > 0;
             case Frames.HELLO -> introduction.isSecretKnown() && argumentBytes == ClusterSecret.NONCE_BYTES;
             case Frames.PROOF -> introduction.isSecretKnown() && argumentBytes % ClusterSecret.CODE_BYTES == 1;
             default -> false;
@@ -140,6 +144,10 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
             return;
         }
         hasAsked = true;
+        if (type == Frames.OPEN_CALLS) {
+            openCalls(ctx, guard.door().orElseThrow(), ByteBufUtil.getBytes(frame));
+            return;
+        }
         if (type == Frames.HAS_COPY) {
             confirmCopy(ctx, CopyQuestion.decode(frame.nioBuffer()), COPY_WAIT_MS);
             return;
@@ -152,6 +160,17 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
             sendState(ctx, new UUID(high, low), source::holdings);
         } else {
             sendPart(ctx, new PartId(high, low), frame.readLong());
+        }
+    }
+
+    private void openCalls(ChannelHandlerContext ctx, CallDoor door, byte[] instanceId) {
+        if (!door.opensFor(instanceId)) {
+            refuse(ctx, Frames.FAILED, "another process listens there now");
+        } else if (!places.moveToCalls(ctx.channel())) {
+            refuse(ctx, Frames.FAILED, "it has " + ConnectionPlaces.FOR_CALLS + " connections for calls already");
+        } else {
+            ctx.writeAndFlush(frame(ctx, Frames.CALLS_OPEN, 0));
+            CalleeConnection.takeOver(ctx.channel(), door.calls());
         }
     }
 

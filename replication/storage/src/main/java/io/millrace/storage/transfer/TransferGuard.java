@@ -9,8 +9,13 @@ import java.util.function.Supplier;
  *
  * @param secretNow that they have to know; asked for each connection, since it may change
  * @param tls       with which they have to come, showing a certificate; empty on a plain port
+ * @param door      where their calls go; empty if the port serves only parts
  */
-public record TransferGuard(Supplier<ClusterSecret> secretNow, Optional<TlsFiles> tls) {
+public record TransferGuard(Supplier<ClusterSecret> secretNow, Optional<TlsFiles> tls, Optional<CallDoor> door) {
     /** A plain port, open to everybody. */
     public static final TransferGuard NONE = new TransferGuard(() -> ClusterSecret.NONE, Optional.empty());
+
+    public TransferGuard(Supplier<ClusterSecret> secretNow, Optional<TlsFiles> tls) {
+        this(secretNow, tls, Optional.empty());
+    }
 }

@@ -11,11 +11,9 @@ import io.netty.handler.timeout.IdleStateHandler;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Furnishes new connections, as many as there may be. Used by all event loops. */
 final class TransferPipeline extends ChannelInitializer<SocketChannel> {
-    static final int MAX_CONNECTIONS = 512;
     /** For the handshake, the proof and the first request together: who is silent gives its place to others. */
     private static final Duration INTRODUCTION_TIMEOUT = Duration.ofSeconds(10);
 
@@ -25,7 +23,7 @@ final class TransferPipeline extends ChannelInitializer<SocketChannel> {
     private final TransferGuard guard;
     private final Duration idleTimeout;
     private final Duration introductionTimeout;
-    private final AtomicInteger open = new AtomicInteger();
+    private final ConnectionPlaces places = new ConnectionPlaces();
     private final Complaints complaints = new Complaints();
 
     TransferPipeline(String clusterId, TransferSource source, Executor checks, TransferGuard guard,
@@ -41,11 +39,10 @@ final class TransferPipeline extends ChannelInitializer<SocketChannel> {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // a listener hears of the end in any case
     protected void initChannel(SocketChannel channel) {
-        int count = open.incrementAndGet();
-        channel.closeFuture().addListener(closed -> open.decrementAndGet());
-        if (count > MAX_CONNECTIONS) {
+        if (!places.admit(channel)) {
             complaints.tell("",
-                    "More than " + MAX_CONNECTIONS + " connections are open at the port for parts, further ones"
+                    "More than " + ConnectionPlaces.FOR_PARTS
+                            + " connections are open at the port for parts, further ones"
                             + " are closed at once; one of them is from " + channel.remoteAddress().getHostString());
             channel.close();
             return;
@@ -59,6 +56,7 @@ final class TransferPipeline extends ChannelInitializer<SocketChannel> {
         }
         channel.pipeline()
                 .addLast(new LengthFieldBasedFrameDecoder(Frames.HEADER_BYTES + Frames.MAX_REQUEST_BYTES, 6, 4))
-                .addLast(new TransferConnection(clusterId, source, checks, guard, introductionTimeout, complaints));
+                .addLast(new TransferConnection(clusterId, source, checks, guard, introductionTimeout, complaints,
+                        places));
     }
 }

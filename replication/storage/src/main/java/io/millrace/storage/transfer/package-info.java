@@ -1,5 +1,5 @@
 /**
- * Parts and table states between nodes, over one TCP port.
+ * Parts, table states and {@linkplain io.millrace.storage.call calls} between nodes, over one TCP port.
  *
  * <h2>Terms</h2> A <i>request</i> asks for the bytes of one part, or for the state of one table: its part set at an applied
  * index. One request at a time travels on a connection; the client closes it when it has what it wants.
@@ -26,6 +26,15 @@
  * 12 GET_HOLDINGS  as GET_STATE (format level 4); the answer lists what {@link TransferSource#holdings} gives
  * 20 HAS_COPY   cluster id (u16 + UTF-8) | table id, 16 bytes | first block i64 | last block i64 | replica (UTF-8); format level 4
  * 21 COPY       u8: 1 if that replica holds all rows of the blocks; 0 if it still does not after about 50 ms
+ * 30 OPEN_CALLS cluster id (u16 + UTF-8) | the server's instance id (UTF-8); format level 7
+ * 31 CALLS_OPEN nothing. From now on the connection carries one call after the other, in these frames alone. Each begins with
+ *               call number u32 | value u32; a frame of an earlier call is dropped. Within the bodies numbers are little-endian,
+ *               and a text is i32 + UTF-8
+ * 32 CALL       caller | service | DDL index i64 | patience in ms i64
+ * 33 PIECE      value: the length of the message; at most 128 KiB of it
+ * 34 TAKEN      value: the bytes of the messages that were taken, and 64 for each
+ * 35 END        error code i32 (-1 lost, -2 retriable) | text
+ * 36 BEAT       after 2 s without another frame; 10 s without any frame end the connection
  * </pre>
  *
  * On the port with TLS the same frames travel inside it, and both sides show certificates. There the server speaks first, by

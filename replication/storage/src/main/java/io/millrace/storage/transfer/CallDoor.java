@@ -1,0 +1,16 @@
+package io.millrace.storage.transfer;
+
+import io.millrace.storage.call.NodeCalls;
+import java.security.MessageDigest;
+
+/**
+ * Lets calls in at a port for parts.
+ *
+ * @param instanceId of this process. A caller must name it, so a call never reaches another node that has got the address since. The
+ *                   port does not tell it, so to reach the port is not enough even where there is no secret
+ */
+public record CallDoor(String instanceId, NodeCalls calls) {
+    boolean opensFor(byte[] shownInstanceId) {
+        return MessageDigest.isEqual(shownInstanceId, Frames.utf8(instanceId));
+    }
+}
