@@ -1,5 +1,6 @@
 package io.millrace.coordination.fence;
 
+import io.millrace.coordination.znode.Watch;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -18,7 +19,21 @@ public record KnownWriter(String node, String installationId, String instanceId,
 
     /** All of them, by name. */
     public static List<KnownWriter> list(Znodes znodes) {
-        List<String> nodes = znodes.children(WriterRecord.ROOT).stream().map(ZnodeName::unescape).sorted().toList();
+        return read(znodes, names(znodes));
+    }
+
+    /** Their names, sorted, in one request. */
+    public static List<String> names(Znodes znodes) {
+        return znodes.children(WriterRecord.ROOT).stream().map(ZnodeName::unescape).sorted().toList();
+    }
+
+    /** Tells of nodes that start for the first time or are dropped, with the freedoms of {@link Znodes#watch}. */
+    public static Watch watch(Znodes znodes, Runnable onChange) {
+        return znodes.watch(WriterRecord.ROOT, onChange);
+    }
+
+    /** Those of the nodes that are known. */
+    public static List<KnownWriter> read(Znodes znodes, List<String> nodes) {
         List<Optional<Znode>> found = znodes.readAll(nodes.stream().map(WriterRecord::path).toList());
         List<KnownWriter> out = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {

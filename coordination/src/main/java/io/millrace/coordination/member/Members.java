@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** Who is there. Stateless; for any thread. */
 public final class Members {
-    private static final String ROOT = "/nodes";
+    static final String ROOT = "/nodes";
     private static final String CLUSTER = "/cluster";
     private static final String CLUSTER_ID = "/cluster/id";
     private static final ValueFormat CLUSTER_FORMAT = new ValueFormat("cluster", 1);
@@ -107,7 +107,7 @@ public final class Members {
         });
     }
 
-    private static String path(String name) {
+    static String path(String name) {
         return ROOT + "/" + ZnodeName.escape(name);
     }
 }

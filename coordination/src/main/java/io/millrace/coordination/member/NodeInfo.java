@@ -41,6 +41,11 @@ public record NodeInfo(String name, String installationId, String instanceId, St
                 new TreeMap<>(addresses), new TreeMap<>(macros));
     }
 
+    /** The macro {@code shard}. */
+    public String shard() {
+        return macros.getOrDefault("shard", "01");
+    }
+
     /** The same node with a release of another format level. */
     public NodeInfo withFormatLevel(int level) {
         return new NodeInfo(name, installationId, instanceId, release, level, startedAtMs, addresses, macros);

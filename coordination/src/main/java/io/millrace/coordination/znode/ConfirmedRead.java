@@ -29,7 +29,12 @@ public final class ConfirmedRead {
         return found;
     }
 
-    private static void passThroughLeader(Znodes znodes) {
+    /**
+     * Later reads of the same session see all that was written before this call.
+     *
+     * @throws RetriableException not done
+     */
+    public static void passThroughLeader(Znodes znodes) {
         try {
             znodes.multi(List.of(new ZnodeOp.Check("/", Znodes.ANY_VERSION)));
         } catch (ZnodeConflictException rootIsGone) {

@@ -10,6 +10,7 @@ import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Znodes;
@@ -87,7 +88,8 @@ final class ScratchNode implements AutoCloseable {
                         new MergeServices(merges, limits, new Counter(), new Counter()),
                         new Retention(context, merges,
                                 new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)),
-                        new Macros(Map.of("replica", NAME)), NodeCalls.alone(context.fence().node())),
+                        new Macros(Map.of("replica", NAME)), NodeCalls.alone(context.fence().node()),
+                        Topologies.of(context.znodes(), context.ticker(), context.fence(), "01")),
                 new KafkaServices(() -> KafkaSection.EMPTY, KafkaTableSettings.SessionDefaults.CLICKHOUSE, 0,
                         new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()), Meters.NONE)));
         teardown.add(new TableLifecycle(tables));

@@ -13,6 +13,7 @@ import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
@@ -105,7 +106,8 @@ final class RefreshNode implements AutoCloseable {
                 new ServerDefaults(TableFixture.CONTEXTS, TableFixture.ZONE, null, Path.of("user_files")),
                 new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
                         MergeServices.of(merges, limits, Meters.NONE), new Retention(context, merges, current),
-                        new Macros(Map.of("shard", "01", "replica", name)), NodeCalls.alone(context.fence().node())),
+                        new Macros(Map.of("shard", "01", "replica", name)), NodeCalls.alone(context.fence().node()),
+                        Topologies.of(context.znodes(), context.ticker(), context.fence(), "01")),
                 new KafkaServices(() -> KafkaSection.EMPTY, null, 100, null, Meters.NONE)));
         TableLifecycle lifecycle = new TableLifecycle(tables);
         pieces = List.of(lifecycle, merges, replicas, ephemerals, znodes, store);

@@ -15,6 +15,7 @@ import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
@@ -131,7 +132,8 @@ final class DeadLettersIT {
             new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
                     MergeServices.of(merges, limits, Meters.NONE),
                     new Retention(context, merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> catalog)),
-                    new Macros(Map.of("shard", "01", "replica", "n1")), NodeCalls.alone(context.fence().node())),
+                    new Macros(Map.of("shard", "01", "replica", "n1")), NodeCalls.alone(context.fence().node()),
+                    Topologies.of(context.znodes(), context.ticker(), context.fence(), "01")),
             new KafkaServices(() -> KafkaSection.EMPTY,
                     new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
                     new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()), Meters.NONE));

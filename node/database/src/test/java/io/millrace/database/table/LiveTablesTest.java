@@ -16,6 +16,7 @@ import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.catalog.Catalog;
@@ -139,7 +140,8 @@ final class LiveTablesTest {
                             new Retention(context, merges,
                                     new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)),
                             new Macros(Map.of("shard", "01", "replica", "n1")),
-                            NodeCalls.alone(context.fence().node())),
+                            NodeCalls.alone(context.fence().node()),
+                            Topologies.of(context.znodes(), context.ticker(), context.fence(), "01")),
                     new KafkaServices(() -> kafka,
                             new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
                             new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),

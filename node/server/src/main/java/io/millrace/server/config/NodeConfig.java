@@ -13,6 +13,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param secret what nodes have to know that want parts
  * @param tls which certificates the node shows, and which it believes
  * @param macros {@code shard}, {@code replica} and any others
+ * @param shardWeight the share of new rows that this node's shard takes, if this node states it
  * @param kafka the {@code <kafka>} section as it stands in the file
  * @param registryLogins bearer tokens for schema registries
  * @param profile settings of {@code profiles.default}
@@ -66,6 +68,7 @@ public record NodeConfig(
         ClusterSecret secret,
         TlsSection tls,
         Map<String, String> macros,
+        OptionalInt shardWeight,
         ConfigNode kafka,
         Map<String, NamedCollection> collections,
         Optional<String> availabilityZone,
@@ -108,6 +111,7 @@ public record NodeConfig(
                 next.secret,
                 tls,
                 macros,
+                shardWeight,
                 next.kafka,
                 next.collections,
                 next.availabilityZone,

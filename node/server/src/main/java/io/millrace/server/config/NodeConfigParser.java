@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.coordination.shard.Shard;
 import io.millrace.storage.replica.ChoreLimits;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /** Turns a configuration tree into a {@link NodeConfig}; every key is either understood or refused by name. */
@@ -52,6 +54,7 @@ public final class NodeConfigParser {
             "rpc_port",
             "rpc_secure",
             "schema_registries",
+            "shard_weight",
             "shutdown_handover",
             "shutdown_wait_unfinished",
             "tcp_port",
@@ -95,6 +98,7 @@ public final class NodeConfigParser {
                 ClusterSecretSection.parse(root),
                 TlsSection.parse(root),
                 macros,
+                shardWeight(root),
                 root.child("kafka").orElse(ConfigNode.empty("kafka")),
                 CollectionsSection.parse(root),
                 availabilityZone(root),
@@ -112,6 +116,18 @@ public final class NodeConfigParser {
                 PrometheusSection.parse(root),
                 MergeSection.parse(root),
                 test(root));
+    }
+
+    private static OptionalInt shardWeight(ConfigNode root) {
+        String text = root.value("shard_weight").orElse(null);
+        if (text == null) {
+            return OptionalInt.empty();
+        }
+        if (!text.matches("[1-9][0-9]{0,8}") || Integer.parseInt(text) > Shard.MAX_WEIGHT) {
+            throw new ConfigException(
+                    "shard_weight is '" + text + "', but must be a whole number from 1 to " + Shard.MAX_WEIGHT);
+        }
+        return OptionalInt.of(Integer.parseInt(text));
     }
 
     private static Path directory(ConfigNode root, String key, Path otherwise) {

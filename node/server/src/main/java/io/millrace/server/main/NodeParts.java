@@ -75,6 +75,9 @@ final class NodeParts {
             ClusterParts cluster = new ClusterParts(start, zooKeeperServers, installationId); // step 3
             StorageParts storage = StorageParts.open(start, cluster); // step 4
             TableParts tables = new TableParts(start, cluster, storage, schemas);
+            if (cluster.onDisk.tables().findAny().isPresent()) {
+                enterShard(cluster, tables); // it may have rows
+            }
             register(cluster, storage, openAdminPort(tables));
             start.failpoints().reach(StartFailpoints.AFTER_REGISTRATION);
             TableParts.Opened opened = tables.open(); // step 5
@@ -92,6 +95,13 @@ final class NodeParts {
                 default -> start.end().fault("starting", e);
             }
         }
+    }
+
+    private static void enterShard(ClusterParts cluster, TableParts tables) {
+        var _ = cluster.unlessRescued(() -> {
+            tables.topologies.enter();
+            return tables.topologies.current();
+        });
     }
 
     private int openAdminPort(TableParts tables) {
@@ -152,6 +162,7 @@ final class NodeParts {
                 .learn(tables.log, tables.catalog, storage.replicas(), Deadline.after(ticker, LEARNING_PATIENCE),
                         isInVain);
         boolean isLearned = learn.getAsBoolean();
+        enterShard(cluster, tables); // even if the DDL log cannot be applied to its end
         doors.queries().ready(statements);
         if (!isLearned && !isInVain.getAsBoolean()) {
             LOG.warn("Taking statements, but not ready: {}", start.readiness().waitingFor());

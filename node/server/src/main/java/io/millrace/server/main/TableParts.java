@@ -7,6 +7,8 @@ import io.millrace.coordination.ddl.DdlTruncation;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.shard.OwnNode;
+import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.MeterHistory;
@@ -37,6 +39,7 @@ import io.millrace.database.table.definition.MergeServices;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.ClusterNodes;
 import io.millrace.database.table.distributed.ShardCheck;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.settings.KafkaTableSettings;
@@ -70,6 +73,7 @@ final class TableParts {
 
     final DdlLog log;
     final CatalogHolder catalog;
+    final Topologies topologies;
     final Retention retention;
     final LiveTables live;
     final TableLifecycle lifecycle;
@@ -81,6 +85,7 @@ final class TableParts {
     private final NodeConfig config;
     private final ClusterParts cluster;
     private final StorageParts storage;
+    private final Macros macros;
     private final DdlProgress progress;
     private final ShardWatch shards;
     private final MeterHistory history;
@@ -97,6 +102,7 @@ final class TableParts {
         this.config = start.config();
         this.cluster = cluster;
         this.storage = storage;
+        this.macros = new Macros(config.macros());
         storage.calls().addGate(_ -> isOpen ? Optional.empty() : Optional.of("is starting"));
         MeterList meters = start.meters();
         serverSettings = serverSettings(config);
@@ -106,6 +112,9 @@ final class TableParts {
                 () -> FirstCatalog.load(cluster.stored, log, new DdlSnapshots(cluster.znodes, cluster.fence), progress))
                 .orElse(cluster.onDisk));
         cluster.check.follow(catalog::catalog, storage.replicas()::all);
+        topologies = new Topologies(cluster.znodes, Ticker.SYSTEM,
+                new OwnNode(config.nodeName(), cluster.fence.installationId(), macros.shard(), config.shardWeight()),
+                new ClusterNodes(cluster.znodes, macros, catalog::catalog));
         CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
         retention = new Retention(storage.context(), storage.merges(), current);
         live = new LiveTables(services(schemas));
@@ -116,6 +125,7 @@ final class TableParts {
         shards = new ShardWatch(
                 () -> ShardWarnings.of(catalog.catalog(), ShardCheck.shardsOf(live.shards().currentNodes())));
         lifecycle = new TableLifecycle(live, changed -> {
+            topologies.tablesChanged();
             refreshes.follow(changed);
             shards.wake();
         });
@@ -140,7 +150,7 @@ final class TableParts {
                         FormatSettings.defaults(config.zone()).withSchemas(schemas), config.userFilesPath(),
                         () -> start.inForce().get().allowedHosts()),
                 new StorageServices(storage.replicas(), new BlockInserter(storage.context(), VISIBLE_TIMEOUT), merging,
-                        retention, new Macros(config.macros()), storage.calls()),
+                        retention, macros, storage.calls(), topologies),
                 new KafkaServices(new NodeKafkaSetup(start.inForce(), catalog::catalog, storage.ingestMemory()),
                         kafkaDefaults(), config.profile().get(QuerySettings.MAX_PARTITIONS_PER_INSERT_BLOCK), ledgers,
                         start.meters()));
@@ -159,7 +169,10 @@ final class TableParts {
         applier.runChangesIn(asyncInserts::change);
         applier.afterEachBatch(last -> cluster.known
                 .remember(new ClusterMemory.KnownStatement(last.index(), last.statement().token())));
-        applier.atEndOfLog(cluster.check::judgeTables);
+        applier.atEndOfLog(() -> {
+            cluster.check.judgeTables();
+            topologies.enter(); // consumers wait for this
+        });
         cluster.rescue.whenEntered(applier::configurationChanged); // stops the consumers
         cluster.znodes.addSessionListener(applier::sessionChanged);
         live.consumption().holdBlocksUnless(applier::hasCaughtUp);

@@ -3,6 +3,7 @@ package io.millrace.database.table.definition;
 import io.millrace.coordination.order.Orders;
 import io.millrace.coordination.rescue.RescueMode;
 import io.millrace.coordination.shard.Placements;
+import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.replica.BlockInserter;
@@ -15,7 +16,7 @@ import io.millrace.storage.replica.Replicas;
  * @param macros name the shard and the replica that this node is
  */
 public record StorageServices(Replicas replicas, BlockInserter inserter, MergeServices merging,
-        TableRetention retention, Macros macros, PeerCalls calls) {
+        TableRetention retention, Macros macros, PeerCalls calls, Topologies topologies) {
 
     public ReplicaContext context() {
         return inserter.context();

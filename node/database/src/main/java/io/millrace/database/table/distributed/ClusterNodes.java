@@ -4,6 +4,7 @@ import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.replica.ReplicaRegistry;
+import io.millrace.coordination.shard.ShardSearch;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.Znodes;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  * The nodes of the cluster with their shards. A stopped node counts until SYSTEM DROP REPLICA deletes its fence. Its macros went with
  * its session, so its shard is read from the paths under which it has replicas; every release leaves those. Any thread.
  */
-public final class ClusterNodes {
+public final class ClusterNodes implements ShardSearch {
     private static final String SHARD = "{shard}";
     private static final Pattern MACRO = Pattern.compile("\\{\\w+}");
 
@@ -82,7 +83,8 @@ public final class ClusterNodes {
                 .toList();
     }
 
-    private Map<String, String> shardsOf(List<KnownWriter> stopped) {
+    @Override
+    public Map<String, String> shardsOf(List<KnownWriter> stopped) {
         Catalog now = catalog.get();
         Search known = last;
         Search earlier = known.stopped().equals(stopped) ? known : new Search(stopped, -1, Set.of(), Map.of());

@@ -16,6 +16,7 @@ import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
@@ -112,7 +113,8 @@ final class RetentionTest {
                     new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
                             MergeServices.of(merges, limits, Meters.NONE), retention,
                             new Macros(Map.of("shard", "01", "replica", "n1")),
-                            NodeCalls.alone(context.fence().node())),
+                            NodeCalls.alone(context.fence().node()),
+                            Topologies.of(context.znodes(), context.ticker(), context.fence(), "01")),
                     new KafkaServices(() -> KafkaSection.EMPTY, null, 100, null, Meters.NONE)));
     private final TableLifecycle lifecycle = new TableLifecycle(tables);
 

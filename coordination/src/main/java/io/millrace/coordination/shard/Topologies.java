@@ -1,0 +1,302 @@
+package io.millrace.coordination.shard;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.KnownWriter;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.member.LiveNodes;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.shard.ShardRoster.Seat;
+import io.millrace.coordination.shard.ShardRoster.Terms;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.ConfirmedRead;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.Watch;
+import io.millrace.coordination.znode.ZnodeConflictException;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the {@link Topology} of one node, and changes it for all. For any thread. It has no thread of its own: watches count events, and
+ * the next caller reads what has changed. The watches last as long as the session's client.
+ */
+public final class Topologies {
+    private static final Logger LOG = LoggerFactory.getLogger(Topologies.class);
+    /** A watch's notice can be lost. */
+    static final Duration MAX_AGE = Duration.ofSeconds(10);
+    /** In each lost attempt another node has won, so only a crowd of nodes that start at once uses them up. */
+    private static final int WRITE_ATTEMPTS = 20;
+
+    private final Znodes znodes;
+    private final Ticker ticker;
+    private final OwnNode self;
+    private final ShardSearch search;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean isWatching = new AtomicBoolean();
+    private final AtomicLong events = new AtomicLong();
+    /** Counted apart, since the roster is large and changes less often than nodes come and go. */
+    private final AtomicLong rosterEvents = new AtomicLong();
+    private volatile @Nullable Look last;
+    private volatile boolean isEntered;
+
+    /**
+     * What was read, with the counts of events from before the reads. So a look that overwrites a newer one is not used.
+     *
+     * @param roster the stored one, put right by what else was found
+     */
+    private record Look(long events, long rosterEvents, Deadline validUntil, Optional<Versioned<ShardRoster>> stored,
+            LiveNodes live, ShardRoster roster, Topology topology) {}
+
+    /** Asks ZooKeeper nothing yet. */
+    public Topologies(Znodes znodes, Ticker ticker, OwnNode self, ShardSearch search) {
+        this.znodes = znodes;
+        this.ticker = ticker;
+        this.self = self;
+        this.search = search;
+    }
+
+    /** For a node without a weight, in a cluster whose nodes all {@link #enter}. */
+    public static Topologies of(Znodes znodes, Ticker ticker, WriterFence fence, String shard) {
+        return new Topologies(znodes, ticker,
+                new OwnNode(fence.node(), fence.installationId(), shard, OptionalInt.empty()), ShardSearch.NONE);
+    }
+
+    /**
+     * Cheap enough for each block and query, and never older than the last event that this node has seen. It is the same object while
+     * nothing changes. Without ZooKeeper it is the last one known.
+     *
+     * @throws RetriableException ZooKeeper cannot be asked, and never was
+     */
+    public Topology current() {
+        Look seen = last;
+        if (seen != null && (isCurrent(seen) || !znodes.sessionState().isConnected())) {
+            return seen.topology();
+        }
+        try {
+            return look().topology();
+        } catch (RetriableException e) {
+            if (seen == null) {
+                throw e;
+            }
+            LOG.debug("The topology cannot be read now: {}", e.getMessage());
+            return seen.topology();
+        }
+    }
+
+    /** As {@link #current}, but empty if none was ever read, as on a node that has started in rescue mode. */
+    public Optional<Topology> known() {
+        return last == null ? Optional.empty() : Optional.of(current());
+    }
+
+    /**
+     * Has every change that was made before this call. It takes several requests, one of them to ZooKeeper's leader.
+     *
+     * @throws RetriableException ZooKeeper cannot be asked
+     */
+    public Topology fresh() {
+        return freshLook().topology();
+    }
+
+    /** The callback runs when the topology may have changed, on any thread, and must only enqueue. See {@link Znodes#watch}. */
+    public Watch watch(Runnable onChange) {
+        listeners.add(onChange);
+        startWatching();
+        return () -> listeners.remove(onChange);
+    }
+
+    /** There may be new tables, in which the {@link ShardSearch} finds more. */
+    public void tablesChanged() {
+        events.incrementAndGet();
+    }
+
+    /**
+     * Makes this node, and its shard if that is new, known to all. Call it before the node takes a row. Later calls cost nothing.
+     *
+     * @throws RetriableException perhaps not done
+     */
+    public void enter() {
+        if (!isEntered) {
+            change(roster -> roster.withTerms(self.shard(),
+                    terms -> new Terms(self.weight().orElse(terms.weight()), terms.state(), terms.isEmptied())));
+            isEntered = true;
+        }
+    }
+
+    /**
+     * Also brings back an emptied shard. Harmless to repeat.
+     *
+     * @throws ConflictException  there is no such shard, or it is the last active one and would be leaving
+     * @throws RetriableException perhaps not done
+     */
+    public void setState(String shard, ShardState state) {
+        changeTerms(shard, terms -> new Terms(terms.weight(), state, false));
+    }
+
+    /**
+     * Declares a shard emptied, for a caller that has moved all its rows and slots away. Its name is free again when its last node is
+     * dropped. Harmless to repeat.
+     *
+     * @throws ConflictException  there is no such shard, or it is the last active one
+     * @throws RetriableException perhaps not done
+     */
+    public void remove(String shard) {
+        changeTerms(shard, terms -> new Terms(terms.weight(), ShardState.LEAVING, true));
+    }
+
+    /**
+     * Deletes the records of nodes whose fences were deleted. They count no more from then on, but would if their names came back.
+     *
+     * @throws RetriableException perhaps not done
+     */
+    public void forgetDropped() {
+        change(roster -> roster);
+    }
+
+    private void changeTerms(String shard, UnaryOperator<Terms> change) {
+        change(roster -> {
+            if (!roster.shards().containsKey(shard)) {
+                throw new ConflictException("there is no shard " + shard);
+            }
+            ShardRoster next = roster.withTerms(shard, change);
+            if (next.shards().values().stream().noneMatch(terms -> terms.state() == ShardState.ACTIVE)) {
+                throw new ConflictException("shard " + shard + " is the last one that takes new rows");
+            }
+            return next;
+        });
+    }
+
+    private void change(UnaryOperator<ShardRoster> change) {
+        for (int attempt = 0; attempt < WRITE_ATTEMPTS; attempt++) {
+            Look look = freshLook();
+            ShardRoster next = change.apply(look.roster());
+            if (look.stored().filter(stored -> stored.value().equals(next)).isPresent()) {
+                return;
+            }
+            try {
+                if (look.stored().isEmpty()) {
+                    znodes.ensurePath(ShardRoster.PARENT);
+                }
+                znodes.multi(List.of(look.stored()
+                        .<ZnodeOp> map(stored -> new ZnodeOp.SetData(ShardRoster.PATH, next.encode(), stored.version()))
+                        .orElseGet(
+                                () -> new ZnodeOp.Create(ShardRoster.PATH, next.encode(),
+                                        ZnodeOp.CreateMode.PERSISTENT))));
+                rosterChanged();
+                return;
+            } catch (ZnodeConflictException | UnknownOutcomeException e) {
+                LOG.debug("The topology may not be written, and is read again: {}", e.getMessage());
+            }
+        }
+        throw new RetriableException("the topology was not written in " + WRITE_ATTEMPTS + " attempts");
+    }
+
+    private boolean isCurrent(Look look) {
+        return look.events() == events.get() && !look.validUntil().isPassed();
+    }
+
+    private Look freshLook() {
+        ConfirmedRead.passThroughLeader(znodes);
+        rosterEvents.incrementAndGet();
+        events.incrementAndGet();
+        return look();
+    }
+
+    private Look look() {
+        startWatching();
+        Look before = last;
+        long eventsSeen = events.get();
+        long rosterEventsSeen = rosterEvents.get();
+        boolean isRosterKept = before != null && before.rosterEvents() == rosterEventsSeen
+                && !before.validUntil().isPassed();
+        // A node enters before it is listed as live, or is new. So the roster is read last, and no shard slips between the reads.
+        LiveNodes live = (before == null ? LiveNodes.NONE : before.live()).next(znodes);
+        Optional<Versioned<ShardRoster>> stored = before != null && isRosterKept ? before.stored()
+                : znodes.read(ShardRoster.PATH)
+                        .map(znode -> new Versioned<>(ShardRoster.decode(znode.text()), znode.version()));
+        ShardRoster roster = putRight(stored.map(Versioned::value).orElse(ShardRoster.EMPTY), live.byName());
+        Topology topology = roster.toTopology(live.byName(), self.shard());
+        Look look = new Look(eventsSeen, rosterEventsSeen,
+                before != null && isRosterKept ? before.validUntil() : Deadline.after(ticker, MAX_AGE), stored, live,
+                roster, before != null && before.topology().equals(topology) ? before.topology() : topology);
+        last = look;
+        return look;
+    }
+
+    /** Nodes of format level 6 neither enter themselves nor delete the records of the nodes that they drop. */
+    private ShardRoster putRight(ShardRoster stored, Map<String, NodeInfo> live) {
+        Set<String> fenced = Set.copyOf(KnownWriter.names(znodes));
+        Map<String, Seat> running = new HashMap<>();
+        live.values()
+                .stream()
+                .filter(node -> node.formatLevel() < FormatLevel.CURRENT)
+                .forEach(node -> running.put(node.name(), new Seat(node.shard(), node.installationId())));
+        running.put(self.name(), new Seat(self.shard(), self.installationId()));
+        // A data directory that runs under another name now is one node, not two.
+        Set<String> runningIds = ShardRoster.EMPTY.with(running).installationIds();
+        ShardRoster known = stored.keeping((node, _) -> fenced.contains(node) || live.containsKey(node))
+                .with(running)
+                .keeping((node, seat) -> running.containsKey(node) || live.containsKey(node)
+                        || !runningIds.contains(seat.installationId()));
+        return known.with(searched(known, fenced, live));
+    }
+
+    private Map<String, Seat> searched(ShardRoster known, Set<String> fenced, Map<String, NodeInfo> live) {
+        List<String> strangers = fenced.stream()
+                .filter(node -> !known.nodes().containsKey(node) && !live.containsKey(node))
+                .sorted()
+                .toList();
+        if (strangers.isEmpty()) {
+            return Map.of();
+        }
+        Set<String> knownIds = known.installationIds();
+        List<KnownWriter> stopped = KnownWriter.read(znodes, strangers)
+                .stream()
+                .filter(node -> !knownIds.contains(node.installationId()))
+                .filter(node -> node.formatLevel() < FormatLevel.CURRENT || node.fenceVersion() > 0) // else it is new
+                .toList();
+        Map<String, String> shards = search.shardsOf(stopped);
+        Map<String, Seat> found = new HashMap<>();
+        for (KnownWriter node : stopped) {
+            String shard = shards.get(node.node());
+            if (shard != null) {
+                found.put(node.node(), new Seat(shard, node.installationId()));
+            }
+        }
+        return found;
+    }
+
+    private void startWatching() {
+        if (!isWatching.getAndSet(true)) {
+            var _ = znodes.watch(ShardRoster.PATH, this::rosterChanged);
+            var _ = LiveNodes.watch(znodes, this::changed);
+            var _ = KnownWriter.watch(znodes, this::changed);
+        }
+    }
+
+    private void rosterChanged() {
+        rosterEvents.incrementAndGet();
+        changed();
+    }
+
+    private void changed() {
+        events.incrementAndGet();
+        listeners.forEach(Runnable::run);
+    }
+}
