@@ -80,4 +80,12 @@ public interface TableSource {
     default Optional<TablePattern> mergedTables() {
         return Optional.empty();
     }
+
+    /**
+     * For a table whose rows are on several nodes. Plans then read it by fragments. It has no {@link #viewQuery} and no
+     * {@link #mergedTables}, and its {@link #scan} is {@code Fragments.scan}. One object must always give the same answer.
+     */
+    default Optional<Spread> spread() {
+        return Optional.empty();
+    }
 }
