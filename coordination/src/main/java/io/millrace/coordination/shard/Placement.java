@@ -19,8 +19,10 @@ import java.util.TreeSet;
  * @param isEnforced whether every row is on the shard of its slot
  * @param moves      how many moves between shards were committed
  * @param frozenBy   the node that is about to commit a move. Writers wait meanwhile
+ * @param isOnTrial  a rebalance is checking that every row is in its place, and will enforce the placement unless it is written first
  */
-public record Placement(String key, List<String> slots, boolean isEnforced, long moves, Optional<String> frozenBy) {
+public record Placement(String key, List<String> slots, boolean isEnforced, long moves, Optional<String> frozenBy,
+        boolean isOnTrial) {
     /** The number of slots, if the total weight divides it. */
     public static final int USUAL_SLOTS = 4096;
 
@@ -31,10 +33,14 @@ public record Placement(String key, List<String> slots, boolean isEnforced, long
 
     public Placement {
         slots = List.copyOf(slots);
-        if (key.isEmpty() != slots.isEmpty() || (isEnforced && slots.isEmpty()) || moves < 0) {
+        if (key.isEmpty() != slots.isEmpty() || ((isEnforced || isOnTrial) && slots.isEmpty()) || moves < 0) {
             throw new IllegalArgumentException(
                     "key='" + key + "' slots=" + slots.size() + " isEnforced=" + isEnforced + " moves=" + moves);
         }
+    }
+
+    public Placement(String key, List<String> slots, boolean isEnforced, long moves, Optional<String> frozenBy) {
+        this(key, slots, isEnforced, moves, frozenBy, false);
     }
 
     /**
@@ -86,24 +92,34 @@ public record Placement(String key, List<String> slots, boolean isEnforced, long
     public Placement withSlots(Collection<Integer> moved, String shard) {
         List<String> next = new ArrayList<>(slots);
         moved.forEach(slot -> next.set(slot, shard));
-        return new Placement(key, next, isEnforced, moves, frozenBy);
+        return new Placement(key, next, isEnforced, moves, frozenBy, isOnTrial);
     }
 
+    /** Whether whatever adds or changes rows against this placement must write {@code withEnforced(false)}. */
+    public boolean isGuarded() {
+        return isEnforced || isOnTrial;
+    }
+
+    public Placement onTrial() {
+        return new Placement(key, slots, false, moves, frozenBy, true);
+    }
+
+    /** Ends a trial either way. */
     public Placement withEnforced(boolean enforced) {
         return new Placement(key, slots, enforced, moves, frozenBy);
     }
 
     /** For a placement that takes the place of another, whose count must go on. */
     public Placement withMoves(long count) {
-        return new Placement(key, slots, isEnforced, count, frozenBy);
+        return new Placement(key, slots, isEnforced, count, frozenBy, isOnTrial);
     }
 
     public Placement frozen(String node) {
-        return new Placement(key, slots, isEnforced, moves, Optional.of(node));
+        return new Placement(key, slots, isEnforced, moves, Optional.of(node), isOnTrial);
     }
 
     public Placement thawed() {
-        return new Placement(key, slots, isEnforced, moves, Optional.empty());
+        return new Placement(key, slots, isEnforced, moves, Optional.empty(), isOnTrial);
     }
 
     public boolean isFrozen() {
@@ -117,14 +133,15 @@ public record Placement(String key, List<String> slots, boolean isEnforced, long
                 .with("enforced", isEnforced)
                 .with("moves", moves);
         frozenBy.ifPresent(node -> fields.with("frozenBy", node));
-        return FORMAT.encode(fields);
+        return FORMAT.encode(isOnTrial ? fields.with("trial", true) : fields);
     }
 
     /** Reads a znode's text. */
     public static Placement decode(String text, String where) {
         Fields fields = FORMAT.decode(text, where);
         return new Placement(fields.string("key"), SlotRuns.decode(fields.object("slots"), where),
-                fields.booleanValue("enforced"), fields.longValue("moves"), fields.optionalString("frozenBy"));
+                fields.booleanValue("enforced"), fields.longValue("moves"), fields.optionalString("frozenBy"),
+                fields.has("trial"));
     }
 
     @Override
