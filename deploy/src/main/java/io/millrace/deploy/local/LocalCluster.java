@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -71,13 +72,16 @@ public final class LocalCluster implements AutoCloseable {
             int tcpPort = ports.prefer(builder.preferredTcpPort == 0 ? 0 : builder.preferredTcpPort + i);
             int rpcPort = ports.next();
             int transferPort = ports.next();
-            Path config = layout.writeConfig(name, httpPort, rpcPort, transferPort, zooKeeperPort, SESSION_TIMEOUT_MS,
+            String shard = String.format(Locale.ROOT, "%02d", i * builder.shardCount / builder.nodeCount + 1);
+            Path config = layout.writeConfig(name, shard, httpPort, rpcPort, transferPort, zooKeeperPort,
+                    SESSION_TIMEOUT_MS,
                     "tcp_port: " + tcpPort + "\n" + builder.nodeYaml);
             LocalProcess process = new LocalProcess(name,
                     layout.command(builder.nodeHeapMb, builder.nodeJvmOptions, LocalLayout.NODE_MAIN,
                             List.of("server", "--config", config.toString())),
                     layout.output(name));
-            all.add(new LocalNode(name, httpPort, tcpPort, rpcPort, transferPort, config, layout.log(name), process));
+            all.add(new LocalNode(name, shard, httpPort, tcpPort, rpcPort, transferPort, config, layout.log(name),
+                    process));
         }
         nodes = List.copyOf(all);
     }
@@ -290,6 +294,7 @@ public final class LocalCluster implements AutoCloseable {
     public static final class Builder {
         private final Path directory;
         private int nodeCount = 3;
+        private int shardCount = 1;
         private int nodeHeapMb;
         private int preferredHttpPort;
         private int preferredTcpPort;
@@ -307,6 +312,12 @@ public final class LocalCluster implements AutoCloseable {
 
         public Builder nodes(int count) {
             nodeCount = count;
+            return this;
+        }
+
+        /** Divides the nodes among the shards {@code 01}, {@code 02}, …, the first nodes in the first shard. */
+        public Builder shards(int count) {
+            shardCount = count;
             return this;
         }
 
@@ -363,8 +374,8 @@ public final class LocalCluster implements AutoCloseable {
 
         /** Lays out the files and picks the ports; starts nothing. */
         public LocalCluster build() throws IOException {
-            if (nodeCount < 0) {
-                throw new IllegalArgumentException("nodes=" + nodeCount);
+            if (nodeCount < 0 || shardCount < 1 || shardCount > Math.max(1, nodeCount)) {
+                throw new IllegalArgumentException("nodes=" + nodeCount + " shards=" + shardCount);
             }
             if (nodeHeapMb == 0) {
                 nodeHeapMb = defaultNodeHeapMb(nodeCount);

@@ -75,7 +75,8 @@ record LocalLayout(Path directory, Path java, String classPath) {
     }
 
     /** Writes the configuration of a node and returns the file. */
-    Path writeConfig(String name, int httpPort, int rpcPort, int transferPort, int zooKeeperPort, int sessionTimeoutMs,
+    Path writeConfig(String name, String shard, int httpPort, int rpcPort, int transferPort, int zooKeeperPort,
+            int sessionTimeoutMs,
             String more) throws IOException {
         Path home = data(name);
         Path file = home.resolve("config.yaml");
@@ -96,14 +97,14 @@ record LocalLayout(Path directory, Path java, String classPath) {
                     - host: %s
                       port: %d
                 macros:
-                  shard: "01"
+                  shard: %s
                   replica: %s
                 logger:
                   level: information
                   log: %s
                 %s""".formatted(quoted(name), quoted(home.resolve("data").toString()), LocalCluster.HOST, httpPort,
                 rpcPort, LocalCluster.HOST, transferPort, sessionTimeoutMs, LocalCluster.HOST, zooKeeperPort,
-                quoted(name), quoted(log(name).toString()), more);
+                quoted(shard), quoted(name), quoted(log(name).toString()), more);
         Files.writeString(file, yaml, StandardCharsets.UTF_8);
         return file;
     }

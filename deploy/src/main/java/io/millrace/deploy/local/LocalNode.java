@@ -19,7 +19,8 @@ import java.util.Optional;
  * @param log its log
  * @param process the process
  */
-public record LocalNode(String name, int httpPort, int tcpPort, int rpcPort, int transferPort, Path config, Path log,
+public record LocalNode(String name, String shard, int httpPort, int tcpPort, int rpcPort, int transferPort,
+        Path config, Path log,
         LocalProcess process) {
 
     /** Where its HTTP interface is, without a slash at the end. */

@@ -25,7 +25,8 @@ class LocalLayoutTest {
     void aNodeUnderstandsTheConfigurationWrittenForIt() throws IOException {
         Path home = directory.resolve("a \"quoted\" \\ directory");
         LocalLayout layout = new LocalLayout(home, Path.of("java"), "x.jar");
-        Path file = layout.writeConfig("node2", 8124, 9101, 9010, 2181, 6_000, "kafka:\n  session_timeout_ms: 6000\n");
+        Path file = layout.writeConfig("node2", "03", 8124, 9101, 9010, 2181, 6_000,
+                "kafka:\n  session_timeout_ms: 6000\n");
         NodeConfig config = NodeConfigParser.parse(ConfigFiles.load(file));
         assertThat(config.nodeName()).isEqualTo("node2");
         assertThat(config.path()).isEqualTo(home.resolve("node2").resolve("data"));
@@ -36,7 +37,7 @@ class LocalLayoutTest {
         assertThat(config.zooKeeper())
                 .isEqualTo(new ZooKeeperSection(List.of("127.0.0.1:2181"), "/millrace", Duration.ofSeconds(6),
                         Optional.empty(), false, false));
-        assertThat(config.macros()).containsEntry("shard", "01").containsEntry("replica", "node2");
+        assertThat(config.macros()).containsEntry("shard", "03").containsEntry("replica", "node2");
         assertThat(config.kafka().value("session_timeout_ms")).contains("6000");
         assertThat(config.logger().file()).isEqualTo(home.resolve("logs").resolve("node2.log"));
     }
