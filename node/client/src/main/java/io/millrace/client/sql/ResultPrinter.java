@@ -79,6 +79,9 @@ final class ResultPrinter {
             throw new ClientFailure(e.describe(), e);
         } catch (IOException e) {
             throw new ClientFailure("Cannot write the result: " + e.getMessage(), e);
+        } finally {
+            connection.takeNotices().forEach(notice -> err.println("Notice: " + notice));
+            err.flush();
         }
     }
 

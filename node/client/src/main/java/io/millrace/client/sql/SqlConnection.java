@@ -1,6 +1,7 @@
 package io.millrace.client.sql;
 
 import com.github.luben.zstd.ZstdInputStream;
+import io.millrace.api.http.NoticeHeader;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.client.login.TlsOptions;
 import io.millrace.coordination.time.Deadline;
@@ -22,6 +23,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +47,7 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
     private final String password;
     private final HttpClient http;
     private final String sessionId = UUID.randomUUID().toString();
+    private final List<String> notices = new ArrayList<>();
     private boolean sessionKnown;
     private boolean sessionLost;
     private volatile boolean cancelled;
@@ -89,6 +92,9 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
                     : response.body()) {
                 if (isSuccess(response)) {
                     sessionKnown = true;
+                    response.headers()
+                            .allValues(NoticeHeader.NAME)
+                            .forEach(value -> notices.add(NoticeHeader.decode(value)));
                     return copy(response, answer, out, startNs);
                 }
                 String code = errorCode(response);
@@ -110,6 +116,13 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
                 running = null;
             }
         }
+    }
+
+    /** What the server has told beside its answers since this was last asked. */
+    List<String> takeNotices() {
+        List<String> taken = List.copyOf(notices);
+        notices.clear();
+        return taken;
     }
 
     /** Whether the server forgot the session since this was last asked, and with it what USE and SET had changed. */

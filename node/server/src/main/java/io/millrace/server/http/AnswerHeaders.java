@@ -1,5 +1,6 @@
 package io.millrace.server.http;
 
+import io.millrace.api.http.NoticeHeader;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.server.wire.ErrorReport;
 import io.millrace.server.wire.NativeFrames;
@@ -33,6 +34,7 @@ final class AnswerHeaders {
     private static final String DISPLAY_NAME = "X-ClickHouse-Server-Display-Name";
     private static final String QUERY_ID = "X-ClickHouse-Query-Id";
     private static final String TIMEZONE = "X-ClickHouse-Timezone";
+    private static final String EXPOSE = "Access-Control-Expose-Headers";
     private static final String EXPOSED = "X-ClickHouse-Query-Id,X-ClickHouse-Summary,X-ClickHouse-Server-Display-Name,"
             + "X-ClickHouse-Format,X-ClickHouse-Timezone,X-ClickHouse-Exception-Code,X-ClickHouse-Exception-Tag";
     private static final int TAG_LETTERS = 16;
@@ -77,11 +79,19 @@ final class AnswerHeaders {
 
     HttpResponse head(HttpExchange exchange, HttpResponseStatus status) {
         HttpResponse response = start(exchange, status, options);
-        response.headers().set("Access-Control-Expose-Headers", EXPOSED).set(TIMEZONE, zone);
+        response.headers().set(EXPOSE, EXPOSED).set(TIMEZONE, zone);
         if (!queryId.isEmpty()) {
             response.headers().set(QUERY_ID, queryId);
         }
         return response;
+    }
+
+    static void addNotices(HttpResponse response, List<String> notices) {
+        if (!notices.isEmpty()) {
+            response.headers()
+                    .set(EXPOSE, EXPOSED + "," + NoticeHeader.NAME)
+                    .set(NoticeHeader.NAME, notices.stream().map(NoticeHeader::encode).toList());
+        }
     }
 
     /** A failure as a whole answer. With {@code isStatusSent}, the client has got the status 200 already. */

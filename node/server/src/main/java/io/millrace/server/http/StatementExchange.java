@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +77,7 @@ final class StatementExchange implements ClientLink {
     private QueryProgress progress = QueryProgress.NONE;
     private long rowsSent;
     private LongSupplier rowsToRead = () -> 0;
+    private Supplier<List<String>> notices = List::of;
     private @Nullable Throwable failure;
     private Duration delay = Duration.ZERO;
 
@@ -217,6 +219,7 @@ final class StatementExchange implements ClientLink {
     @Override
     public void started(QueryContext context) {
         rowsToRead = context.usage()::expectedRows;
+        notices = context.usage()::notices;
         progressHeaders.start(context);
     }
 
@@ -366,6 +369,7 @@ final class StatementExchange implements ClientLink {
     private HttpResponse head(boolean streaming) {
         progressHeaders.stop();
         HttpResponse response = headers.head(exchange, HttpResponseStatus.OK);
+        AnswerHeaders.addNotices(response, notices.get());
         OutputEncoding rows = encoding;
         if (rows != null) {
             response.headers()

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
  * their statements keep the clause and are refused.
  */
 final class FileClauses {
-    private static final String COMMAND_LINE_CLIENT = "ClickHouse client";
+    static final String COMMAND_LINE_CLIENT = "ClickHouse client";
     /** The default of {@code max_query_size}. Longer texts are not searched, because their tokens would take memory that is not counted. */
     private static final int MAX_TEXT_BYTES = 256 << 10;
 

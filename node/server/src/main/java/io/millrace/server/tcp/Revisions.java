@@ -12,6 +12,8 @@ final class Revisions {
     static final int WRITTEN_ROWS = 54_420;
     static final int SETTINGS_AS_TEXT = 54_429;
     static final int SERVER_SECRET = 54_441;
+    /** Some older clients expect other columns in a Log packet. */
+    static final int SERVER_LOGS = 54_441;
     static final int TRACE_CONTEXT = 54_442;
     static final int DISTRIBUTED_DEPTH = 54_448;
     static final int START_TIME = 54_449;

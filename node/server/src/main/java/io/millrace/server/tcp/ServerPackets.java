@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,7 @@ record ServerPackets(int revision) {
     static final int PROFILE_INFO = 6;
     static final int TOTALS = 7;
     static final int EXTREMES = 8;
+    static final int LOG = 10;
     static final int TABLE_COLUMNS = 11;
     static final int PROFILE_EVENTS = 14;
 
@@ -47,6 +49,13 @@ record ServerPackets(int revision) {
                     new Field("thread_id", NumberType.UINT64),
                     new Field("type", DataTypes.parse("Enum8('increment' = 1, 'gauge' = 2)")),
                     new Field("name", StringType.STRING), new Field("value", NumberType.INT64)));
+
+    private static final Schema LOG_LINES = new Schema(List.of(new Field("event_time", DataTypes.parse("DateTime")),
+            new Field("event_time_microseconds", NumberType.UINT32), new Field("host_name", StringType.STRING),
+            new Field("query_id", StringType.STRING), new Field("thread_id", NumberType.UINT64),
+            new Field("priority", NumberType.INT8), new Field("source", StringType.STRING),
+            new Field("text", StringType.STRING)));
+    private static final int PRIORITY_WARNING = 4;
 
     /** A packet without fields so far. */
     static ByteSink of(int kind) {
@@ -116,7 +125,7 @@ record ServerPackets(int revision) {
         return out;
     }
 
-    /** The counters that are not zero. This block is never compressed. */
+    /** The counters that are not zero. */
     ByteSink profileEvents(String host, Instant now, QueryProgress counted) {
         ByteSink rows = new ByteSink(0);
         new TreeMap<>(Map.of("SelectedRows", counted.readRows(), "SelectedBytes", counted.readBytes(), "InsertedRows",
@@ -125,9 +134,27 @@ record ServerPackets(int revision) {
                         rows.put(host + "\t" + now.getEpochSecond() + "\t0\tincrement\t" + name + "\t" + value + "\n");
                     }
                 });
-        BlockBuilder events = new BlockBuilder(EVENTS, 4, null);
-        InputFormats.decoder("TabSeparated", EVENTS, EVENT_SETTINGS).decode(rows.array(), 0, rows.length(), events);
-        return new BlockPackets(revision, EVENT_SETTINGS, Optional.empty(), 0).of(PROFILE_EVENTS, events.build());
+        return uncompressed(PROFILE_EVENTS, EVENTS, "TabSeparated", rows);
+    }
+
+    /** A statement's notice, as a line of the server's log. */
+    ByteSink notice(String host, Instant now, String queryId, String text) {
+        ByteSink row = new ByteSink(0);
+        row.putLittleEndian(now.getEpochSecond(), Integer.BYTES);
+        row.putLittleEndian(now.get(ChronoField.MICRO_OF_SECOND), Integer.BYTES);
+        putText(host, row);
+        putText(queryId, row);
+        row.putLittleEndian(0, Long.BYTES);
+        row.put(PRIORITY_WARNING);
+        putText("Notice", row);
+        putText(text.replaceAll("\\p{Cc}", "?"), row); // clients print it as it is
+        return uncompressed(LOG, LOG_LINES, "RowBinary", row);
+    }
+
+    private ByteSink uncompressed(int kind, Schema schema, String format, ByteSink rows) {
+        BlockBuilder block = new BlockBuilder(schema, 4, null);
+        InputFormats.decoder(format, schema, EVENT_SETTINGS).decode(rows.array(), 0, rows.length(), block);
+        return new BlockPackets(revision, EVENT_SETTINGS, Optional.empty(), 0).of(kind, block.build());
     }
 
     /** clickhouse-client parses the data of an INSERT itself, and needs the DEFAULT expressions for omitted fields. */

@@ -12,6 +12,7 @@ import io.millrace.server.wire.Admission;
 import io.millrace.server.wire.ClientGoneException;
 import io.millrace.server.wire.ErrorReport;
 import io.millrace.server.wire.RowWindow;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
@@ -25,9 +26,11 @@ import java.io.ByteArrayInputStream;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +45,7 @@ import org.slf4j.LoggerFactory;
 final class TcpStatement implements ClientLink {
     private static final Logger LOG = LoggerFactory.getLogger(TcpStatement.class);
     private static final long WATCH_MS = 100;
+    private static final Set<String> LEVELS_WITH_WARNINGS = Set.of("warning", "information", "debug", "trace", "test");
 
     private final TcpSocket socket;
     private final TcpServices services;
@@ -263,6 +267,7 @@ final class TcpStatement implements ClientLink {
 
     private void sendEnd(QueryProgress progress) {
         output.stopProgress();
+        Optional.ofNullable(running).ifPresent(this::sendNotices);
         if (!hasRequestedRows) {
             output.sendProgress(progress,
                     Optional.ofNullable(running).map(context -> context.usage().expectedRows()).orElse(0L));
@@ -271,6 +276,19 @@ final class TcpStatement implements ClientLink {
             sendEvents(progress);
         }
         output.send(ServerPackets.of(ServerPackets.END_OF_STREAM));
+    }
+
+    /** Some drivers fail at a Log packet that they have not asked for. clickhouse-client prints it on standard error. */
+    private void sendNotices(QueryContext context) {
+        SettingValues settings = context.settings();
+        boolean areWanted = settings.isSet(QuerySettings.SEND_LOGS_LEVEL)
+                ? LEVELS_WITH_WARNINGS.contains(settings.get(QuerySettings.SEND_LOGS_LEVEL).toLowerCase(Locale.ROOT))
+                : hello.clientName().equals(FileClauses.COMMAND_LINE_CLIENT);
+        if (areWanted && hello.revision() >= Revisions.SERVER_LOGS) {
+            for (String notice : context.usage().notices()) {
+                output.send(packets.notice(context.hostName(), Instant.now(), queryId, notice));
+            }
+        }
     }
 
     private void sendEvents(QueryProgress counted) {

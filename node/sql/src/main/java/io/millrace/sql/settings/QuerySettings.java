@@ -478,6 +478,8 @@ public final class QuerySettings {
             "Characters of the statement that system.query_log keeps.");
     public static final SettingKey<Duration> LOG_QUERIES_MIN_QUERY_DURATION_MS = millis(
             "log_queries_min_query_duration_ms", 0, "A statement that ends sooner is left out of system.query_log.");
+    public static final SettingKey<String> SEND_LOGS_LEVEL = word("send_logs_level", "fatal", "LogsLevel",
+            "With warning or a more detailed level, a client of the native protocol gets the statement's notices.");
     public static final SettingKey<String> LOG_QUERIES_MIN_TYPE = word("log_queries_min_type",
             "QUERY_START", "LogQueriesType",
             "The earliest kind of event that system.query_log keeps, such as QUERY_FINISH.");

@@ -227,6 +227,14 @@ public final class QueryContext implements FunctionContext {
         }
     }
 
+    /**
+     * Tells the client something beside the answer. Call it before the first block is handed on: over HTTP it is a header. Any thread.
+     * A repeated text is told once.
+     */
+    public void notice(String text) {
+        made.usage.addNotice(text);
+    }
+
     public QueryUsage usage() {
         return made.usage;
     }

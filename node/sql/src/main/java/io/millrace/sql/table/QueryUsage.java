@@ -5,13 +5,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** The tables that a statement uses, and how much it has written. Thread-safe. */
+/** The tables that a statement uses, how much it has written, and its notices. Thread-safe. */
 public final class QueryUsage {
+    /** They must fit into the headers of an answer. */
+    private static final int MAX_NOTICES = 5;
+
+    private final Set<String> notices = new CopyOnWriteArraySet<>();
     private final Set<QualifiedName> tables = ConcurrentHashMap.newKeySet();
     private final Set<String> projections = ConcurrentHashMap.newKeySet();
     private final AtomicLong expectedRows = new AtomicLong();
@@ -72,6 +77,15 @@ public final class QueryUsage {
 
     public List<String> projections() {
         return List.copyOf(projections);
+    }
+
+    void addNotice(String text) {
+        notices.add(notices.size() < MAX_NOTICES || notices.contains(text) ? text : "Further notices are left out");
+    }
+
+    /** See {@link QueryContext#notice}. In the order in which they came. */
+    public List<String> notices() {
+        return List.copyOf(notices);
     }
 
     public long writtenRows() {
