@@ -5,18 +5,10 @@ import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.shard.ShardSearch;
-import io.millrace.coordination.table.TablePath;
-import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.EngineArguments;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.Macros;
-import io.millrace.database.table.mergetree.MergeTreeDefinition;
-import io.millrace.sql.settings.Settings;
-import io.millrace.sql.syntax.Expression;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,11 +24,8 @@ import java.util.stream.Stream;
  * its session, so its shard is read from the paths under which it has replicas; every release leaves those. Any thread.
  */
 public final class ClusterNodes implements ShardSearch {
-    private static final String SHARD = "{shard}";
-    private static final Pattern MACRO = Pattern.compile("\\{\\w+}");
-
     private final Znodes znodes;
-    private final Macros macros;
+    private final ShardPaths paths;
     private final Supplier<Catalog> catalog;
     private volatile Search last = new Search(List.of(), -1, Set.of(), Map.of());
 
@@ -49,12 +36,9 @@ public final class ClusterNodes implements ShardSearch {
     private record Search(List<KnownWriter> stopped, long ddlIndex, Set<UUID> tables,
             Map<String, String> shardByNode) {}
 
-    /** A znode that a table's path, or its beginning, stands for on some node. */
-    private record Place(String path, String shard) {}
-
     public ClusterNodes(Znodes znodes, Macros macros, Supplier<Catalog> catalog) {
         this.znodes = znodes;
-        this.macros = macros;
+        this.paths = new ShardPaths(znodes, macros);
         this.catalog = catalog;
     }
 
@@ -96,68 +80,13 @@ public final class ClusterNodes implements ShardSearch {
             if (stopped.stream().allMatch(node -> found.containsKey(node.node()))) {
                 break;
             }
-            for (Place place : placesOf(table)) {
-                new ReplicaRegistry(znodes, new TablePath(place.path())).list()
+            for (ShardPaths.ShardPath place : paths.of(table)) {
+                new ReplicaRegistry(znodes, place.path()).list()
                         .forEach(replica -> found.putIfAbsent(replica.state().node(), place.shard()));
             }
         }
         last = new Search(stopped, now.ddlIndex(), now.tables().map(TableEntry::uuid).collect(Collectors.toSet()),
                 Map.copyOf(found));
         return found;
-    }
-
-    /** The table's path in each shard, this node's first; none if the path does not depend on the shard. */
-    private List<Place> placesOf(TableEntry table) {
-        boolean isBacked = table.kind().has(TableKind.Feature.REPLICA) && table.kind() != TableKind.MERGE_TREE;
-        Optional<TablePath> own = isBacked ? Optional.of(TablePath.of(table.uuid(), macros.shard()))
-                : MergeTreeDefinition.path(table, macros);
-        if (own.isEmpty()) {
-            return List.of();
-        }
-        List<Expression> arguments = isBacked ? List.of()
-                : EngineArguments.of(table.engine().orElseThrow()).replication();
-        if (arguments.isEmpty()) {
-            String parent = own.get().path().substring(0, own.get().path().lastIndexOf('/'));
-            return withOwn(own.get(), znodes.children(parent)
-                    .stream()
-                    .map(child -> new Place(parent + "/" + child, ZnodeName.unescape(child)))
-                    .toList());
-        }
-        Macros unexpanded = new Macros(
-                macros.ofNode().keySet().stream().collect(Collectors.toMap(name -> name, name -> "{" + name + "}")));
-        String written = unexpanded.expand(Settings.text(arguments.getFirst()), table);
-        if (!written.contains(SHARD)) {
-            return List.of();
-        }
-        List<Place> places = List.of(new Place("", ""));
-        for (String segment : written.substring(1).split("/", -1)) {
-            places = places.stream().flatMap(place -> below(place, segment).stream()).toList();
-        }
-        return withOwn(own.get(), places);
-    }
-
-    private List<Place> withOwn(TablePath own, List<Place> all) {
-        return Stream.concat(Stream.of(new Place(own.path(), macros.shard())),
-                all.stream().filter(place -> !place.path().equals(own.path()))).toList();
-    }
-
-    /** The children that a segment stands for, with any values of its macros. */
-    private List<Place> below(Place parent, String segment) {
-        if (!MACRO.matcher(segment).find()) {
-            return List.of(new Place(parent.path() + "/" + segment, parent.shard()));
-        }
-        Pattern pattern = Pattern.compile(Stream.of(MACRO.splitWithDelimiters(segment, -1))
-                .map(piece -> piece.equals(SHARD) ? "(.+)"
-                        : MACRO.matcher(piece).matches() ? ".+" : Pattern.quote(piece))
-                .collect(Collectors.joining()));
-        List<Place> places = new ArrayList<>();
-        for (String child : znodes.children(parent.path().isEmpty() ? "/" : parent.path())) {
-            Matcher match = pattern.matcher(child);
-            if (match.matches() && !(parent.path().isEmpty() && TablePath.isReserved(child))) {
-                places.add(new Place(parent.path() + "/" + child,
-                        match.groupCount() == 0 ? parent.shard() : match.group(1)));
-            }
-        }
-        return places;
     }
 }
