@@ -69,7 +69,7 @@ final class ArchitectureTest {
                     "input output"),
             new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "connection budget",
                     "fetch settings",
-                    "group",
+                    "group pin",
                     "source block", "seek stall", "consume produce"),
             new MavenModule("node/sql", "values formats", "grammar syntax json time bulk", "parser settings",
                     "function",

@@ -19,9 +19,10 @@ import java.util.Objects;
  * @param token       of the last write
  * @param formerTopicIds ids of topics of that name that were deleted, the latest last, at most {@link #MAX_FORMER}: an id never
  *                    comes again, so whoever says that the topic has one of these lags behind
+ * @param shard       the shard whose own tables need all messages of the topic partition; empty if none was recorded
  */
 public record LedgerState(String topicId, long nextOffset, int leaderEpoch, String owner, long epoch,
-        Counters counters, List<Gap> gaps, String token, List<String> formerTopicIds) {
+        Counters counters, List<Gap> gaps, String token, List<String> formerTopicIds, String shard) {
     /** How many gaps are kept by name. */
     public static final int MAX_GAPS = 100;
 
@@ -34,6 +35,12 @@ public record LedgerState(String topicId, long nextOffset, int leaderEpoch, Stri
     public LedgerState(String topicId, long nextOffset, int leaderEpoch, String owner, long epoch, Counters counters,
             List<Gap> gaps, String token) {
         this(topicId, nextOffset, leaderEpoch, owner, epoch, counters, gaps, token, List.of());
+    }
+
+    /** Without a shard. */
+    public LedgerState(String topicId, long nextOffset, int leaderEpoch, String owner, long epoch, Counters counters,
+            List<Gap> gaps, String token, List<String> formerTopicIds) {
+        this(topicId, nextOffset, leaderEpoch, owner, epoch, counters, gaps, token, formerTopicIds, "");
     }
 
     public LedgerState {
@@ -53,13 +60,23 @@ public record LedgerState(String topicId, long nextOffset, int leaderEpoch, Stri
     /** This state with another owner, of the next epoch. */
     public LedgerState takenBy(String newOwner, String newToken) {
         return new LedgerState(topicId, nextOffset, leaderEpoch, newOwner, epoch + 1, counters, gaps, newToken,
-                formerTopicIds);
+                formerTopicIds, shard);
+    }
+
+    public LedgerState withShard(String newShard) {
+        return new LedgerState(topicId, nextOffset, leaderEpoch, owner, epoch, counters, gaps, token, formerTopicIds,
+                newShard);
+    }
+
+    /** Whether a message was ever committed. Gaps do not count. */
+    public boolean hasHadMessages() {
+        return counters.consumed() > counters.gap();
     }
 
     /** This state after a block: the owner and the epoch stay. */
     public LedgerState advanced(String newToken, long newNextOffset, int newLeaderEpoch, Counters added) {
         return new LedgerState(topicId, newNextOffset, newLeaderEpoch, owner, epoch, counters.plus(added), gaps,
-                newToken, formerTopicIds);
+                newToken, formerTopicIds, shard);
     }
 
     /** This state with one more gap behind which consumption goes on; {@code consumed} and {@code gap} grow by it. */
@@ -68,7 +85,7 @@ public record LedgerState(String topicId, long nextOffset, int leaderEpoch, Stri
         List<Gap> more = new ArrayList<>(gaps);
         more.add(gap);
         return new LedgerState(topicId, gap.endOffsetExclusive(), leaderEpoch, owner, epoch,
-                counters.plus(new Counters(missing, 0, 0, 0, 0, missing)), more, newToken, formerTopicIds);
+                counters.plus(new Counters(missing, 0, 0, 0, 0, missing)), more, newToken, formerTopicIds, shard);
     }
 
     /** The znode's text. */
@@ -93,6 +110,9 @@ public record LedgerState(String topicId, long nextOffset, int leaderEpoch, Stri
                                         .with("atMs", gap.recordedAtMs()))
                                 .toList())
                 .with("token", token);
+        if (!shard.isEmpty()) {
+            fields = fields.with("shard", shard);
+        }
         return FORMAT.encode(formerTopicIds.isEmpty() ? fields : fields.withStrings("formerTopicIds", formerTopicIds));
     }
 
@@ -112,7 +132,8 @@ public record LedgerState(String topicId, long nextOffset, int leaderEpoch, Stri
                                     gap.longValue("atMs")))
                             .toList(),
                     fields.string("token"),
-                    fields.has("formerTopicIds") ? fields.strings("formerTopicIds") : List.of());
+                    fields.has("formerTopicIds") ? fields.strings("formerTopicIds") : List.of(),
+                    fields.has("shard") ? fields.string("shard") : "");
         } catch (IllegalArgumentException e) {
             throw new CorruptionException("unreadable znode " + where + ": " + e.getMessage(), e);
         }

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Reads ledgers and changes them outside block commits. Stateless; for any thread. */
@@ -119,16 +120,22 @@ public final class Ledgers {
      * @throws UnknownOutcomeException perhaps done; call again
      */
     public Versioned<LedgerState> takeOwnership(LedgerKey key, String owner, String topicId, long initialOffset) {
+        return takeOwnership(key, owner, topicId, initialOffset, UnaryOperator.identity());
+    }
+
+    /** @param admission is given the very state that is replaced, and returns it, perhaps changed; it throws to leave the ledger alone */
+    public Versioned<LedgerState> takeOwnership(LedgerKey key, String owner, String topicId, long initialOffset,
+            UnaryOperator<LedgerState> admission) {
         String token = tokens.get();
         return Retry.every(PAUSE)
                 .call(Deadline.after(ticker, timeout),
                         List.of(ZnodeConflictException.class, UnknownOutcomeException.class, RetriableException.class),
-                        () -> tryTakeOwnership(key, owner, topicId, initialOffset, token),
+                        () -> tryTakeOwnership(key, owner, topicId, initialOffset, token, admission),
                         notInTime("ownership of ledger " + key + " was not taken"));
     }
 
     private Versioned<LedgerState> tryTakeOwnership(LedgerKey key, String owner, String topicId, long initialOffset,
-            String token) {
+            String token, UnaryOperator<LedgerState> admission) {
         String path = key.path();
         Optional<Versioned<LedgerState>> found = read(key);
         if (found.isPresent() && found.get().value().token().equals(token)) {
@@ -141,7 +148,7 @@ public final class Ledgers {
             znodes.multi(List.of(new ZnodeOp.Create(path, first.encode(), CreateMode.PERSISTENT)));
             return new Versioned<>(first, 0);
         }
-        LedgerState old = found.get().value();
+        LedgerState old = admission.apply(found.get().value());
         LedgerState next = old.takenBy(owner, token);
         int version = found.get().version();
         znodes.multi(List.of(new ZnodeOp.SetData(path, next.encode(), version)));

@@ -9,7 +9,7 @@
  * <pre>
  * /kafka/&lt;group&gt;/&lt;topic&gt;/&lt;topic partition&gt;   ledger/1: topic id, next offset, leader epoch, owner, epoch,
  *                                                 counters, gaps, token of the last write; ids of
- *                                                 former topics of that name, if there were any
+ *                                                 former topics of that name, if there were any; the shard, if it is pinned
  * /kafka-names/&lt;group&gt;/&lt;topic&gt;                  ledger-names/1: id of the Kafka cluster that the above belongs to
  * /kafka-clusters/&lt;cluster&gt;/&lt;group&gt;/&lt;topic&gt;/&lt;topic partition&gt;
  *                                                 ledger/1, of another Kafka cluster with equal names

@@ -6,6 +6,7 @@ import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.Gap;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.ingest.pin.OtherShardException;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.ingest.source.LeaderLog;
 import io.millrace.ingest.source.RecordSource;
@@ -34,20 +35,21 @@ final class Acquisition {
     private final ConsumerLog log;
     private final LedgerIdentity identity;
     private final ClusterLedger clusterLedger;
+    private final Parking parking;
     private final String owner;
     /** Refused repeatedly by a broker that knows less than the newest leader. Each further try comes after a pause. */
     private final Set<TopicPartition> putOff = new HashSet<>();
 
     Acquisition(Subscription subscription, Timing timing, RecordSource source, Assignment assignment, ConsumerLog log,
-            LedgerIdentity identity,
-            String owner) {
+            LedgerIdentity identity, Parking parking, String owner) {
+        this.parking = parking;
         this.subscription = subscription;
         this.timing = timing;
         this.source = source;
         this.assignment = assignment;
         this.log = log;
         this.identity = identity;
-        this.clusterLedger = new ClusterLedger(subscription.ledgers(), log, owner);
+        this.clusterLedger = new ClusterLedger(subscription.ledgers(), log, owner, subscription.pins());
         this.owner = owner;
     }
 
@@ -90,7 +92,10 @@ final class Acquisition {
                 if (identity.locate(partition, cluster, topicId.get())) {
                     acquire(partition, cluster, topicId.get(), committed.get(partition.topicPartition()));
                 }
+            } catch (OtherShardException e) {
+                parking.park(partition, e);
             } catch (RuntimeException e) {
+                parking.release(partition);
                 later(partition, "its ledger cannot be taken", e);
             }
         }
@@ -100,6 +105,12 @@ final class Acquisition {
             @Nullable OffsetAndMetadata ofGroup) {
         TopicPartition tp = partition.topicPartition();
         LedgerState found = subscription.ledgers().read(partition.key()).map(Versioned::value).orElse(null);
+        // Before anything is written, also to Kafka. What counts is the check in take.
+        if (found == null) {
+            subscription.pins().admit(tp.partition());
+        } else {
+            var _ = subscription.pins().admit(tp.partition(), found);
+        }
         if (found != null && LostTopicId.isLost(found)) {
             found = identity.restore(partition, take(partition, topicId, 0)).value();
         }
@@ -153,6 +164,7 @@ final class Acquisition {
                             StartPosition.metadata(held.value().epoch()))),
                     timing.tuning().brokerTimeout());
         }
+        parking.release(partition);
         partition.acquired(held);
         partition.become(PartitionPhase.RUNNING,
                 "epoch " + held.value().epoch() + ", next offset " + held.value().nextOffset());
@@ -185,7 +197,9 @@ final class Acquisition {
     }
 
     private Versioned<LedgerState> take(OwnedPartition partition, String topicId, long initialOffset) {
-        return subscription.ledgers().takeOwnership(partition.key(), owner, topicId, initialOffset);
+        return subscription.ledgers()
+                .takeOwnership(partition.key(), owner, topicId, initialOffset,
+                        found -> subscription.pins().admit(partition.key().topicPartition(), found));
     }
 
     private long byPolicy(TopicPartition tp) {
@@ -239,8 +253,7 @@ final class Acquisition {
         return new LedgerState(topicId.equals(TopicIds.UNTOLD) ? state.topicId() : topicId, nextOffset, -1,
                 state.owner(), state.epoch(),
                 state.counters().plus(new Counters(missing, 0, 0, 0, 0, missing)), gaps,
-                subscription.ledgers().newToken(),
-                former);
+                subscription.ledgers().newToken(), former, state.shard());
     }
 
     /** An operator's seek; a ledger that is not ours yet is taken. Nothing may be uncommitted. A failure is recorded only. */

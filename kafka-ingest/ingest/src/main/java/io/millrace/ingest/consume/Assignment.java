@@ -3,6 +3,7 @@ package io.millrace.ingest.consume;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.ingest.fetch.LogBounds;
+import io.millrace.ingest.pin.ShardRule;
 import io.millrace.ingest.source.RecordSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -130,11 +131,16 @@ final class Assignment {
     List<ConsumerStatus.Assignment> describe(Function<String, OptionalLong> retentions) {
         long nowMs = timing.clock().millis();
         List<ConsumerStatus.Assignment> out = new ArrayList<>();
+        ShardRule rule = subscription.pins().rule();
         for (OwnedPartition p : owned.values()) {
             TopicPartition tp = p.topicPartition();
+            if (rule.ignores(tp.partition())) {
+                continue;
+            }
+            PartitionPhase phase = p.parkedFor().isEmpty() ? p.phase() : PartitionPhase.WAITING_FOR_SHARD;
             Optional<Long> committed = p.ledger().map(held -> held.value().nextOffset());
             OptionalLong lag = p.phase() == PartitionPhase.ACQUIRING ? OptionalLong.empty() : source.lag(tp);
-            out.add(new ConsumerStatus.Assignment(tp.topic(), tp.partition(), p.phase(), pauses.isPaused(tp),
+            out.add(new ConsumerStatus.Assignment(tp.topic(), tp.partition(), phase, pauses.isPaused(tp),
                     p.readOffset(), committed.map(OptionalLong::of).orElse(OptionalLong.empty()), lag,
                     p.ledger().map(held -> held.value().epoch()).orElse(0L), p.ledger().map(_ -> p.key()),
                     standing(p, nowMs, retentions.apply(tp.topic()))));

@@ -10,6 +10,7 @@ import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.block.SpareArrays;
+import io.millrace.ingest.pin.ShardRule;
 import io.millrace.values.type.Block;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,6 +47,14 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
                 token, group, counts, new BlockTrace(0));
     }
 
+    /** With the ledgers as the rule wants them after this block. */
+    ClosedBlock under(ShardRule rule) {
+        return !rule.isPinned() ? this
+                : new ClosedBlock(block, memory, partitions, ranges, advances.stream()
+                        .map(each -> new LedgerAdvance(each.key(), each.expectedVersion(), rule.stamp(each.next())))
+                        .toList(), firstMessagesMs, token, group, counts, trace);
+    }
+
     boolean holds(TopicPartition partition) {
         return partitions.stream().anyMatch(p -> p.topicPartition().equals(partition));
     }
@@ -80,6 +89,6 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
                 old.skipped() + skipped, old.deadLettered() + deadLettered, old.gap());
         return new LedgerAdvance(advance.key(), advance.expectedVersion(),
                 new LedgerState(next.topicId(), next.nextOffset(), next.leaderEpoch(), next.owner(), next.epoch(),
-                        counters, next.gaps(), next.token(), next.formerTopicIds()));
+                        counters, next.gaps(), next.token(), next.formerTopicIds(), next.shard()));
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.ingest.pin.Pins;
 import io.millrace.ingest.source.TopicIds;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.function.Supplier;
  * </ol>
  * So a write of 2 is either seen in 1, or comes later and sees the ledger of 1. Owned by the consumer's thread.
  */
-record ClusterLedger(Ledgers ledgers, ConsumerLog log, String owner) {
+record ClusterLedger(Ledgers ledgers, ConsumerLog log, String owner, Pins pins) {
     /**
      * Makes the ledger {@code key} by what the shared one says.
      *
@@ -63,7 +64,9 @@ record ClusterLedger(Ledgers ledgers, ConsumerLog log, String owner) {
             return Optional.empty();
         }
         return ledgers.read(shared)
-                .map(found -> found.value().topicId().equals(topicId) ? ledgers.takeOwnership(shared, owner, topicId, 0)
+                .map(found -> found.value().topicId().equals(topicId)
+                        ? ledgers.takeOwnership(shared, owner, topicId, 0,
+                                state -> pins.admit(key.topicPartition(), state))
                         : found);
     }
 

@@ -11,6 +11,8 @@ import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.budget.ConsumerMemory.ViewRoom;
+import io.millrace.ingest.pin.ShardRule;
+import io.millrace.ingest.pin.ShardRules;
 import io.millrace.ingest.source.TopicIds;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -42,6 +44,9 @@ final class CommitPipeline {
 
         /** Certainly not committed: there is no such topic, so nobody can say of which topic the messages were. */
         record TopicGone(String topic) implements Result {}
+
+        /** Certainly not committed: this shard may not have its rows. */
+        record Misplaced() implements Result {}
 
         /** The pipeline was closed first; it may or may not be committed. */
         record Abandoned() implements Result {}
@@ -81,6 +86,7 @@ final class CommitPipeline {
 
     private final BlockSink sink;
     private final TopicIds topicIds;
+    private final ShardRules rules;
     private final Executor executor;
     /** Rung when the block in flight has its result. */
     private final Bell done;
@@ -92,10 +98,11 @@ final class CommitPipeline {
     private volatile boolean closed;
     private volatile String obstacle = "";
 
-    CommitPipeline(BlockSink sink, TopicIds topicIds, Executor executor, Bell done, Ticker ticker,
+    CommitPipeline(BlockSink sink, TopicIds topicIds, ShardRules rules, Executor executor, Bell done, Ticker ticker,
             Retry backoff, ConsumerLog log) {
         this.sink = sink;
         this.topicIds = topicIds;
+        this.rules = rules;
         this.executor = executor;
         this.done = done;
         this.ticker = ticker;
@@ -207,6 +214,9 @@ final class CommitPipeline {
         backoff.reset();
         PreparedInsert prepared = null;
         while (prepared == null) {
+            if (!obeysRule(flight)) {
+                return new Result.Misplaced();
+            }
             try {
                 prepared = sink.prepare(flight.block.toSource(flight.views::require)); // step 1
             } catch (RetriableException e) {
@@ -226,6 +236,16 @@ final class CommitPipeline {
         return commit(flight, prepared);
     }
 
+    /** Asked before and after the views, since they may be of the catalog of either moment. */
+    private boolean obeysRule(InFlight flight) {
+        ShardRule rule = rules.current();
+        if (!flight.block.advances().stream().allMatch(advance -> rule.allowsCommit(advance.next()))) {
+            return false;
+        }
+        flight.block = flight.block.under(rule);
+        return true;
+    }
+
     /** Keeps no reference of its own to the block, whose rows may be let go of meanwhile. */
     private Result commit(InFlight flight, PreparedInsert prepared) {
         int rowCount = flight.block.block().rowCount();
@@ -238,6 +258,9 @@ final class CommitPipeline {
             return false;
         };
         try {
+            if (!obeysRule(flight)) {
+                return new Result.Misplaced();
+            }
             List<Rejection> rejections = prepared.rejections();
             if (!rejections.isEmpty()) {
                 flight.block = flight.block.withRejections(rejections);

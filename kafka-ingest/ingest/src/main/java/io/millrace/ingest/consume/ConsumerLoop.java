@@ -44,6 +44,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     private final SeekRequests seeks;
     private final Assignment assignment;
     private final LedgerIdentity identity;
+    private final Parking parking;
     private final Acquisition acquisition;
     private final BlockFiller filler;
     private final ConsumerMemory memory;
@@ -66,13 +67,15 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         this.seeks = seeks;
         this.assignment = new Assignment(setup.subscription(), timing, setup.pauses(), source);
         this.identity = new LedgerIdentity(setup.subscription(), timing, log);
-        this.acquisition = new Acquisition(setup.subscription(), timing, source, assignment, log, identity, owner);
+        this.parking = new Parking(setup.subscription().pins(), timing, source, assignment, log);
+        this.acquisition = new Acquisition(setup.subscription(), timing, source, assignment, log, identity, parking,
+                owner);
         this.memory = new ConsumerMemory(setup.memory(), source::rouse);
         this.filler = new BlockFiller(setup.blocks(), setup.subscription(), timing, assignment, log, memory);
         this.turns = new MemoryTurns(memory, source, assignment, filler, pipeline, timing.nowNs());
         this.steering = new Steering(setup.subscription(), timing, setup.pauses(), assignment, acquisition, filler, log,
                 seeks);
-        this.display = new StateDisplay(timing, setup.pauses(), source, assignment, topicWatch, log);
+        this.display = new StateDisplay(timing, setup.pauses(), source, assignment, topicWatch, parking, log);
         this.blockBackoff = timing.newBackoff();
     }
 
@@ -141,11 +144,8 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             topicWatch.takeRecreated(assignment, identity).forEach(this::recreated);
         }
         topicWatch.look(assignment, source.isResting());
-        List<TopicPartition> moved = steering.findMoved(nowNs);
-        if (!moved.isEmpty()) { // as if they were lost and assigned again
-            forget(moved);
-            assignment.add(moved);
-        }
+        reassign(parking.follow());
+        reassign(steering.findMoved(nowNs));
         if (backingOff && nowNs - backOffUntilNs >= 0) {
             backingOff = false;
         }
@@ -168,6 +168,14 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
         acquisition.resolveGaps(nowNs);
         steering.follow(pipeline.unsettled().isPresent());
+    }
+
+    /** As if they were lost and assigned again. */
+    private void reassign(List<TopicPartition> partitions) {
+        if (!partitions.isEmpty()) {
+            forget(partitions);
+            assignment.add(partitions);
+        }
     }
 
     /** Hands the open block over if it is to be cut. True if something was handed over. */
@@ -235,6 +243,14 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             case Result.Failed f -> failed("a block of " + block.counts().messages() + " messages failed", f.cause());
             case Result.TopicRecreated r -> recreated(r.topic());
             case Result.TopicGone g -> gone(block, g.topic());
+            case Result.Misplaced m -> {
+                dropBoth();
+                reassign(block.partitions()
+                        .stream()
+                        .filter(assignment::isCurrent)
+                        .map(OwnedPartition::topicPartition)
+                        .toList());
+            }
             case Result.Abandoned a -> failed("a block was abandoned", null);
         }
     }

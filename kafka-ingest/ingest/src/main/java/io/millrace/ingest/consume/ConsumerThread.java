@@ -5,6 +5,7 @@ import io.millrace.coordination.thread.Worker;
 import io.millrace.coordination.time.Retry;
 import io.millrace.ingest.group.OldBrokersException;
 import io.millrace.ingest.group.Roster;
+import io.millrace.ingest.pin.Pins;
 import io.millrace.ingest.source.Departure;
 import io.millrace.ingest.source.OutsideView;
 import io.millrace.ingest.source.RecordSource;
@@ -49,6 +50,8 @@ final class ConsumerThread implements Runnable {
     private final AtomicBoolean isRejoinAsked = new AtomicBoolean();
     private long openedNs;
     private boolean isProven;
+    /** Whether the present client has the assignor for shards. */
+    private boolean isForShards;
     private volatile @Nullable RecordSource source;
     private volatile @Nullable Stop stop;
     private volatile boolean isRetired;
@@ -72,7 +75,8 @@ final class ConsumerThread implements Runnable {
                 + "/" + generation;
         this.name = "kafka-" + setup.tableName() + "-" + index;
         this.commits = new Worker(setup.threads(), name + "-commit");
-        this.pipeline = new CommitPipeline(setup.blocks().sink(), setup.subscription().topicIds(), commits,
+        this.pipeline = new CommitPipeline(setup.blocks().sink(), setup.subscription().topicIds(),
+                setup.subscription().pins().rules(), commits,
                 setup.threads().newBell(),
                 timing.ticker(), timing.newBackoff(), log);
         this.topicWatch = new TopicWatch(setup.subscription().topicIds(), setup.subscription().topics(), commits,
@@ -103,9 +107,13 @@ final class ConsumerThread implements Runnable {
     /** One client's life. */
     private void consume() {
         log.become(ConsumerState.CONNECTING, "");
+        Pins pins = setup.subscription().pins();
+        isForShards = pins.rule().needsAssignor();
         RecordSource opened;
         try {
-            opened = setup.threads().callHeavy(name, () -> connection.open(index));
+            opened = setup.threads()
+                    .callHeavy(name,
+                            () -> isForShards ? connection.openForShards(index, pins) : connection.open(index));
         } catch (RuntimeException e) {
             log.become(ConsumerState.BROKER_UNREACHABLE, String.valueOf(e.getMessage()));
             pause("no Kafka client", e, clientBackoff.nextPause());
@@ -138,7 +146,7 @@ final class ConsumerThread implements Runnable {
     /** Only a consumer that has work takes a thread of the operating system. */
     private void drive(ConsumerLoop loop) {
         loop.start();
-        while (stop == null && !isRetired) {
+        while (keepsClient()) {
             setup.threads().runHeavy(name, () -> roundsWhile(loop, false));
             roundsWhile(loop, true);
         }
@@ -146,9 +154,14 @@ final class ConsumerThread implements Runnable {
 
     private void roundsWhile(ConsumerLoop loop, boolean resting) {
         isResting = resting;
-        while (stop == null && !isRetired && loop.isResting() == resting) {
+        while (keepsClient() && loop.isResting() == resting) {
             round(loop);
         }
+    }
+
+    /** A client's assignors are fixed. */
+    private boolean keepsClient() {
+        return stop == null && !isRetired && isForShards == setup.subscription().pins().rule().needsAssignor();
     }
 
     boolean isResting() {

@@ -11,6 +11,8 @@ import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.OneColumnDecoder;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.budget.IngestBudget;
+import io.millrace.ingest.pin.Pins;
+import io.millrace.ingest.pin.ShardRules;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.source.Departure;
@@ -80,12 +82,13 @@ public final class KafkaTableConsumer implements AutoCloseable {
      * @param baseFormat format settings of the server; those of the table are laid over them
      */
     public record Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
-            InstantSource clock, RandomGenerator random, Failpoints failpoints, Meters meters, IngestBudget memory) {
-        /** Nobody watches, and memory is not limited. */
+            InstantSource clock, RandomGenerator random, Failpoints failpoints, Meters meters, IngestBudget memory,
+            ShardRules shards) {
+        /** Nobody watches, memory is not limited, and there is one shard. */
         public Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
                 InstantSource clock, RandomGenerator random, Failpoints failpoints) {
             this(ledgers, baseFormat, tuning, threads, ticker, clock, random, failpoints, Meters.NONE,
-                    IngestBudget.unlimited());
+                    IngestBudget.unlimited(), ShardRules.NONE);
         }
     }
 
@@ -121,7 +124,8 @@ public final class KafkaTableConsumer implements AutoCloseable {
         Tuning tuning = environment.tuning();
         this.setup = new ConsumerSetup(identity,
                 new Subscription(settings.group(), settings.topics(),
-                        PositionPolicy.of(resetPolicy, settings.positions()), environment.ledgers(), topicIds),
+                        PositionPolicy.of(resetPolicy, settings.positions()), environment.ledgers(), topicIds,
+                        new Pins(environment.shards(), environment.ledgers(), settings.group(), environment.ticker())),
                 new BlockRules(identity.table(), identity.schema(), decoders, settings.errorMode(),
                         settings.skipBrokenMessages(),
                         new BlockLimits(settings.maxBlockRows(), tuning.maxBlockBytes(), settings.flushInterval()),
@@ -245,6 +249,11 @@ public final class KafkaTableConsumer implements AutoCloseable {
                 .toList();
     }
 
+    /** One line for each topic that has got more partitions while it was pinned and consumed here. */
+    public List<String> grownTopics() {
+        return stalls.map(StallReport::grownTopics).orElse(List.of());
+    }
+
     /** Returns at once; each consumer follows after its present poll. */
     public void give(ConsumerCommand command) {
         setup.pauses().give(command);
@@ -297,7 +306,8 @@ public final class KafkaTableConsumer implements AutoCloseable {
         }
         boolean isHere = status().stream()
                 .flatMap(s -> s.assignments().stream())
-                .anyMatch(a -> a.topic().equals(topic) && a.topicPartition() == topicPartition);
+                .anyMatch(a -> a.topic().equals(topic) && a.topicPartition() == topicPartition
+                        && a.phase() != PartitionPhase.WAITING_FOR_SHARD);
         if (isHere) {
             seeks.ask(new TopicPartition(topic, topicPartition), offset);
             rouse();

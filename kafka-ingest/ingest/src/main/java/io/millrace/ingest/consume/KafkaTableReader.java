@@ -169,7 +169,9 @@ public final class KafkaTableReader implements AutoCloseable {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
                         "Topic " + topic + " does not exist on " + settings.brokerList());
             }
-            found.forEach(info -> partitions.add(new TopicPartition(topic, info.partition())));
+            found.stream()
+                    .filter(info -> settings.reading().share().covers(info.partition()))
+                    .forEach(info -> partitions.add(new TopicPartition(topic, info.partition())));
         }
         client.assign(partitions);
         SelectCommit found = new SelectCommit(ledgers);

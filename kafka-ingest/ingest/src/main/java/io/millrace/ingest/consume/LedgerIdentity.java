@@ -116,7 +116,7 @@ final class LedgerIdentity {
                 .replace(partition.key(), held.version(),
                         new LedgerState(topicId, state.nextOffset(), state.leaderEpoch(), state.owner(), state.epoch(),
                                 state.counters(), state.gaps(), subscription.ledgers().newToken(),
-                                state.formerTopicIds()));
+                                state.formerTopicIds(), state.shard()));
     }
 
     /** The same while it is read; no block with messages of it may be on its way. */

@@ -30,7 +30,7 @@ final class LostTopicId {
         gaps.add(new Gap(next, next, "TOPIC_ID: the topic still has id " + topicId + "; from offset "
                 + ledger.nextOffset() + " back to " + next, nowMs));
         return new LedgerState(topicId, next, -1, ledger.owner(), ledger.epoch(), ledger.counters(), gaps, token,
-                former);
+                former, ledger.shard());
     }
 
     private static long nextOffset(LedgerState ledger, String topicId) {

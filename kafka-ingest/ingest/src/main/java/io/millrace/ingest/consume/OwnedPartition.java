@@ -51,6 +51,8 @@ final class OwnedPartition {
     private long dispatchedMs = -1;
     /** The Unix time up to which all messages are committed; negative while it is not known. */
     private long upToDateMs = -1;
+    /** Why this shard may not take its ledger; empty if that was not refused. */
+    private String parkedFor = "";
 
     OwnedPartition(TopicPartition topicPartition, LedgerKey key, Retry backoff, long nowNs) {
         this.topicPartition = topicPartition;
@@ -110,6 +112,14 @@ final class OwnedPartition {
         this.suspectOffset = offset;
     }
 
+    String parkedFor() {
+        return parkedFor;
+    }
+
+    void park(String why) {
+        this.parkedFor = why;
+    }
+
     long divergentOffset() {
         return divergentOffset;
     }
@@ -150,6 +160,7 @@ final class OwnedPartition {
         LOG.atLevel(to == PartitionPhase.RUNNING ? org.slf4j.event.Level.INFO : org.slf4j.event.Level.WARN)
                 .log("{}: {} -> {}: {}", key, phase, to, reason);
         phase = to;
+        parkedFor = "";
     }
 
     /** The ledger is ours; reading starts at its next offset. */

@@ -19,6 +19,8 @@ public enum PartitionPhase {
     OFFSET_GAP,
     /** As OFFSET_GAP, and {@code auto_offset_reset} forbids to pass over it: an operator must decide. */
     OFFSET_LOST,
+    /** Only shown, for ACQUIRING: this shard may not read it, and no member of the group that may has got it. */
+    WAITING_FOR_SHARD,
     /** Only shown: messages wait in it, and no consumer of the group reads it. */
     UNOWNED;
 
@@ -34,7 +36,7 @@ public enum PartitionPhase {
             case FENCED -> EnumSet.of(ACQUIRING);
             case OFFSET_GAP -> EnumSet.of(RUNNING, FENCED, OFFSET_LOST, ACQUIRING);
             case OFFSET_LOST -> EnumSet.of(RUNNING, FENCED);
-            case UNOWNED -> EnumSet.noneOf(PartitionPhase.class);
+            case WAITING_FOR_SHARD, UNOWNED -> EnumSet.noneOf(PartitionPhase.class);
         };
     }
 }

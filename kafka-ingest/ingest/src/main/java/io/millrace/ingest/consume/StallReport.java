@@ -2,6 +2,8 @@ package io.millrace.ingest.consume;
 
 import io.millrace.coordination.time.Retry;
 import io.millrace.ingest.fetch.LogBounds;
+import io.millrace.ingest.pin.ShardRule;
+import io.millrace.ingest.pin.TopicGrowth;
 import io.millrace.ingest.source.OutsideView;
 import io.millrace.ingest.source.Sighting;
 import io.millrace.ingest.stall.Held;
@@ -43,6 +45,7 @@ final class StallReport implements AutoCloseable {
     private final OutsideView view;
     private final StallWatch stalls;
     private final OwnerWatch owners;
+    private final TopicGrowth growth;
     private final Runnable rejoin;
     private boolean isConnected;
     /** By consumer. The first one also has those that nobody reads. */
@@ -58,11 +61,15 @@ final class StallReport implements AutoCloseable {
         this.view = view;
         this.stalls = new StallWatch(view, patience, setup.blocks().limits().maxAge());
         this.owners = new OwnerWatch(view, Retry.doubling(timing.tuning().topicCheck(), LONGEST_REBALANCE_PAUSE));
+        this.growth = new TopicGrowth(setup.tableName());
         this.rejoin = rejoin;
     }
 
     void look(List<ConsumerStatus> consumers) {
         Map<TopicPartition, Sighting> seen = new HashMap<>(sightings());
+        ShardRule rule = setup.subscription().pins().rule();
+        growth.look(seen.keySet(), rule);
+        seen.keySet().removeIf(each -> rule.ignores(each.partition()));
         Map<TopicPartition, Held> held = new HashMap<>();
         long changeCount = 0;
         for (ConsumerStatus consumer : consumers) {
@@ -85,6 +92,11 @@ final class StallReport implements AutoCloseable {
                     setup.subscription().group(), ownerless);
             rejoin.run();
         }
+    }
+
+    /** Any thread. */
+    List<String> grownTopics() {
+        return growth.warnings();
     }
 
     private Map<TopicPartition, Sighting> sightings() {

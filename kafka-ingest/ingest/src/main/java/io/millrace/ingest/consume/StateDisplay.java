@@ -14,6 +14,7 @@ final class StateDisplay {
     private final RecordSource source;
     private final Assignment assignment;
     private final TopicWatch topicWatch;
+    private final Parking parking;
     private final ConsumerLog log;
     private long shownNs;
     private long connectedNs;
@@ -22,7 +23,8 @@ final class StateDisplay {
     private String refusal = "";
 
     StateDisplay(Timing timing, PauseSwitch pauses, RecordSource source, Assignment assignment, TopicWatch topicWatch,
-            ConsumerLog log) {
+            Parking parking, ConsumerLog log) {
+        this.parking = parking;
         this.pauses = pauses;
         this.source = source;
         this.assignment = assignment;
@@ -65,14 +67,19 @@ final class StateDisplay {
             log.become(ConsumerState.BACKING_OFF, "a block failed; it is read again soon");
         } else if (!refusal.isEmpty()) {
             log.become(ConsumerState.BROKER_UNREACHABLE, refusal);
-        } else if (assignment.isEmpty()) {
-            log.become(ConsumerState.UNASSIGNED, refused.orElse(topicWatch.missing()));
+        } else if (assignment.all().stream().noneMatch(each -> each.parkedFor().isEmpty())) {
+            log.become(ConsumerState.UNASSIGNED, refused.orElseGet(this::whatWaits));
         } else if (!noMemory.isEmpty()) {
             log.become(ConsumerState.MEMORY_BOUND, noMemory);
         } else {
             log.become(isBehind ? ConsumerState.COMMIT_BOUND : ConsumerState.CONSUMING,
-                    obstacle.isEmpty() ? refused.orElse(topicWatch.missing()) : obstacle);
+                    obstacle.isEmpty() ? refused.orElseGet(this::whatWaits) : obstacle);
         }
+    }
+
+    private String whatWaits() {
+        String missing = topicWatch.missing();
+        return missing.isEmpty() ? parking.reason() : missing;
     }
 
     /** The brokers do not believe who we are, or do not allow what we ask. */

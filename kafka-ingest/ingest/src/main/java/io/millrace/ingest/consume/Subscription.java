@@ -1,6 +1,7 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.coordination.ledger.Ledgers;
+import io.millrace.ingest.pin.Pins;
 import io.millrace.ingest.source.TopicIds;
 import java.util.List;
 
@@ -9,4 +10,5 @@ import java.util.List;
  *
  * @param positions where to read when the ledger does not say
  */
-record Subscription(String group, List<String> topics, PositionPolicy positions, Ledgers ledgers, TopicIds topicIds) {}
+record Subscription(String group, List<String> topics, PositionPolicy positions, Ledgers ledgers, TopicIds topicIds,
+        Pins pins) {}

@@ -206,6 +206,6 @@ public final class TableSeek {
         }
         return new LedgerState(move.topicId().equals(TopicIds.UNTOLD) ? old.topicId() : move.topicId(), to, -1, OWNER,
                 old.epoch() + 1,
-                old.counters(), old.gaps(), token, former);
+                old.counters(), old.gaps(), token, former, old.shard());
     }
 }

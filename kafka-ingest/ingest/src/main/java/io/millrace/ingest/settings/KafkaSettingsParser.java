@@ -1,7 +1,6 @@
 package io.millrace.ingest.settings;
 
 import static io.millrace.values.error.ErrorCode.BAD_ARGUMENTS;
-import static io.millrace.values.error.ErrorCode.NOT_IMPLEMENTED;
 import static io.millrace.values.error.ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH;
 import static io.millrace.values.error.ErrorCode.SIZE_OF_FIXED_STRING_DOESNT_MATCH;
 import static io.millrace.values.error.ErrorCode.UNKNOWN_SETTING;
@@ -73,7 +72,6 @@ final class KafkaSettingsParser {
     KafkaTableSettings parse() {
         Map<String, String> formatSettings = readNamed();
         readPositional();
-        refuseUnsupported();
         checkLimits();
 
         long consumers = unsigned("kafka_num_consumers", 1);
@@ -148,11 +146,6 @@ final class KafkaSettingsParser {
         }
     }
 
-    private void refuseUnsupported() {
-        refuseIf(!text("kafka_partition_shard_num").isEmpty() || unsigned("kafka_shard_count", 0) != 0,
-                "kafka_partition_shard_num and kafka_shard_count are not supported: the group assigns the partitions");
-    }
-
     private ReadSettings reading() {
         String rack = text("kafka_autodetect_client_rack");
         if (!rack.isEmpty() && !RACK_SOURCES.contains(rack)) {
@@ -161,13 +154,8 @@ final class KafkaSettingsParser {
         if (bool("kafka_commit_on_select") && text("kafka_group_name").isEmpty()) {
             throw bad("kafka_commit_on_select needs a kafka_group_name");
         }
-        return new ReadSettings(bool("kafka_commit_on_select"), !rack.isEmpty(), bool("kafka_read_tombstones"));
-    }
-
-    private static void refuseIf(boolean refused, String message) {
-        if (refused) {
-            throw new UserException(NOT_IMPLEMENTED, message);
-        }
+        return new ReadSettings(bool("kafka_commit_on_select"), !rack.isEmpty(), bool("kafka_read_tombstones"),
+                ShardShare.parse(text("kafka_partition_shard_num"), unsigned("kafka_shard_count", 0)));
     }
 
     private void checkLimits() {

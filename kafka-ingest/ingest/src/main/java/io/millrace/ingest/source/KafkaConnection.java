@@ -4,6 +4,8 @@ import io.millrace.ingest.connection.KnownBrokers;
 import io.millrace.ingest.fetch.BrokerFetcher;
 import io.millrace.ingest.fetch.SideChannel;
 import io.millrace.ingest.group.GroupQuestions;
+import io.millrace.ingest.pin.Pins;
+import io.millrace.ingest.pin.ShardAssignor;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.values.error.ErrorCode;
@@ -23,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
@@ -133,11 +136,24 @@ public final class KafkaConnection implements RecordSources, TopicIds {
 
     @Override
     public RecordSource open(int consumerIndex) {
+        return open(consumerIndex, protocol, _ -> {});
+    }
+
+    /** Always with the classic protocol: in the newer one the broker assigns. */
+    @Override
+    public RecordSource openForShards(int consumerIndex, Pins pins) {
+        if (!protocol.equals(CLASSIC)) {
+            LOG.warn("group {}: the consumer protocol cannot assign by shard; using the classic one", group);
+            protocol = CLASSIC;
+        }
+        return open(consumerIndex, CLASSIC, properties -> ShardAssignor.offerIn(properties, pins));
+    }
+
+    private RecordSource open(int consumerIndex, String chosen, Consumer<Map<String, Object>> amendment) {
         if (group.isEmpty()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "kafka_group_name is empty: nothing can be consumed without a group; create the table with one");
         }
-        String chosen = protocol;
         boolean isSharing = canShare && chosen.equals(CLASSIC);
         openedWith.put(consumerIndex, isSharing ? SHARING : chosen);
         Map<String, Object> properties = consumerProperties(config, clientId(consumerIndex), pollMaxBatch);
@@ -154,6 +170,7 @@ public final class KafkaConnection implements RecordSources, TopicIds {
             properties.remove(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG);
             properties.remove(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG);
         }
+        amendment.accept(properties);
         properties.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         properties.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, chosen);
         boolean isNamed = isStatic;

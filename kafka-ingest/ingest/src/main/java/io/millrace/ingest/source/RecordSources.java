@@ -1,5 +1,6 @@
 package io.millrace.ingest.source;
 
+import io.millrace.ingest.pin.Pins;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,11 @@ public interface RecordSources extends AutoCloseable {
      * @throws RuntimeException the brokers' names cannot be resolved, a certificate is missing, …; tried again later
      */
     RecordSource open(int consumerIndex);
+
+    /** The same, with an assignor that knows shards. Without one, a topic partition may be parked although some member could read it. */
+    default RecordSource openForShards(int consumerIndex, Pins pins) {
+        return open(consumerIndex);
+    }
 
     /** A new probe, which the caller closes. Empty if the brokers can be reached only as a consumer. */
     default Optional<LogProbe> newProbe() {

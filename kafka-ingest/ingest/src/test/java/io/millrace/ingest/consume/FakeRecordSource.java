@@ -47,6 +47,8 @@ final class FakeRecordSource implements RecordSource {
     boolean isStuttering;
     boolean isClosed;
 
+    int rejoins;
+
     FakeRecordSource(FakeKafka kafka, FakeTicker ticker) {
         this.kafka = kafka;
         this.ticker = ticker;
@@ -228,6 +230,11 @@ final class FakeRecordSource implements RecordSource {
     @Override
     public int connectionCount() {
         return 1;
+    }
+
+    @Override
+    public void rejoin() {
+        rejoins++;
     }
 
     @Override

@@ -13,6 +13,9 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.budget.IngestBudget;
+import io.millrace.ingest.pin.Pins;
+import io.millrace.ingest.pin.ShardRule;
+import io.millrace.ingest.pin.ShardRules;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.PositionSettings;
 import io.millrace.ingest.source.TopicIds;
@@ -26,6 +29,7 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** One consumer's loop, stepped by the test, with virtual time and everything around it in memory. */
 final class LoopFixture {
@@ -67,6 +71,11 @@ final class LoopFixture {
     /** Blocks handed over and not worked on yet, when commits are by hand. */
     final Deque<Runnable> commits = new ArrayDeque<>();
     boolean isByHand;
+    ShardRule rule = ShardRule.NONE;
+    /** What ZooKeeper would tell, if that is newer. */
+    @Nullable
+    ShardRule freshRule;
+    final Pins pins;
 
     LoopFixture(World world, String node, BlockLimits limits, ErrorMode mode, long skipBroken, ResetPolicy policy,
             Random random) {
@@ -84,10 +93,21 @@ final class LoopFixture {
                 node + world.tokens().incrementAndGet(), Duration.ofSeconds(5));
         this.sink = new StoreSink(world.store(),
                 new Committer(znodes, fence, Duration.ofSeconds(2), Failpoints.NONE));
+        this.pins = new Pins(new ShardRules() {
+            @Override
+            public ShardRule current() {
+                return rule;
+            }
+
+            @Override
+            public ShardRule fresh() {
+                return freshRule == null ? rule : freshRule;
+            }
+        }, ledgers, "group", world.ticker());
         ConsumerSetup setup = new ConsumerSetup(
                 new KafkaTableConsumer.Identity(node, "process", "db", "queue", TestNode.SCHEMA),
                 new Subscription("group", List.of(TOPIC), PositionPolicy.of(policy, PositionSettings.NONE), ledgers,
-                        topicIds),
+                        topicIds, pins),
                 new BlockRules("queue", TestNode.SCHEMA, () -> new RecordDecoder(decoder, 0), mode, skipBroken, limits,
                         sink),
                 new Timing(world.ticker(), InstantSource.fixed(Instant.EPOCH), random, Duration.ofMillis(500),
@@ -101,7 +121,8 @@ final class LoopFixture {
                 task.run();
             }
         };
-        this.pipeline = new CommitPipeline(sink, topicIds, executor, new FakeBell(world.ticker()), world.ticker(),
+        this.pipeline = new CommitPipeline(sink, topicIds, pins.rules(), executor, new FakeBell(world.ticker()),
+                world.ticker(),
                 setup.timing().newBackoff(), log);
         TopicWatch topicWatch = new TopicWatch(topicIds, List.of(TOPIC), executor, world.ticker(),
                 TUNING.topicCheck(), log);

@@ -122,9 +122,9 @@ final class KafkaTableSettingsTest {
 
     @ParameterizedTest
     @CsvSource({"kafka_shard_count,2", "kafka_partition_shard_num,1"})
-    void whatIsNotSupportedIsRefusedByName(String name, String value) {
+    void oneSettingForShardsAloneIsRefused(String name, String value) {
         assertThatThrownBy(() -> with(name, literal(value))).isInstanceOfSatisfying(UserException.class, e -> {
-            assertThat(e.code().number()).isEqualTo(48);
+            assertThat(e.code().number()).isEqualTo(36);
             assertThat(e.getMessage()).contains(name);
         });
     }

@@ -59,7 +59,7 @@ final class PreviousRelease {
     private static final Map<String, Set<String>> NEW_COLUMNS = Map.of(
             "kafka_outboxes", Set.of("restamped_messages", "last_restamped"),
             "parts", Set.of("projections"), "query_log", Set.of("projections"),
-            "kafka_consumers", Set.of("num_dates_changed"));
+            "kafka_consumers", Set.of("num_dates_changed"), "kafka_ledger", Set.of("shard"));
     private static final Pattern EDITION = Pattern.compile("(?m)^\\s*edition\\s*=\\s*[\"']");
     private static final Pattern MAPPED = Pattern.compile("_(key|timestamp|tombstone|headers.*)");
     private static final int FORMAT_ARGUMENT = 3;
@@ -145,6 +145,7 @@ final class PreviousRelease {
                 value == null || Set.of("0", "false", "Never").contains(Settings.text(value)) ? Stream.empty()
                         : Stream.of("the setting " + name);
             case "kafka_format" -> format(text);
+            case "kafka_partition_shard_num" -> text.isEmpty() ? Stream.empty() : Stream.of("the setting " + name);
             case "kafka_sasl_mechanism" ->
                 text.equalsIgnoreCase("AWS_MSK_IAM") ? Stream.of(name + " = '" + text + "'") : Stream.empty();
             case "format_schema" -> EDITION.matcher(text).find() ? Stream.of("a Protobuf edition") : Stream.empty();

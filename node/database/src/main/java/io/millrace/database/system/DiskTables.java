@@ -88,7 +88,7 @@ final class DiskTables {
             copiedDirectories(node).forEach(nodes -> sink.row(COPIED.replace("{}", nodes), COPIED));
             names(node).flatMap(names -> names.warning().stream())
                     .forEach(message -> sink.row(message, StorageNames.WARNING));
-            ShardWarnings.of(node.catalog(), node.shards()).forEach(message -> sink.row(message, ShardWarnings.FORMAT));
+            node.shardWarnings().forEach(warning -> sink.row(warning.message(), warning.format()));
             limits.warnings().forEach(message -> sink.row(message, IdleLimits.FORMAT));
         });
     }

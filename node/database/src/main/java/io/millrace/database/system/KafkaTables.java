@@ -78,6 +78,7 @@ final class KafkaTables {
                 gaps.first_offset Array(Int64)
                 gaps.next_offset Array(Int64)
                 gaps.reason Array(String)
+                shard String
                 """, (sink, scan) -> node.catalog().tables().forEach(table -> {
             scan.context().checkRunning();
             node.ledgers(table).forEach((key, ledger) -> ledgerRow(table, key, ledger, sink));
@@ -92,7 +93,7 @@ final class KafkaTables {
                 n.deadLettered(), n.gap(), ledger.owner(), ledger.epoch(),
                 gaps.stream().map(gap -> Instant.ofEpochMilli(gap.recordedAtMs())).toList(),
                 gaps.stream().map(Gap::firstOffset).toList(), gaps.stream().map(Gap::endOffsetExclusive).toList(),
-                gaps.stream().map(Gap::reason).toList());
+                gaps.stream().map(Gap::reason).toList(), ledger.shard());
     }
 
     private static void row(ConsumerStatus c, long nowMs, RowSink sink) {

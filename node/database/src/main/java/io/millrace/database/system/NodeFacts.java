@@ -68,6 +68,9 @@ public interface NodeFacts {
     /** Those of stopped nodes too, in the order of their names. Without ZooKeeper, as they were seen last. */
     List<String> shards();
 
+    /** Empty if the shards are not known. */
+    List<ShardWarning> shardWarnings();
+
     Map<String, String> macros();
 
     /** Settings of the default profile. */

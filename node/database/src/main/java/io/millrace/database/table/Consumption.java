@@ -7,7 +7,9 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.deadletter.DeadLetterTables;
+import io.millrace.database.system.ShardWarning;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.KeyedTables;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlan;
@@ -17,6 +19,7 @@ import io.millrace.database.table.kafka.KafkaSettingNames;
 import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.KafkaTableConsumer;
+import io.millrace.ingest.pin.TopicGrowth;
 import io.millrace.ingest.source.Departure;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.TableResolver;
@@ -34,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +56,9 @@ public final class Consumption implements AutoCloseable {
     private final Map<UUID, KafkaTableConsumer> replaced = new ConcurrentHashMap<>();
 
     private volatile Catalog catalog = Catalog.EMPTY;
+    /** The catalog of the plans, which is ahead of the one that the consumers have followed. */
+    private final Supplier<Catalog> planned;
+    private volatile KeyedTables keyed = new KeyedTables(Catalog.EMPTY);
     private volatile BooleanSupplier hasCaughtUp = () -> true;
 
     /** Tables that a SYSTEM statement has stopped, perhaps before they had a view. Guarded by this. */
@@ -59,7 +66,8 @@ public final class Consumption implements AutoCloseable {
 
     private record Running(TableEntry entry, String group, KafkaTableConsumer consumer) {}
 
-    Consumption(TableServices services, Function<TableEntry, InsertPlan> plans) {
+    Consumption(TableServices services, Function<TableEntry, InsertPlan> plans, Supplier<Catalog> planned) {
+        this.planned = planned;
         this.services = services;
         this.plans = plans;
     }
@@ -108,7 +116,9 @@ public final class Consumption implements AutoCloseable {
 
     private void start(KafkaEngine table) {
         KafkaTableConsumer consumer = table.newConsumer(
-                new CaughtUpSink(sinkOf(table.entry()), hasCaughtUp));
+                new CaughtUpSink(sinkOf(table.entry()), hasCaughtUp),
+                new TableShardRules(table.entry(), table.settings(), services.storage(), this::keyedTables,
+                        hasCaughtUp));
         if (!table.access().config().withoutEffect().isEmpty()) {
             LOG.warn(
                     "The Java client does not have these settings of the"
@@ -130,6 +140,26 @@ public final class Consumption implements AutoCloseable {
         consumer.start();
         LOG.info("Consuming {} from {} as group {}", table.entry().name(), table.settings().topics(),
                 table.settings().group());
+    }
+
+    private KeyedTables keyedTables() {
+        Catalog now = planned.get();
+        KeyedTables known = keyed;
+        if (!known.isOf(now)) {
+            known = new KeyedTables(now);
+            keyed = known;
+        }
+        return known;
+    }
+
+    /** Pinned topics that have gained partitions while they were consumed here. */
+    public List<ShardWarning> grownTopics() {
+        return running.values()
+                .stream()
+                .flatMap(r -> r.consumer().grownTopics().stream())
+                .sorted()
+                .map(message -> new ShardWarning(message, TopicGrowth.FORMAT))
+                .toList();
     }
 
     ViewSink sinkOf(TableEntry table) {

@@ -46,7 +46,7 @@ public final class LiveTables implements TableResolver {
                 services.kafka());
         this.shards = new ShardCheck(services.storage(), () -> catalog);
         this.inserts = new InsertPlans(this, this.services);
-        this.consumption = new Consumption(this.services, inserts::planOf);
+        this.consumption = new Consumption(this.services, inserts::planOf, this::catalog);
     }
 
     public TableServices services() {

@@ -14,9 +14,11 @@ import io.millrace.database.system.DictionaryStatus;
 import io.millrace.database.system.NodeFacts;
 import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.system.RefreshStatus;
+import io.millrace.database.system.ShardWarning;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.dictionary.DictionaryRows;
 import io.millrace.database.table.distributed.ShardCheck;
+import io.millrace.database.table.distributed.ShardWarnings;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.ingest.consume.ConsumerStatus;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The node as its system tables see it. Any thread. */
 record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables tables, Replicas replicas,
@@ -135,6 +138,18 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
         } catch (RetriableException e) {
             return List.of();
         }
+    }
+
+    @Override
+    public List<ShardWarning> shardWarnings() {
+        return tables.services()
+                .storage()
+                .topologies()
+                .known()
+                .map(topology -> Stream.of(ShardWarnings.of(catalog(), topology), tables.consumption().grownTopics())
+                        .flatMap(List::stream)
+                        .toList())
+                .orElse(List.of());
     }
 
     @Override

@@ -27,7 +27,7 @@ import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.resource.QueryThreads;
 import io.millrace.database.resource.TemporaryDisk;
-import io.millrace.database.system.ShardWarnings;
+import io.millrace.database.system.ShardWarning;
 import io.millrace.database.system.StorageFacts;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.LiveTables;
@@ -40,7 +40,6 @@ import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ClusterNodes;
-import io.millrace.database.table.distributed.ShardCheck;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.config.NodeConfig;
@@ -122,14 +121,13 @@ final class TableParts {
                 new TemporaryDisk(config.temporaryPath(), config.maxTemporaryBytes(), config.keepFreeBytes())
                         .shownIn(meters));
         refreshes = new Refreshes(live, current, resources, meters);
-        shards = new ShardWatch(
-                () -> ShardWarnings.of(catalog.catalog(), ShardCheck.shardsOf(live.shards().currentNodes())));
+        running = new RunningNode(start.inForce(), catalog, live, storage.replicas(), cluster.members, refreshes);
+        shards = new ShardWatch(() -> running.shardWarnings().stream().map(ShardWarning::message).toList());
         lifecycle = new TableLifecycle(live, changed -> {
             topologies.tablesChanged();
             refreshes.follow(changed);
             shards.wake();
         });
-        running = new RunningNode(start.inForce(), catalog, live, storage.replicas(), cluster.members, refreshes);
         activity = Activity.of(() -> start.inForce().get().database());
         history = new MeterHistory(meters);
         live.systemTables(new SystemTables(running, meters,

@@ -11,8 +11,6 @@ import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,19 +53,11 @@ final class ShardsIT {
 
     @Test
     void aStoppedShardCountsUntilItsNodesAreDropped() throws Exception {
-        try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
-                ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0)) {
             try (TestNode a = start("a", "02", zooKeeper)) {
                 a.run("CREATE TABLE t (n UInt8) ENGINE = MergeTree ORDER BY n");
-                a.run("CREATE TABLE r (n UInt8) ENGINE = ReplacingMergeTree ORDER BY n",
-                        "CREATE TABLE k (n UInt8) ENGINE = Kafka('127.0.0.1:" + silent.getLocalPort()
-                                + "', 't', 'g', 'CSV')",
-                        "CREATE MATERIALIZED VIEW v TO r AS SELECT n FROM k");
-                assertThat(a.ask("SELECT * FROM system.warnings")).isEmpty();
                 try (TestNode b = start("b", "01", zooKeeper)) {
                     b.run("INSERT INTO t VALUES (1)");
-                    assertThat(a.ask("SELECT message FROM system.warnings")).contains("default.r", "[01, 02]");
-                    a.run("DROP TABLE v", "DROP TABLE k");
                     a.await("SELECT shard_num, replica_num, is_local FROM system.clusters", "1\t1\t0\n2\t1\t1");
                 }
             }

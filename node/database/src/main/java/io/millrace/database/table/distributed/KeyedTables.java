@@ -44,6 +44,12 @@ public final class KeyedTables {
                         .ifPresent(source -> viewsBySource.computeIfAbsent(source, _ -> new ArrayList<>()).add(view)));
     }
 
+    /** Whether it was made of this very object. */
+    @SuppressWarnings("ReferenceEquality") // comparing catalogs would cost more than making this again
+    public boolean isOf(Catalog other) {
+        return catalog == other;
+    }
+
     /** Whether it replaces, collapses or coalesces rows, so that all rows of a key must be in one shard. */
     public static boolean isKeyed(TableEntry table) {
         return switch (table.kind()) {

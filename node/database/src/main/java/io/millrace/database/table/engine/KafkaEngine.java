@@ -18,6 +18,7 @@ import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.consume.Tuning;
+import io.millrace.ingest.pin.ShardRules;
 import io.millrace.ingest.produce.KafkaTableProducer;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
@@ -111,6 +112,10 @@ public final class KafkaEngine implements TableEngine {
         if (isNew) {
             KafkaSettingNames.require(KafkaSettingNames.of(entry));
         }
+        // Not when the table is opened: the macro may be wrong only on a node that joins later.
+        currentSettings().reading().share().fault().ifPresent(fault -> {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, fault);
+        });
         checkedCopy().close();
     }
 
@@ -129,12 +134,12 @@ public final class KafkaEngine implements TableEngine {
             public PreparedInsert prepare(SourceBlock block) {
                 throw new IllegalStateException("never started");
             }
-        }).close();
+        }, ShardRules.NONE).close();
         return copy;
     }
 
     /** Not started yet; the caller stops it. */
-    public KafkaTableConsumer newConsumer(BlockSink sink) {
+    public KafkaTableConsumer newConsumer(BlockSink sink, ShardRules shards) {
         ReplicaContext node = services.storage().context();
         KafkaServices kafka = services.kafka();
         FormatSettings formats = services.server().formats();
@@ -145,7 +150,7 @@ public final class KafkaEngine implements TableEngine {
                 new KafkaTableConsumer.Environment(kafka.ledgers(),
                         formats.withSchemas(formats.schemas().withoutWaiting()), Tuning.DEFAULT, Threads.PLATFORM,
                         node.ticker(), InstantSource.system(), RandomGenerator.getDefault(), node.failpoints(),
-                        kafka.meters(), kafka.setup().memory()));
+                        kafka.meters(), kafka.setup().memory(), shards));
     }
 
     @Override

@@ -1,0 +1,58 @@
+package io.millrace.database.table.distributed;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.shard.Topology;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.system.ShardWarning;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What can still go wrong on several shards although topic partitions stay with their shard. Pure. */
+public final class ShardWarnings {
+    private static final String SEVERAL_SOURCES = "Table {} is fed from the Kafka tables {}, whose topic partitions may be in"
+            + " different shards. Rows of one key from different topics then do not replace or cancel each other."
+            + " Write through a Distributed table";
+    private static final String READS_OWN = "The views of Kafka table {} read table {}, of which each shard has only its own rows."
+            + " Topic partitions without messages may go to a shard that has none. Read a Distributed table instead";
+    private static final String MIXED = "Table {} is fed from Kafka table {}, and the nodes {} have an older release, which lets"
+            + " topic partitions move between shards. Upgrade them";
+
+    private ShardWarnings() {}
+
+    public static List<ShardWarning> of(Catalog catalog, Topology topology) {
+        if (topology.shards().size() < 2) {
+            return List.of();
+        }
+        List<String> older = topology.shards()
+                .stream()
+                .flatMap(shard -> shard.liveNodes().stream())
+                .filter(node -> node.formatLevel() < FormatLevel.CURRENT)
+                .map(node -> node.name())
+                .toList();
+        KeyedTables tables = new KeyedTables(catalog);
+        List<ShardWarning> warnings = new ArrayList<>();
+        Map<String, List<String>> sources = new TreeMap<>();
+        for (TableEntry kafka : catalog.tables()
+                .filter(each -> each.kind() == TableKind.KAFKA && !each.isDetached())
+                .toList()) {
+            ShardNeeds needs = ShardNeeds.of(kafka, tables);
+            needs.read().forEach(read -> warnings.add(ShardWarning.of(READS_OWN, kafka.name(), read.name())));
+            for (TableEntry keyed : needs.keyed()) {
+                sources.computeIfAbsent(keyed.name().toString(), _ -> new ArrayList<>()).add(kafka.name().toString());
+                if (!older.isEmpty()) {
+                    warnings.add(ShardWarning.of(MIXED, keyed.name(), kafka.name(), older));
+                }
+            }
+        }
+        sources.forEach((keyed, kafkas) -> {
+            if (kafkas.size() > 1) {
+                warnings.add(ShardWarning.of(SEVERAL_SOURCES, keyed, kafkas));
+            }
+        });
+        return warnings;
+    }
+}
