@@ -3,6 +3,7 @@ package io.millrace.coordination.commit;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.fence.FencedWrite;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.LogEntryCodec;
 import io.millrace.coordination.log.LogIndexes;
 import io.millrace.coordination.log.TableGoneException;
@@ -39,7 +40,7 @@ final class BlockWrite implements FencedWrite<List<Long>> {
         /** The block of a target that is left out must be there still when the others get theirs. */
         record LeftOut(int targetIndex) implements Role {}
 
-        /** One of {@link BlockCommit#others}. */
+        /** One of {@link BlockCommit#others}, of its guard, or a stripe. */
         record Other() implements Role {}
     }
 
@@ -50,6 +51,7 @@ final class BlockWrite implements FencedWrite<List<Long>> {
     private final List<Integer> generations = new ArrayList<>();
     private final List<ZnodeOp> ops = new ArrayList<>();
     private final List<Role> roles = new ArrayList<>();
+    private final Map<TablePath, Versioned<LogHead>> heads = new HashMap<>();
     private final Map<TablePath, Long> lowerBounds;
     private final LogSearch search;
     private final Function<String, Optional<Znode>> reader;
@@ -60,7 +62,7 @@ final class BlockWrite implements FencedWrite<List<Long>> {
      * @param results   null where the target is still wanted
      * @param headOf    the log head of a table that is there
      */
-    BlockWrite(BlockCommit commit, List<@Nullable TargetResult> results,
+    BlockWrite(BlockCommit commit, List<@Nullable TargetResult> results, SpreadHashes spread,
             Function<TablePath, Versioned<LogHead>> headOf, Map<TablePath, Long> lowerBounds, LogSearch search,
             Function<String, Optional<Znode>> reader, Runnable beforeEachTry, Failpoints failpoints) {
         this.commit = commit;
@@ -77,22 +79,26 @@ final class BlockWrite implements FencedWrite<List<Long>> {
             TargetCommit target = commit.targets().get(i);
             TablePath table = target.table();
             if (results.get(i) != null) {
-                add(new Role.LeftOut(i), new ZnodeOp.Check(BlockRecord.path(table, target.hash().orElseThrow()),
-                        ANY_VERSION));
+                BlockHash hash = target.hash().orElseThrow();
+                SpreadHashes.Witness witness = spread.found().get(hash);
+                add(new Role.LeftOut(i),
+                        new ZnodeOp.Check(witness != null ? witness.path() : BlockRecord.path(table, hash),
+                                ANY_VERSION));
                 continue;
             }
-            Versioned<LogHead> head = headOf.apply(table);
+            Versioned<LogHead> head = heads.computeIfAbsent(table, headOf);
             wanted.add(target);
             generations.add(head.value().generation());
             add(new Role.Head(target), new ZnodeOp.Check(table.log(), head.version()));
             if (target.hash().isPresent()) {
                 add(new Role.Block(i, target), new ZnodeOp.Create(BlockRecord.path(table, target.hash().get()),
-                        BlockRecord.of(target.entry()).encode(), CreateMode.PERSISTENT));
+                        commit.recordOf(target).encode(), CreateMode.PERSISTENT));
             }
             add(new Role.Entry(target), new ZnodeOp.Create(
                     head.value().directory(table) + "/" + LogIndexes.ENTRY_PREFIX, LogEntryCodec.encode(target.entry()),
                     CreateMode.PERSISTENT_SEQUENTIAL));
         }
+        spread.ops().forEach(op -> add(new Role.Other(), op));
     }
 
     private void add(Role role, ZnodeOp op) {
@@ -108,6 +114,7 @@ final class BlockWrite implements FencedWrite<List<Long>> {
     public List<ZnodeOp> ops() {
         List<ZnodeOp> all = new ArrayList<>(ops);
         all.addAll(commit.others().get());
+        all.addAll(commit.guard().ops(heads));
         beforeEachTry.run();
         failpoints.reach(CommitFailpoints.BEFORE_MULTI);
         return all;

@@ -7,6 +7,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.table.LogHead;
@@ -189,6 +190,7 @@ public final class Committer {
         /** Null while the target is still wanted. */
         private List<@Nullable TargetResult> results;
         private final Map<TablePath, Long> lowerBounds = new HashMap<>();
+        private SpreadHashes spread = SpreadHashes.NONE;
 
         BlockCall(BlockCommit commit, Runnable beforeEachTry) {
             this.commit = commit;
@@ -239,6 +241,7 @@ public final class Committer {
 
         private CommitOutcome commitOnce() {
             while (true) {
+                lookAtOtherShards();
                 if (commit.ledgers().isEmpty() && !results.contains(null)) {
                     return committed(List.of());
                 }
@@ -254,7 +257,10 @@ public final class Committer {
                         case Role.Entry entry -> forget(entry.target());
                         case Role.Block block -> duplicateOrCommitted(block, e);
                         case Role.LeftOut leftOut -> wantAgain(leftOut);
-                        case Role.Other _ -> Optional.empty();
+                        case Role.Other _ -> {
+                            commit.guard().failed(e.path());
+                            yield Optional.empty();
+                        }
                     };
                     if (outcome.isPresent()) {
                         return outcome.get();
@@ -264,8 +270,19 @@ public final class Committer {
             }
         }
 
+        private void lookAtOtherShards() {
+            spread = SpreadHashes.read(znodes, commit.spread(), commit.token());
+            for (int i = 0; i < results.size(); i++) {
+                Optional<BlockHash> hash = commit.targets().get(i).hash().filter(commit.spread()::containsKey);
+                if (hash.isPresent()) {
+                    SpreadHashes.Witness witness = spread.found().get(hash.get());
+                    results.set(i, witness == null ? null : witness.result());
+                }
+            }
+        }
+
         private BlockWrite write() {
-            return new BlockWrite(commit, results,
+            return new BlockWrite(commit, results, spread,
                     table -> heads.head(table).orElseThrow(() -> new TableGoneException(table)), lowerBounds, search,
                     znodes::read, beforeEachTry, failpoints);
         }

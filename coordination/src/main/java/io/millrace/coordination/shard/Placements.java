@@ -2,9 +2,11 @@ package io.millrace.coordination.shard;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +36,8 @@ public final class Placements {
     private final Znodes znodes;
     private final Ticker ticker;
     private final Map<UUID, Seen> seen = new ConcurrentHashMap<>();
+    /** By table and log: the version of the head after which there was no placement yet. */
+    private final Map<UUID, Map<TablePath, Integer>> absentAt = new ConcurrentHashMap<>();
 
     /** @param thawAt counts from when this node first saw that write, so clocks need not agree */
     private record Seen(Optional<Versioned<Placement>> placement, long writtenTxn, Deadline thawAt) {}
@@ -58,6 +63,38 @@ public final class Placements {
     public Optional<Versioned<Placement>> cached(UUID table) {
         Seen known = seen.get(table);
         return known != null ? known.placement() : read(table);
+    }
+
+    /** As {@link #cached}, but never asks ZooKeeper. */
+    public Optional<Versioned<Placement>> known(UUID table) {
+        return Optional.ofNullable(seen.get(table)).flatMap(Seen::placement);
+    }
+
+    /**
+     * As {@link #known}, for a commit that checks these versions of the table's log heads. That there is none is read once for each of
+     * them; see {@link FirstPlacement}.
+     */
+    public Optional<Versioned<Placement>> knownAt(UUID table, Map<TablePath, Integer> heads) {
+        Optional<Versioned<Placement>> known = known(table);
+        Map<TablePath, Integer> confirmed = absentAt.computeIfAbsent(table, _ -> new ConcurrentHashMap<>());
+        if (known.isPresent() || confirmed.entrySet().containsAll(heads.entrySet())) {
+            return known;
+        }
+        long session = znodes.sessionId();
+        List<TablePath> logs = List.copyOf(heads.keySet());
+        List<Optional<Znode>> now = znodes.readAll(logs.stream().map(TablePath::log).toList());
+        Optional<Versioned<Placement>> found = read(table);
+        // A head that is gone or lower may also be that of a dropped table. Then the commit fails on it.
+        boolean mayLag = znodes.sessionId() != session || IntStream.range(0, logs.size())
+                .anyMatch(i -> now.get(i).map(Znode::version).orElse(-1) < heads.getOrDefault(logs.get(i), 0));
+        if (found.isEmpty() && mayLag) {
+            ConfirmedRead.passThroughLeader(znodes);
+            found = read(table);
+        }
+        if (found.isEmpty()) {
+            confirmed.putAll(heads);
+        }
+        return found;
     }
 
     private Seen look(UUID table) {
@@ -141,5 +178,6 @@ public final class Placements {
             throw new RetriableException("the placement of table " + table + " may not be deleted", e);
         }
         seen.remove(table);
+        absentAt.remove(table);
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.database.table.outbox.OutboxFailpoints;
 import io.millrace.ingest.consume.ConsumerFailpoints;
 import io.millrace.storage.background.MergeFailpoints;
 import io.millrace.storage.background.MutationFailpoints;
+import io.millrace.storage.hold.HoldFailpoints;
 import io.millrace.storage.partition.HandoverFailpoints;
 import io.millrace.storage.quorum.QuorumFailpoints;
 import io.millrace.storage.recovery.RecoveryFailpoints;
@@ -27,7 +28,8 @@ public final class FailpointNames {
     /** Where names are declared, each a public constant. */
     static final List<Class<?>> DECLARED = List.of(CommitFailpoints.class, FenceFailpoints.class,
             PrepareFailpoints.class, OpenFailpoints.class, StoreFailpoints.class, ReplicaFailpoints.class,
-            MergeFailpoints.class, HandoverFailpoints.class, QuorumFailpoints.class, RecoveryFailpoints.class,
+            MergeFailpoints.class, HandoverFailpoints.class, QuorumFailpoints.class, HoldFailpoints.class,
+            RecoveryFailpoints.class,
             MutationFailpoints.class,
             ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class, OutboxFailpoints.class,
             RefreshFailpoints.class,

@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** The steps before and after the commit of one block. Without a quorum they do nothing. Owned by the inserting thread. */
@@ -40,6 +42,18 @@ public final class QuorumInsert {
      * @throws RetriableException the same for a block with ledgers; or ZooKeeper does not answer
      */
     public void begin(List<LedgerAdvance> ledgers) {
+        begin(epochsOf(ledgers));
+    }
+
+    /** All that a quorum needs to know of the ledgers: their epochs by path. */
+    public static SortedMap<String, Long> epochsOf(List<LedgerAdvance> ledgers) {
+        SortedMap<String, Long> epochs = new TreeMap<>();
+        ledgers.forEach(each -> epochs.put(each.key().path(), each.next().epoch()));
+        return epochs;
+    }
+
+    /** The same by {@link #epochsOf}. */
+    public void begin(SortedMap<String, Long> epochs) {
         Quorum wanted = isBegun ? Quorum.OFF : quorum.get();
         if (wanted.isOn()) {
             List<QuorumTarget> targets = tables.get()
@@ -51,10 +65,10 @@ public final class QuorumInsert {
                         "A table was detached or dropped while rows were being inserted; nothing was inserted");
             }
             try {
-                targets.forEach(target -> target.begin(wanted, ledgers));
+                targets.forEach(target -> target.begin(wanted, epochs));
             } catch (UserException e) {
                 targets.forEach(QuorumTarget::giveTurnBack);
-                throw ledgers.isEmpty() ? e : new RetriableException(e.describe(), e);
+                throw epochs.isEmpty() ? e : new RetriableException(e.describe(), e);
             } catch (TableGoneException e) {
                 throw new RetriableException(String.valueOf(e.getMessage()), e);
             }

@@ -1,6 +1,5 @@
 package io.millrace.storage.quorum;
 
-import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.log.IndexedEntry;
 import io.millrace.coordination.log.LogEntry;
@@ -12,6 +11,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -40,16 +40,16 @@ final class QuorumTarget {
     }
 
     // step 1
-    void begin(Quorum quorum, List<LedgerAdvance> ledgers) {
+    void begin(Quorum quorum, Map<String, Long> epochs) {
         reach(QuorumFailpoints.BEFORE_MARK);
         copyCount = table.requireLive(quorum);
         if (copyCount < 2) {
             return;
         }
-        table.requireEarlierCopies(ledgers, copyCount);
+        table.requireEarlierCopies(epochs, copyCount);
         appliedBefore = replica.view().appliedIndex();
         lastMarked = table.markBeyond(appliedBefore, copyCount);
-        if (!quorum.isParallel() && ledgers.isEmpty()) {
+        if (!quorum.isParallel() && epochs.isEmpty()) {
             hasTurn = table.turns().take(token, copyCount);
             if (!hasTurn) {
                 throw new UserException(ErrorCode.UNSATISFIED_QUORUM_FOR_PREVIOUS_WRITE,

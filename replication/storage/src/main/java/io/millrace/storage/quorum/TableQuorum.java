@@ -1,9 +1,7 @@
 package io.millrace.storage.quorum;
 
-import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.replica.QuorumMarks;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.coordination.time.Deadline;
@@ -30,8 +28,8 @@ public final class TableQuorum {
     private final QuorumMarks marks;
     private final Copies copies;
     private final Turns turns;
-    /** The epochs in which the blocks of earlier owners were found to have their copies. */
-    private final Map<LedgerKey, Long> checkedEpochs = new ConcurrentHashMap<>();
+    /** The epochs in which the blocks of earlier owners were found to have their copies, by the ledger's path. */
+    private final Map<String, Long> checkedEpochs = new ConcurrentHashMap<>();
 
     /** @param isStrict false if a quorum above the number of replicas means all replicas */
     public TableQuorum(String name, TableReplica replica, boolean isStrict) {
@@ -106,15 +104,15 @@ public final class TableQuorum {
     }
 
     /** The previous owner of a ledger may have left while its last block waited for copies. */
-    void requireEarlierCopies(List<LedgerAdvance> ledgers, int copyCount) {
-        if (ledgers.stream().allMatch(each -> checkedEpochs.getOrDefault(each.key(), -1L) == each.next().epoch())) {
+    void requireEarlierCopies(Map<String, Long> epochs, int copyCount) {
+        if (checkedEpochs.entrySet().containsAll(epochs.entrySet())) {
             return;
         }
         long last = Math.min(marks.read().lastBlock(2), replica.changes().endOfLog());
         if (last >= 0) {
             requireCopies("earlier blocks", BlockSpan.upTo(last), copyCount, deadline(EARLIER_PATIENCE));
         }
-        ledgers.forEach(each -> checkedEpochs.put(each.key(), each.next().epoch()));
+        checkedEpochs.putAll(epochs);
     }
 
     void requireCopies(String what, BlockSpan blocks, int copyCount, Deadline deadline) {

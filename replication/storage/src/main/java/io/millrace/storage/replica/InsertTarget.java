@@ -24,6 +24,13 @@ public record InsertTarget(TableReplica table, InsertRows rows, String viewPath,
                 rows.sortKey().gather(none, 0), rows.sourceRanges(), rows.layout()), viewPath, viewVersion, hash);
     }
 
+    /** What deduplicates the rows of one table partition that are inserted again after they were dropped. */
+    public static BlockHash hashOf(BlockHash whole, String partition) {
+        byte[] name = (whole + ":" + partition).getBytes(StandardCharsets.UTF_8);
+        long[] own = SipHash.hash128(name, 0, name.length);
+        return new BlockHash(own[0], own[1]);
+    }
+
     /** The rows of one table partition, with a hash of their own; empty if there are none. */
     Optional<InsertTarget> only(String partition) {
         int at = rows.partitions().ids().indexOf(partition);
@@ -34,9 +41,7 @@ public record InsertTarget(TableReplica table, InsertRows rows, String viewPath,
         InsertRows some = picked == null ? rows
                 : new InsertRows(rows.block().gather(picked, picked.length), RowPartitions.single(partition),
                         rows.sortKey().gather(picked, picked.length), rows.sourceRanges(), rows.layout());
-        byte[] name = (hash.orElseThrow() + ":" + partition).getBytes(StandardCharsets.UTF_8);
-        long[] own = SipHash.hash128(name, 0, name.length);
-        return Optional
-                .of(new InsertTarget(table, some, viewPath, viewVersion, Optional.of(new BlockHash(own[0], own[1]))));
+        return Optional.of(new InsertTarget(table, some, viewPath, viewVersion,
+                Optional.of(hashOf(hash.orElseThrow(), partition))));
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.storage.replica;
 
 import io.millrace.coordination.commit.BlockCommit;
+import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.commit.TargetCommit;
@@ -11,6 +12,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
@@ -20,10 +22,14 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ZnodeOp;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,6 +93,11 @@ public final class PreparedParts implements AutoCloseable {
     private List<OfTarget> targets;
     private Fate fate = Fate.ABSENT;
     private Supplier<List<ZnodeOp>> others = List::of;
+    private HeldParts held = HeldParts.NONE;
+    private CommitGuard guard = CommitGuard.NONE;
+    private Map<BlockHash, List<TablePath>> spread = Map.of();
+    /** A drop takes the log with it that would have told of a lost reply. */
+    private boolean isTableGone;
     /** Once step 3 of the commit is done. */
     private CommitOutcome.@Nullable Committed committed;
 
@@ -100,6 +111,51 @@ public final class PreparedParts implements AutoCloseable {
     /** See {@link BlockCommit#others}. They are not applied if there are no ledgers and no new parts. */
     public void alsoCommit(Supplier<List<ZnodeOp>> ops) {
         others = ops;
+    }
+
+    /** They have this insert's token. Their results follow those of the own targets, and {@link #close} releases them. */
+    public void alsoCommit(HeldParts parts) {
+        held = parts;
+    }
+
+    public void guardBy(CommitGuard conditions) {
+        guard = conditions;
+    }
+
+    /** See {@link BlockCommit#spread}. {@link #droppedDuplicates} leaves these out. */
+    public void spread(Map<BlockHash, List<TablePath>> logsByHash) {
+        spread = Map.copyOf(logsByHash);
+    }
+
+    private List<OfTarget> wanted() {
+        return targets.stream().filter(t -> !t.parts().isEmpty()).toList();
+    }
+
+    /** Names the log entries for another node to commit. From now on only its word, or a raised fence, removes the parts. */
+    public void handOver(BiConsumer<TableReplica, TargetCommit> taker) {
+        fate = Fate.UNKNOWN;
+        wanted().forEach(each -> taker.accept(each.target().table(), targetCommit(each)));
+    }
+
+    /** Step 4 after {@link #handOver}. Throws as {@link #commit}, and may be called again. */
+    public void committedElsewhere(CommitOutcome.Committed outcome) {
+        if (committed != null) {
+            awaitVisible(wanted(), committed.targets());
+        } else {
+            apply(wanted(), outcome, OptionalLong.empty());
+        }
+    }
+
+    /** After {@link #handOver}: the commit is not applied, and never will be. */
+    public void notCommitted() {
+        if (fate == Fate.UNKNOWN) {
+            fate = Fate.ABSENT;
+        }
+    }
+
+    /** @throws RetriableException a table cannot take rows now */
+    public void requireRegistered() {
+        requireRegistered(wanted());
     }
 
     /** Frees the rows; the commit needs only the parts. {@link #rowCount} and {@link #droppedDuplicates} find none from now on. */
@@ -127,12 +183,13 @@ public final class PreparedParts implements AutoCloseable {
      * @throws UnknownOutcomeException perhaps applied; call again with the same advances, or close it
      */
     public CommitOutcome commit(List<LedgerAdvance> ledgers) {
-        List<OfTarget> wanted = targets.stream().filter(t -> !t.parts().isEmpty()).toList();
-        if (ledgers.isEmpty() && wanted.isEmpty()) {
+        List<OfTarget> wanted = wanted();
+        if (ledgers.isEmpty() && wanted.isEmpty() && held.targets().isEmpty()) {
             return new CommitOutcome.Committed(List.of(), Map.<LedgerKey, Integer> of());
         }
         if (committed != null) {
             awaitVisible(wanted, committed.targets());
+            held.awaitApplied();
             return committed;
         }
         if (fate == Fate.ABSENT) {
@@ -144,7 +201,7 @@ public final class PreparedParts implements AutoCloseable {
                     + notRegistered);
         }
         requireRegistered(wanted);
-        BlockCommit commit = new BlockCommit(token, ledgers, wanted.stream().map(this::targetCommit).toList(), others);
+        BlockCommit commit = new BlockCommit(token, ledgers, allTargets(), others, guard.and(held), spread);
         CommitOutcome outcome;
         long startNs = context.ticker().nanoTime();
         fate = Fate.UNKNOWN; // also when an error, or a failure that nobody foresaw, comes out of the middle of it
@@ -164,28 +221,13 @@ public final class PreparedParts implements AutoCloseable {
         }
         return switch (outcome) {
             case CommitOutcome.Committed c -> {
-                fate = Fate.LEFT_TO_STATE;
-                requireNewIndexes(wanted, c.targets());
-                long committedNs = context.ticker().nanoTime();
-                context.meters().commit.record(committedNs - startNs);
-                count(wanted, c.targets());
-                discardDuplicates(wanted, c.targets());
-                for (int i = 0; i < wanted.size(); i++) {
-                    if (c.targets().get(i) instanceof TargetResult.Logged logged) {
-                        wanted.get(i).loggedAt(logged.logIndex());
-                    }
-                }
-                committed = c;
-                context.failpoints().reach(ReplicaFailpoints.BEFORE_VISIBLE);
-                awaitVisible(wanted, c.targets()); // step 4
-                if (!wanted.isEmpty()) {
-                    context.meters().apply.record(context.ticker().nanoTime() - committedNs);
-                }
-                context.failpoints().reach(ReplicaFailpoints.AFTER_VISIBLE);
+                apply(wanted, c, OptionalLong.of(startNs));
                 yield c;
             }
             case CommitOutcome.Duplicate d -> {
                 fate = Fate.ABSENT;
+                held.committed(d.targets().subList(wanted.size(), d.targets().size())); // they may wait for a quorum
+                held.awaitApplied();
                 yield d;
             }
             case CommitOutcome.Fenced f -> {
@@ -199,19 +241,61 @@ public final class PreparedParts implements AutoCloseable {
             }
             case CommitOutcome.TableGone g -> {
                 fate = Fate.ABSENT;
+                isTableGone = true;
                 yield g;
             }
         };
     }
 
+    /** @param commitStartNs empty if another node has committed */
+    private void apply(List<OfTarget> wanted, CommitOutcome.Committed outcome, OptionalLong commitStartNs) {
+        List<TargetResult> results = outcome.targets();
+        fate = Fate.LEFT_TO_STATE;
+        requireNewIndexes(wanted, results);
+        long committedNs = context.ticker().nanoTime();
+        commitStartNs.ifPresent(startNs -> context.meters().commit.record(committedNs - startNs));
+        count(wanted, results);
+        discardDuplicates(wanted, results);
+        for (int i = 0; i < wanted.size(); i++) {
+            if (results.get(i) instanceof TargetResult.Logged logged) {
+                wanted.get(i).loggedAt(logged.logIndex());
+            }
+        }
+        committed = outcome;
+        held.committed(results.subList(wanted.size(), results.size()));
+        context.failpoints().reach(ReplicaFailpoints.BEFORE_VISIBLE);
+        awaitVisible(wanted, results); // step 4
+        held.awaitApplied();
+        if (!wanted.isEmpty()) {
+            context.meters().apply.record(context.ticker().nanoTime() - committedNs);
+        }
+        context.failpoints().reach(ReplicaFailpoints.AFTER_VISIBLE);
+    }
+
+    private List<TargetCommit> allTargets() {
+        return Stream.concat(wanted().stream().map(this::targetCommit), held.targets().stream()).toList();
+    }
+
+    /** Of the own and the held targets; empty unless the rows are known to be in their tables. All shards agree on a duplicate. */
+    public Map<String, TargetResult> resultsByViewPath(CommitOutcome outcome) {
+        List<? extends TargetResult> results = resultsOf(outcome);
+        List<TargetCommit> all = allTargets();
+        Map<String, TargetResult> byViewPath = new HashMap<>();
+        for (int i = 0; i < results.size(); i++) {
+            byViewPath.putIfAbsent(all.get(i).entry().viewPath(), results.get(i));
+        }
+        return byViewPath;
+    }
+
     /** The rows that a commit left out as duplicates although they were dropped since. They need an insert of their own. */
     public List<InsertTarget> droppedDuplicates(CommitOutcome outcome) {
         List<? extends TargetResult> results = resultsOf(outcome);
-        List<OfTarget> wanted = targets.stream().filter(t -> !t.parts().isEmpty()).toList();
+        List<OfTarget> wanted = wanted();
         List<InsertTarget> missing = new ArrayList<>();
-        for (int i = 0; i < results.size(); i++) {
-            if (results.get(i) instanceof TargetResult.AlreadyThere there) {
-                InsertTarget target = wanted.get(i).target();
+        for (int i = 0; i < Math.min(results.size(), wanted.size()); i++) {
+            InsertTarget target = wanted.get(i).target();
+            if (results.get(i) instanceof TargetResult.AlreadyThere there
+                    && !spread.containsKey(target.hash().orElseThrow())) {
                 there.droppedPartitions().forEach(partition -> target.only(partition).ifPresent(missing::add));
             }
         }
@@ -224,8 +308,8 @@ public final class PreparedParts implements AutoCloseable {
     /** Empty unless the rows are known to be in their tables. */
     public List<Placed> placed(CommitOutcome outcome) {
         List<? extends TargetResult> results = resultsOf(outcome);
-        List<OfTarget> wanted = targets.stream().filter(t -> !t.parts().isEmpty()).toList();
-        return IntStream.range(0, results.size())
+        List<OfTarget> wanted = wanted();
+        return IntStream.range(0, Math.min(results.size(), wanted.size()))
                 .mapToObj(i -> new Placed(wanted.get(i).target().table(), wanted.get(i).target().viewPath(),
                         wanted.get(i).ids(), results.get(i)))
                 .toList();
@@ -355,6 +439,7 @@ public final class PreparedParts implements AutoCloseable {
     /** Removes what was written when the log certainly does not name it; when that is not known, leaves it to the replicas. */
     @Override
     public void close() {
+        held.release(fate == Fate.ABSENT && !isTableGone);
         switch (fate) {
             case ABSENT -> targets.forEach(OfTarget::discard);
             case UNKNOWN -> {

@@ -1,5 +1,6 @@
 package io.millrace.database.table.distributed;
 
+import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.Znodes;
@@ -10,7 +11,9 @@ import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.sql.settings.Settings;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +33,22 @@ public record ShardPaths(Znodes znodes, Macros macros) {
     /** Whether the table's path does not depend on the shard, so that every shard holds all its rows. Asks nobody. */
     public static boolean isOneLog(TableEntry table) {
         return writtenPath(table).filter(path -> !path.contains(SHARD)).isPresent();
+    }
+
+    /** Whether each shard has rows of its own in it. Asks nobody. */
+    public static boolean isSharded(TableEntry table) {
+        return table.kind().has(TableKind.Feature.REPLICA) && !isOneLog(table);
+    }
+
+    /** The path in a shard, which need not exist yet. Macros that no running node there can tell are taken to be this node's. Asks nobody. */
+    public TablePath pathIn(TableEntry table, Shard shard) {
+        Map<String, String> there = new HashMap<>(macros.ofNode());
+        if (!shard.name().equals(macros.shard())) {
+            shard.liveNodes().stream().findFirst().ifPresent(node -> there.putAll(node.macros()));
+            there.put("shard", shard.name());
+        }
+        return MergeTreeDefinition.path(table, new Macros(there))
+                .orElseGet(() -> TablePath.of(table.uuid(), shard.name()));
     }
 
     /** The path in this node's shard; empty if the table has no log, or {@link #isOneLog one for all shards}. Asks nobody. */

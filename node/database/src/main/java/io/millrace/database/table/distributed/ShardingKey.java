@@ -10,6 +10,7 @@ import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
@@ -62,7 +63,8 @@ public final class ShardingKey {
                 && values.requiredColumns()
                         .stream()
                         .allMatch(name -> stored.indexOf(name) >= 0
-                                && typeOf(stored, name).equals(typeOf(schema, name)));
+                                && typeOf(stored, name).equals(typeOf(schema, name))
+                                && keepsValue(name, source, destination));
     }
 
     /**
@@ -84,6 +86,11 @@ public final class ShardingKey {
      */
     public static ShardingKey parse(String text, TableEntry table, Supplier<QueryContext> contexts) {
         return new ShardingKey(SqlParser.parseExpression(text), table, table, contexts);
+    }
+
+    /** The key of a placement, for the rows of a Distributed table over its table. Throws as {@link #parse}. */
+    static ShardingKey parse(String text, TableEntry distributed, TableEntry table, Supplier<QueryContext> contexts) {
+        return new ShardingKey(SqlParser.parseExpression(text), distributed, table, contexts);
     }
 
     /** The keys of all attached Distributed tables over a table, each text once. */
@@ -110,6 +117,17 @@ public final class ShardingKey {
             table = passing.target().or(() -> TableArguments.destination(passing)).flatMap(catalog::entry);
         }
         return table;
+    }
+
+    /** The destination computes a MATERIALIZED column anew. */
+    private static boolean keepsValue(String column, TableEntry source, TableEntry destination) {
+        DdlStatement.ColumnDefinition from = source.column(column).orElseThrow().written();
+        DdlStatement.ColumnDefinition to = destination.column(column).orElseThrow().written();
+        Expression computed = to.defaultExpression();
+        return source.equals(destination) || to.defaultKind() != DdlStatement.DefaultKind.MATERIALIZED
+                || computed == null
+                || (from.defaultKind() == to.defaultKind() && computed.equals(from.defaultExpression())
+                        && ExpressionTraits.find(computed, Trait.VOLATILE, Trait.PER_QUERY).isEmpty());
     }
 
     private static Schema storedColumns(TableEntry table) {
