@@ -23,6 +23,7 @@ import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.health.OpenPortWarning;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.TableDefinition;
@@ -146,7 +147,9 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
                 .storage()
                 .topologies()
                 .known()
-                .map(topology -> Stream.of(ShardWarnings.of(catalog(), topology), tables.consumption().grownTopics())
+                .map(topology -> Stream
+                        .of(OpenPortWarning.of(inForce.get(), topology.shards().size()),
+                                ShardWarnings.of(catalog(), topology), tables.consumption().grownTopics())
                         .flatMap(List::stream)
                         .toList())
                 .orElse(List.of());
