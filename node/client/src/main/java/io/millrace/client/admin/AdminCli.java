@@ -33,6 +33,7 @@ public final class AdminCli {
     private final PrintStream out;
     private final PrintStream err;
     private final AnswerTables tables;
+    private final Pause pause;
 
     /** Waits between two rounds. */
     @FunctionalInterface
@@ -41,7 +42,8 @@ public final class AdminCli {
         boolean await(Duration time);
     }
 
-    private AdminCli(AdminOptions options, PrintStream out, PrintStream err) {
+    private AdminCli(AdminOptions options, PrintStream out, PrintStream err, Pause pause) {
+        this.pause = pause;
         this.options = options;
         this.out = out;
         this.err = err;
@@ -72,7 +74,7 @@ public final class AdminCli {
         }
         try {
             AdminOptions options = AdminOptions.parse(args);
-            return new AdminCli(options, out, err).run(pause);
+            return new AdminCli(options, out, err, pause).run();
         } catch (UsageException e) {
             err.println("millrace admin: " + e.getMessage() + ". See 'millrace admin --help'.");
             return USAGE;
@@ -92,7 +94,7 @@ public final class AdminCli {
         }
     }
 
-    private int run(Pause pause) {
+    private int run() {
         try (Nodes nodes = new Nodes(options, credentials(), options.tls().load())) {
             int status = round(nodes);
             if (options.watch().isEmpty()) {
@@ -188,6 +190,7 @@ public final class AdminCli {
                         .build();
                 yield show(nodes.ask(client -> client.queue(request)), tables::queue);
             }
+            case REBALANCE -> new RebalanceCommand(options, nodes, out, err, isTerminal()).run(pause);
             case FAILPOINT -> {
                 String word = options.arguments().getFirst();
                 yield show(nodes.ask(client -> switch (word) {

@@ -25,16 +25,24 @@ import io.millrace.api.rpc.proto.ListPartsRequest;
 import io.millrace.api.rpc.proto.ListPartsResponse;
 import io.millrace.api.rpc.proto.ListQueueRequest;
 import io.millrace.api.rpc.proto.ListQueueResponse;
+import io.millrace.api.rpc.proto.ListRebalancePlanRequest;
+import io.millrace.api.rpc.proto.ListRebalancePlanResponse;
+import io.millrace.api.rpc.proto.ListRebalanceStatusRequest;
 import io.millrace.api.rpc.proto.ListReplicasRequest;
 import io.millrace.api.rpc.proto.ListReplicasResponse;
 import io.millrace.api.rpc.proto.ListTablesRequest;
 import io.millrace.api.rpc.proto.ListTablesResponse;
 import io.millrace.api.rpc.proto.PauseConsumptionRequest;
 import io.millrace.api.rpc.proto.PauseConsumptionResponse;
+import io.millrace.api.rpc.proto.RebalanceStatus;
+import io.millrace.api.rpc.proto.RebalancerGrpc;
+import io.millrace.api.rpc.proto.RebalancerGrpc.RebalancerBlockingStub;
 import io.millrace.api.rpc.proto.ResumeConsumptionRequest;
 import io.millrace.api.rpc.proto.ResumeConsumptionResponse;
 import io.millrace.api.rpc.proto.SeekConsumptionRequest;
 import io.millrace.api.rpc.proto.SeekConsumptionResponse;
+import io.millrace.api.rpc.proto.StartRebalanceRequest;
+import io.millrace.api.rpc.proto.StopRebalanceRequest;
 import io.millrace.client.admin.AdminCallException.Kind;
 import io.millrace.client.login.TlsOptions;
 import io.millrace.coordination.tls.TlsFiles;
@@ -127,6 +135,28 @@ public final class AdminClient implements AutoCloseable {
         return call(stub -> stub.listQueue(request));
     }
 
+    /** Waits up to an hour, since the shards may have to count the rows of large tables. */
+    public ListRebalancePlanResponse rebalancePlan(ListRebalancePlanRequest request) {
+        return callRebalancer(stub -> stub.withDeadlineAfter(1, TimeUnit.HOURS).listRebalancePlan(request));
+    }
+
+    public RebalanceStatus rebalanceStatus() {
+        return callRebalancer(stub -> stub.listRebalanceStatus(ListRebalanceStatusRequest.getDefaultInstance()));
+    }
+
+    public RebalanceStatus startRebalance(StartRebalanceRequest request) {
+        return callRebalancer(stub -> stub.startRebalance(request));
+    }
+
+    public RebalanceStatus stopRebalance() {
+        return callRebalancer(stub -> stub.stopRebalance(StopRebalanceRequest.getDefaultInstance()));
+    }
+
+    private <T> T callRebalancer(Function<RebalancerBlockingStub, T> body) {
+        return callOptional("cannot rebalance; upgrade it", () -> body.apply(RebalancerGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)));
+    }
+
     public ListFailpointsResponse failpoints(ListFailpointsRequest request) {
         return callFailpoints(stub -> stub.listFailpoints(request));
     }
@@ -140,18 +170,29 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private <T> T callFailpoints(Function<FailpointControlBlockingStub, T> body) {
+        return callOptional(
+                "has no failpoints; they are for tests, and need test.failpoints: true in its configuration",
+                () -> body.apply(FailpointControlGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)));
+    }
+
+    /** @param lack what to say of a node that does not have the service */
+    private <T> T callOptional(String lack, Supplier<T> body) {
         return callChannel(() -> {
             try {
-                return body.apply(FailpointControlGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS));
+                return body.get();
             } catch (StatusRuntimeException e) {
-                if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                    throw new AdminCallException(Kind.REFUSED, "the node at " + address + " has no failpoints; they are"
-                            + " for tests, and need test.failpoints: true in its configuration", e);
+                if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED && !isAnswered(e)) {
+                    throw new AdminCallException(Kind.REFUSED, "the node at " + address + " " + lack, e);
                 }
                 throw e;
             }
         });
+    }
+
+    private static boolean isAnswered(StatusRuntimeException e) {
+        Metadata trailers = e.getTrailers();
+        return trailers != null && trailers.containsKey(ErrorTrailers.ANSWERED);
     }
 
     private <T> T call(Function<AdminBlockingStub, T> body) {
@@ -176,8 +217,7 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private AdminCallException failure(StatusRuntimeException e) {
-        Metadata trailers = e.getTrailers();
-        if (trailers != null && trailers.containsKey(ErrorTrailers.ANSWERED)) {
+        if (isAnswered(e)) {
             return new AdminCallException(Kind.REFUSED, String.valueOf(e.getStatus().getDescription()), e);
         }
         return unreachable(why(e.getStatus()), e);

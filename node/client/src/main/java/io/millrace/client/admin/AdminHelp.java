@@ -44,6 +44,7 @@ final class AdminHelp {
               replicas TABLE                           how far each replica is, and whether they agree
               parts TABLE                              the parts of a table on this node
               queue [TABLE]                            parts that are still to be fetched
+              rebalance [start|stop|status]            spread rows over the shards, or empty a shard
               failpoint list|arm|disarm                for tests: halt, hold or fail a node at an exact place
 
             A node answers for itself; --all asks every member and puts the node before each line.
@@ -146,6 +147,28 @@ final class AdminHelp {
 
                       millrace admin queue --all
                       millrace admin queue default.github --watch 1
+                    """;
+            case REBALANCE -> """
+                    Moves rows between shards until each has its share, while ingestion and queries go on. Run it after you have
+                    started nodes with a new shard, or to empty a shard that is to go. Any node answers for the whole cluster.
+                      (nothing)        shows what would move, and changes nothing; or the progress, if a rebalance is running
+                      start            starts or resumes it, and shows its progress; Ctrl-C ends only the command
+                      stop             stops it within seconds; what has moved stays moved
+                      status           the running rebalance, or how the last one ended
+
+                      --remove SHARD   empty this shard, then take it out of the cluster; may be repeated
+                      --keep SHARD     undo --remove; may be repeated
+                      --table TABLE    move only this table; may be repeated
+                      --rate SIZE      bytes a second, such as 20M; 0 for no limit (100M); also changes a running rebalance
+                      --detach         do not wait for the end
+
+                    A table that cannot move is named, with the statements that put it right, and the other tables move. The exit
+                    status is then 1.
+
+                      millrace admin rebalance
+                      millrace admin rebalance start --rate 20M
+                      millrace admin rebalance start --remove 03
+                      millrace admin rebalance status --json | jq -r .state
                     """;
             case FAILPOINT -> """
                     For tests of the distribution: halts, holds or fails a node at an exact place of a protocol. Only for nodes whose

@@ -10,6 +10,7 @@ import io.millrace.client.login.TlsOptions;
 import io.millrace.values.calendar.GivenTime;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +62,17 @@ public final class AdminOptions {
     @Option(names = "--limit", paramLabel = "N", hidden = true)
     @Within(least = 1, most = 10_000)
     int limit = 0;
+    // The help of rebalance explains these.
+    @Option(names = "--rate", paramLabel = "SIZE", hidden = true)
+    private @Nullable String rate;
+    @Option(names = "--remove", paramLabel = "SHARD", hidden = true)
+    private List<String> removedShards = new ArrayList<>();
+    @Option(names = "--keep", paramLabel = "SHARD", hidden = true)
+    private List<String> keptShards = new ArrayList<>();
+    @Option(names = "--table", paramLabel = "TABLE", hidden = true)
+    private List<String> rebalancedTables = new ArrayList<>();
+    @Option(names = "--detach", hidden = true)
+    private boolean isDetached;
     String host = "127.0.0.1";
     private List<String> words = List.of();
 
@@ -135,21 +147,25 @@ public final class AdminOptions {
 
     /** The table, if the arguments begin with one. */
     Optional<TableName> table() {
-        if (arguments().isEmpty()) {
-            return Optional.empty();
-        }
-        Matcher matcher = TABLE_NAME.matcher(arguments().getFirst());
+        return arguments().stream().findFirst().map(this::tableName);
+    }
+
+    private TableName tableName(String text) {
+        Matcher matcher = TABLE_NAME.matcher(text);
         if (!matcher.matches()) {
-            throw new UsageException(
-                    "'" + arguments().getFirst() + "' is not a table's name; write TABLE, DATABASE.TABLE,"
-                            + " or in backquotes `DATABASE`.`TABLE`");
+            throw new UsageException("'" + text + "' is not a table's name; write TABLE, DATABASE.TABLE,"
+                    + " or in backquotes `DATABASE`.`TABLE`");
         }
         String named = either(matcher.group(1), matcher.group(2), "");
         if (!named.isEmpty() && !database.isEmpty() && !named.equals(database)) {
-            throw new UsageException("two databases: " + arguments().getFirst() + " and --database " + database);
+            throw new UsageException("two databases: " + text + " and --database " + database);
         }
-        return Optional.of(new TableName(either(named, database, DEFAULT_DATABASE),
-                either(matcher.group(3), matcher.group(4), "")));
+        return new TableName(either(named, database, DEFAULT_DATABASE), either(matcher.group(3), matcher.group(4), ""));
+    }
+
+    RebalanceArguments rebalance() {
+        return new RebalanceArguments(RebalanceArguments.Verb.of(arguments()), removedShards, keptShards,
+                rebalancedTables.stream().map(this::tableName).toList(), Optional.ofNullable(rate), isDetached);
     }
 
     TableName requiredTable() {
@@ -203,6 +219,19 @@ public final class AdminOptions {
         return second != null && !second.isEmpty() ? second : otherwise;
     }
 
+    private void checkRebalance() {
+        RebalanceArguments.Verb verb = rebalance().verb();
+        if (isAll) {
+            throw new UsageException("rebalance needs no --all: any node answers for the whole cluster");
+        }
+        if (watch != null && (verb == RebalanceArguments.Verb.START || verb == RebalanceArguments.Verb.STOP)) {
+            throw new UsageException("--watch works only with read-only commands; use it with 'rebalance status'");
+        }
+        if (!database.isEmpty() && rebalancedTables.isEmpty()) {
+            throw new UsageException("rebalance takes --database only for the names of --table");
+        }
+    }
+
     /** Finds errors in the arguments before anybody is asked. */
     private void check() {
         if (words.isEmpty()) {
@@ -223,6 +252,14 @@ public final class AdminOptions {
         }
         password();
         tls();
+        if (command() == Command.REBALANCE) {
+            checkRebalance();
+            return;
+        }
+        if (rate != null || isDetached || !removedShards.isEmpty() || !keptShards.isEmpty()
+                || !rebalancedTables.isEmpty()) {
+            throw new UsageException("--rate, --remove, --keep, --table and --detach are for rebalance only");
+        }
         if (command() == Command.FAILPOINT) {
             boolean isList = arguments().getFirst().equals("list");
             boolean isChange = arguments().getFirst().equals("arm") || arguments().getFirst().equals("disarm");

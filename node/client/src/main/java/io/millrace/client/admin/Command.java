@@ -16,6 +16,7 @@ enum Command {
     REPLICAS("TABLE", 1, 1),
     PARTS("TABLE", 1, 1),
     QUEUE("[TABLE]", 0, 1),
+    REBALANCE("[start | stop | status]", 0, 1),
     FAILPOINT("list | arm RULE | disarm NAME", 1, 2);
 
     private final String arguments;
