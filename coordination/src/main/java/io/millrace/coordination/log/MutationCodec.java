@@ -42,11 +42,12 @@ final class MutationCodec {
     }
 
     static Fields fields(MutationCommand command) {
-        return new Fields().withStrings("texts", command.texts())
+        Fields f = new Fields().withStrings("texts", command.texts())
                 .withStrings("partitions", command.partitions())
                 .with("schemaVersion", command.schemaVersion())
                 .with("lightweight", command.isLightweight())
                 .with("program", command.program());
+        return command.isMove() ? f.with("move", true) : f;
     }
 
     private static Fields fields(Mutation mutation) {
@@ -88,7 +89,7 @@ final class MutationCodec {
 
     private static MutationCommand command(Fields f) {
         return new MutationCommand(f.strings("texts"), f.strings("partitions"), f.intValue("schemaVersion"),
-                f.booleanValue("lightweight"), f.string("program"));
+                f.booleanValue("lightweight"), f.string("program"), f.has("move") && f.booleanValue("move"));
     }
 
     private static Mutation mutation(Fields f) {

@@ -131,6 +131,22 @@ public final class TableLog {
                 .orElse(0L);
     }
 
+    /**
+     * Operations that fail if an entry is appended after this call. They create the next entry's znode and delete it again, so the log
+     * passes over that number. Put them before the entries of the same multi.
+     */
+    public List<ZnodeOp> requireNoLaterEntry() {
+        Znode head = znodes.read(table.log()).orElseThrow(this::gone);
+        LogHead now = requireHead(Optional.of(head));
+        int markVersion = znodes.read(table.truncated()).orElseThrow(this::gone).version();
+        String next = now.directory(table) + "/"
+                + LogIndexes.name(LogIndexes.of(now.generation(), counts(now, now.generation()).createdEver()));
+        return List.of(new ZnodeOp.Check(table.log(), head.version()),
+                new ZnodeOp.Check(table.truncated(), markVersion),
+                new ZnodeOp.Create(next, "", ZnodeOp.CreateMode.PERSISTENT),
+                new ZnodeOp.Delete(next, Znodes.ANY_VERSION));
+    }
+
     /** How many entries the log holds now. */
     public int entryCount() {
         LogHead head = requireHead();

@@ -21,6 +21,8 @@ final class MutatingRecipe implements MergeRecipe {
     private final MutationList mutations;
     private final List<Mutation> applied;
     private final long dataVersion;
+    /** The last mutation that the table had when the merge began. */
+    private final long lastKnownId;
     private final TableLayout layout;
     private final Supplier<MergeRule> rules;
 
@@ -37,7 +39,9 @@ final class MutatingRecipe implements MergeRecipe {
         this.base = base;
         this.rules = rules;
         this.index = index;
-        this.mutations = index.mutations().upTo(lastMutationId);
+        MutationList known = index.mutations();
+        this.lastKnownId = known.lastId();
+        this.mutations = known.upTo(lastMutationId);
         this.applied = mutations.all()
                 .stream()
                 .filter(each -> read.stream().map(VisiblePart::fact).anyMatch(each::isPendingFor))
@@ -47,7 +51,7 @@ final class MutatingRecipe implements MergeRecipe {
                 .reduce(mutations.lastId(), Math::max);
         requireSchema(base, applied);
         TableLayout merged = read.size() > 1 ? base.layout().on(ProjectionRecipe.Occasion.MERGE) : base.layout();
-        this.layout = applied.stream().anyMatch(each -> each.command().isLightweight())
+        this.layout = applied.stream().anyMatch(each -> each.command().isLightweight() && !each.command().isMove())
                 ? merged.on(ProjectionRecipe.Occasion.LIGHTWEIGHT_DELETE)
                 : merged;
     }
@@ -112,6 +116,10 @@ final class MutatingRecipe implements MergeRecipe {
     @Override
     public void confirm() {
         requireNotKilled();
+        // The rule may have combined rows that have left for another shard with rows that stay.
+        if (index.mutations().all().stream().anyMatch(each -> each.id() > lastKnownId && each.command().isMove())) {
+            throw new SourcesGoneException();
+        }
         base.confirm();
     }
 

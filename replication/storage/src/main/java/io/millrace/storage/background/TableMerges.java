@@ -94,7 +94,7 @@ public final class TableMerges implements AutoCloseable {
     }
 
     /** For a merge that starts now. */
-    MergeRecipe recipe() {
+    public MergeRecipe recipe() {
         return recipe.get();
     }
 

@@ -64,10 +64,16 @@ public final class TableMutations {
         }
     }
 
-    /** Parts that have not had the mutation stay as they are. Returns false if there are none. */
+    /** False for the deletion of rows that have gone to another shard: they would be in both. */
+    public boolean canKill(long id) {
+        return index.mutations().find(id).filter(mutation -> mutation.command().isMove()).isEmpty();
+    }
+
+    /** Parts that have not had the mutation stay as they are. Returns false if there are none, or unless {@link #canKill}. */
     public boolean kill(long id, Duration timeout) {
         return publisher(timeout).decide(() -> index.mutations()
                 .find(id)
+                .filter(mutation -> !mutation.command().isMove())
                 .map(this::pendingBlocks)
                 .filter(blocks -> !blocks.isEmpty())
                 .map(blocks -> new MutationEvent.Killed(id, blocks))).isPresent();

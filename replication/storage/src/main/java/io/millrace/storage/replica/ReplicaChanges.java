@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /** What merges, drops and quorum inserts need of a replica. For any thread; each call blocks its own. */
 public final class ReplicaChanges {
+    /** Begins the token of prepared parts whose rows still belong to another shard. */
+    public static final String MOVE_TOKEN_PREFIX = "move-";
+
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaChanges.class);
 
     private final TableReplica replica;
@@ -113,6 +116,12 @@ public final class ReplicaChanges {
         Set<PartId> files = new HashSet<>(fetches.begun(replica)); // first, because a fetch ends in the store
         files.addAll(context.store().heldParts(replica.tableId()));
         parts.forEach(part -> files.remove(part.partId()));
+        // A move may take hours, and no mutation of this shard concerns its rows yet.
+        replica.storage()
+                .prepared()
+                .stream()
+                .filter(part -> part.token().startsWith(MOVE_TOKEN_PREFIX))
+                .forEach(part -> files.remove(part.partId()));
         return files;
     }
 }

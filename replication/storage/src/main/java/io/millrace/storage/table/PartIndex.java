@@ -127,7 +127,7 @@ public final class PartIndex {
             shown = new PartSet(visible.values());
         }
         shown.retain();
-        return Optional.of(new PartSnapshot(shown));
+        return Optional.of(new PartSnapshot(shown, mutations));
     }
 
     /** A snapshot of only these parts, in this order; close it. Empty unless all are visible. */
@@ -140,7 +140,7 @@ public final class PartIndex {
             }
             found.add(member.visible());
         }
-        return Optional.of(new PartSnapshot(new PartSet(found)));
+        return Optional.of(new PartSnapshot(new PartSet(found), mutations));
     }
 
     synchronized @Nullable StoredPart stored(PartId part) {
@@ -198,7 +198,7 @@ public final class PartIndex {
         return partitionsByParts.isEmpty() ? 0 : partitionsByParts.lastKey();
     }
 
-    /** They change in one step with the parts. Ask after taking a snapshot, to get all that its parts lack. */
+    /** They change in one step with the parts. A snapshot has those of its moment. */
     public synchronized MutationList mutations() {
         return mutations;
     }

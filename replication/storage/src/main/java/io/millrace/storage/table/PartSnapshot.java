@@ -1,5 +1,6 @@
 package io.millrace.storage.table;
 
+import io.millrace.coordination.log.MutationList;
 import io.millrace.storage.part.PartLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,10 +11,23 @@ import java.util.function.Predicate;
 /** The visible parts at one moment, kept readable until closed. Safe for use by many threads; closed once. */
 public final class PartSnapshot implements AutoCloseable {
     private final PartSet set;
+    private final MutationList mutations;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    PartSnapshot(PartSet set) {
+    PartSnapshot(PartSet set, MutationList mutations) {
         this.set = set;
+        this.mutations = mutations;
+    }
+
+    /** Of the same moment. With a later list, a query could miss rows that have just gone to another shard. */
+    public MutationList mutations() {
+        return mutations;
+    }
+
+    /** Another snapshot of these parts; close it too. */
+    PartSnapshot with(MutationList later) {
+        set.retain();
+        return new PartSnapshot(set, later);
     }
 
     /** By table partition, then block number. */
@@ -23,7 +37,7 @@ public final class PartSnapshot implements AutoCloseable {
 
     /** Another snapshot, of some of these parts; close it too. */
     public PartSnapshot only(Predicate<VisiblePart> which) {
-        return new PartSnapshot(new PartSet(set.parts().stream().filter(which).toList()));
+        return new PartSnapshot(new PartSet(set.parts().stream().filter(which).toList()), mutations);
     }
 
     /** Without reading anything. */

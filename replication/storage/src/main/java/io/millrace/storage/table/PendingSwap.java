@@ -86,7 +86,7 @@ public final class PendingSwap {
     }
 
     synchronized Optional<PartSnapshot> snapshot() {
-        return former == null || lastBlock == NONE ? index.snapshot() : Optional.of(former.only(_ -> true));
+        return former == null || lastBlock == NONE ? index.snapshot() : Optional.of(former.with(index.mutations()));
     }
 
     synchronized long rowCount() {

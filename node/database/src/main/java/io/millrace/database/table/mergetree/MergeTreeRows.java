@@ -147,7 +147,7 @@ public final class MergeTreeRows {
         return new InsertRows(stored, partitions, key, ranges, meaning.layout());
     }
 
-    SortKey sortKey(Block stored) {
+    public SortKey sortKey(Block stored) {
         List<Field> keys = sorting.fields();
         return keys.isEmpty() ? SortKey.NONE
                 : new SortKey(meaning.layout().sortingKey(), types(keys), sorting.apply(stored), meaning.descending());

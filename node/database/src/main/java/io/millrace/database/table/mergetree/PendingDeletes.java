@@ -27,7 +27,7 @@ final class PendingDeletes {
 
     PendingDeletes(MergeTreeSource table, PartSnapshot snapshot, QueryContext context) {
         this.mutator = table.mutator();
-        MutationList mutations = table.replica().storage().index().mutations();
+        MutationList mutations = snapshot.mutations();
         boolean appliesAll = context.settings().get(QuerySettings.APPLY_MUTATIONS_ON_FLY);
         for (VisiblePart part : snapshot.parts()) {
             List<Mutation> pending = mutations.pendingFor(part.fact());
