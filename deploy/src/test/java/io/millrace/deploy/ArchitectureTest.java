@@ -63,7 +63,7 @@ final class ArchitectureTest {
                     "cast registry sort", "input"),
             new MavenModule("replication/storage", "coordination values", "part", "medium call", "rocks", "store",
                     "table",
-                    "detached merge transfer", "replica", "quorum", "hold background", "partition recovery"),
+                    "detached merge transfer", "replica", "quorum", "hold background", "move partition recovery"),
             new MavenModule("kafka-ingest/formats", "values", "compression", "columnar layout avro tagged",
                     "arrow capnproto orc parquet protobuf",
                     "input output"),

@@ -40,6 +40,7 @@ import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ClusterNodes;
+import io.millrace.database.table.move.LiveMoves;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.config.NodeConfig;
@@ -117,6 +118,7 @@ final class TableParts {
         CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
         retention = new Retention(storage.context(), storage.merges(), current);
         live = new LiveTables(services(schemas));
+        new LiveMoves(live).serve();
         resources = new QueryResources(storage.memory(), new QueryThreads(CpuShare.ofMachine(meters)),
                 new TemporaryDisk(config.temporaryPath(), config.maxTemporaryBytes(), config.keepFreeBytes())
                         .shownIn(meters));

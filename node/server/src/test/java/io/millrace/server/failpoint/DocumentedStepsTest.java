@@ -46,6 +46,7 @@ final class DocumentedStepsTest {
             new Protocol("quorum", "replication/storage/src/main/java/io/millrace/storage/quorum",
                     "Steps of a quorum insert"),
             new Protocol("hold", "replication/storage/src/main/java/io/millrace/storage/hold", "Steps"),
+            new Protocol("move", "replication/storage/src/main/java/io/millrace/storage/move", "Steps"),
             new Protocol("handover", "replication/storage/src/main/java/io/millrace/storage/partition",
                     "Steps of a handover"),
             new Protocol("prepare", "replication/storage/src/main/java/io/millrace/storage/store",

@@ -1,0 +1,40 @@
+package io.millrace.storage.move;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.part.SortKey;
+import io.millrace.storage.replica.ReplicaPhase;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.values.type.Block;
+import java.util.function.Function;
+
+/**
+ * This node's replica of a table whose rows move, at one version of its schema.
+ *
+ * @param name     for messages
+ * @param recipe   reads and writes its parts; the rule is not used
+ * @param sortKeys of blocks with the columns of the recipe's layout
+ */
+public record MovedTable(String name, TableReplica replica, TableMerges merges, MergeRecipe recipe,
+        Function<Block, SortKey> sortKeys) {
+
+    int schemaVersion() {
+        return recipe.layout().schemaVersion();
+    }
+
+    /** Call it after a look at the parts, because a closed table looks empty. */
+    void requireAsBefore() {
+        ReplicaPhase phase = replica.view().phase();
+        if (phase != ReplicaPhase.FOLLOWING) {
+            throw new RetriableException("replica " + replica.replica() + " of table " + name + " is " + phase);
+        }
+        requireSchema(replica.storage().layout().schemaVersion());
+    }
+
+    void requireSchema(int version) {
+        if (version > schemaVersion()) {
+            throw new RetriableException("table " + name + " was altered during the move");
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.millrace.storage.move;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.fence.Pledge;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The mover's calls to the replicas of the target. It can do without any of them that stops, except the holder. Owned by the mover. */
+final class Receivers implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Receivers.class);
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
+    private static final long MESSAGE_BYTES = 8 << 20;
+
+    private final MoveContext context;
+    private final MoveRoute route;
+    private final MoveMessage.Open opening;
+    private final Runnable checkpoint;
+    private final PeerCall holder;
+    private final Map<String, PeerCall> others = new TreeMap<>();
+
+    /** @param checkpoint runs while an answer is awaited */
+    Receivers(MoveContext context, MoveRoute route, MoveMessage.Open opening, Runnable checkpoint) {
+        this.context = context;
+        this.route = route;
+        this.opening = opening;
+        this.checkpoint = checkpoint;
+        List<NodeInfo> live = route.receivers().get();
+        if (live.isEmpty()) {
+            throw new RetriableException("no replica of shard " + route.toShard() + " is running");
+        }
+        this.holder = call(live.getFirst());
+    }
+
+    private PeerCall call(NodeInfo node) {
+        return context.calls().open(node, ShardMoves.SERVICE, context.patience());
+    }
+
+    /** Step 1. Returns the holder's answer. */
+    MoveMessage.Agreed open() {
+        holder.send(opening.encode());
+        MoveMessage.Agreed agreed = answer(holder, MoveMessage.Agreed.class);
+        callNewOnes(opening.neededBytes());
+        return agreed;
+    }
+
+    /** Returns whether there were any. */
+    private boolean callNewOnes(long neededBytes) {
+        List<NodeInfo> added = route.receivers()
+                .get()
+                .stream()
+                .filter(node -> !node.name().equals(holder.peer()) && !others.containsKey(node.name()))
+                .toList();
+        for (NodeInfo node : added) {
+            PeerCall call = call(node);
+            others.put(node.name(), call);
+            call.send(new MoveMessage.Open(opening.table(), opening.token(), opening.schemaVersion(), neededBytes)
+                    .encode());
+            answer(call, MoveMessage.Agreed.class);
+        }
+        return !added.isEmpty();
+    }
+
+    void begin(String partition, long neededBytes) {
+        holder.send(new MoveMessage.Begin(partition, neededBytes).encode());
+    }
+
+    void send(Block rows) {
+        int step = (int) Math.max(1, rows.rowCount() / (1 + rows.sizeBytes() / MESSAGE_BYTES));
+        for (int from = 0; from < rows.rowCount(); from += step) {
+            holder.send(
+                    new MoveMessage.Rows(rows.slice(from, Math.min(rows.rowCount(), from + step)).columns()).encode());
+        }
+    }
+
+    /** Ends the copy. The other receivers fetch it while the mover goes on. */
+    PartRecord end() {
+        holder.send(new MoveMessage.End().encode());
+        PartRecord copy = answer(holder, MoveMessage.Written.class).copy();
+        tellOthers(new MoveMessage.Fetch(holder.peer(), copy));
+        return copy;
+    }
+
+    void drop(PartId copy) {
+        holder.send(new MoveMessage.Drop(copy).encode());
+        tellOthers(new MoveMessage.Drop(copy));
+    }
+
+    /** Step 4. Waits until every live replica of the target has these copies. */
+    List<Pledge> hold(List<PartRecord> copies) {
+        MoveMessage hold = new MoveMessage.Hold(holder.peer(), copies);
+        List<Pledge> pledges = new ArrayList<>();
+        do {
+            pledges.clear();
+            holder.send(hold.encode());
+            tellOthers(hold);
+            forOthers(call -> pledges.add(answer(call, MoveMessage.Pledged.class).pledge()));
+            pledges.add(answer(holder, MoveMessage.Pledged.class).pledge());
+        } while (callNewOnes(copies.stream().mapToLong(copy -> copy.fact().sizeBytes()).sum()));
+        return pledges;
+    }
+
+    /** Step 6. A receiver that does not answer finds the entries in its log. */
+    void apply() {
+        Deadline deadline = context.deadline(APPLY_TIMEOUT);
+        for (PeerCall call : Stream.concat(Stream.of(holder), others.values().stream()).toList()) {
+            try {
+                call.send(new MoveMessage.Apply().encode());
+                var _ = call.receive(deadline);
+            } catch (PeerLostException | RetriableException | UserException e) {
+                LOG.info("Node {} may not show the rows of {} yet: {}", call.peer(), opening.token(), e.getMessage());
+            }
+        }
+    }
+
+    private void tellOthers(MoveMessage message) {
+        forOthers(call -> call.send(message.encode()));
+    }
+
+    private void forOthers(Consumer<PeerCall> action) {
+        for (PeerCall call : List.copyOf(others.values())) {
+            try {
+                action.accept(call);
+            } catch (PeerLostException e) {
+                LOG.info("Node {} has left {}, and is called again if it is alive: {}", call.peer(), opening.token(),
+                        e.getMessage());
+                others.remove(call.peer());
+                call.close();
+            }
+        }
+    }
+
+    /** A large copy takes any time to write or fetch. The call ends if the receiver dies. */
+    private <T extends MoveMessage> T answer(PeerCall call, Class<T> expected) {
+        while (true) {
+            Optional<byte[]> message = call.poll(context.deadline(POLL));
+            if (message.isPresent()) {
+                return MoveMessage.decode(message.get()).as(expected);
+            }
+            checkpoint.run();
+        }
+    }
+
+    @Override
+    public void close() {
+        others.values().forEach(PeerCall::close);
+        holder.close();
+    }
+}
