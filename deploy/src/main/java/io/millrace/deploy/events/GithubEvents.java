@@ -40,14 +40,14 @@ public final class GithubEvents implements EventSource {
     private static final Type[] TYPES = Type.values();
     private static final Weighted BY_TYPE = Weighted
             .of(Arrays.stream(TYPES).mapToDouble(type -> type.perMille).toArray());
-    private static final Fragments TYPE_NAMES = Fragments
+    private static final JsonPieces TYPE_NAMES = JsonPieces
             .ofJson(Arrays.stream(TYPES).map(type -> type.eventName).toList());
     private static final Weighted BY_LABEL_COUNT = Weighted.of(28, 33, 22, 12, 5);
     private static final Weighted BY_PERSON_COUNT = Weighted.of(50, 34, 12, 4);
     private static final Weighted BY_ISSUE_ACTION = Weighted.of(46, 36, 4, 14);
-    private static final Fragments ISSUE_ACTIONS = Fragments.ofJson("opened", "closed", "reopened", "labeled");
+    private static final JsonPieces ISSUE_ACTIONS = JsonPieces.ofJson("opened", "closed", "reopened", "labeled");
     private static final Weighted BY_PULL_ACTION = Weighted.of(46, 48, 3, 3);
-    private static final Fragments PULL_ACTIONS = Fragments.ofJson("opened", "closed", "reopened", "synchronize");
+    private static final JsonPieces PULL_ACTIONS = JsonPieces.ofJson("opened", "closed", "reopened", "synchronize");
     private static final int CLOSED = 1;
 
     private static final byte[] FILE_TIME = Text.ascii("{\"file_time\":\"");

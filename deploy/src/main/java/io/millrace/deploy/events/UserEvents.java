@@ -16,7 +16,7 @@ public final class UserEvents implements EventSource {
     private static final byte[] USER_ID = Text.ascii("\",\"UserID\":");
     private static final byte[] ACTION = Text.ascii(",\"Action\":\"");
     private static final byte[] VERSION = Text.ascii("\",\"Version\":1}");
-    private static final Fragments ACTIONS = Fragments.ofJson("view", "click", "purchase");
+    private static final JsonPieces ACTIONS = JsonPieces.ofJson("view", "click", "purchase");
     private static final Weighted BY_ACTION = Weighted.of(60, 32, 8);
     private static final Weighted BY_USER = Weighted.zipf(USERS, 0.8, 2);
 

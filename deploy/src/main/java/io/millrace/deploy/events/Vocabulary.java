@@ -42,13 +42,13 @@ final class Vocabulary {
         ".yml",
         ".json", ".sql", ".sh", ".xml", ".rb", ".txt", ".reference"};
 
-    final Fragments logins;
-    final Fragments repositories;
-    final Fragments directories;
-    final Fragments files;
-    final Fragments branches;
-    final Fragments extensions = Fragments.ofJson(EXTENSIONS);
-    final Fragments labels = Fragments.ofJson("bug", "enhancement", "question", "help wanted", "good first issue",
+    final JsonPieces logins;
+    final JsonPieces repositories;
+    final JsonPieces directories;
+    final JsonPieces files;
+    final JsonPieces branches;
+    final JsonPieces extensions = JsonPieces.ofJson(EXTENSIONS);
+    final JsonPieces labels = JsonPieces.ofJson("bug", "enhancement", "question", "help wanted", "good first issue",
             "duplicate",
             "documentation", "wontfix", "invalid", "dependencies", "feature", "pr-feature", "pr-bugfix",
             "pr-improvement", "can be tested",
@@ -61,16 +61,16 @@ final class Vocabulary {
             "regression", "design", "ui", "UX", "blocked", "build", "refactoring", "tests", "translations", "t: défaut",
             "需要讨论",
             "type: \\\"chore\\\"");
-    final Fragments titleStarts = Fragments.ofJson("Fix ", "Add ", "Remove ", "Update ", "Improve ", "Support ",
+    final JsonPieces titleStarts = JsonPieces.ofJson("Fix ", "Add ", "Remove ", "Update ", "Improve ", "Support ",
             "Allow ", "Refactor ",
             "Bump ", "Cannot use ", "Wrong result of ", "Crash in ", "Document ", "Speed up ", "Revert \\\"", "[WIP] ",
             "Rename ",
             "Race condition in ", "Memory leak in ", "feat: add ", "fix: handle ", "How to configure ", "Slow ",
             "Deprecate ", "Test ");
-    final Fragments titleKinds = Fragments.ofJson("", "the ", "a missing ", "an empty ", "broken ", "unused ",
+    final JsonPieces titleKinds = JsonPieces.ofJson("", "the ", "a missing ", "an empty ", "broken ", "unused ",
             "default ", "asynchronous ",
             "nested ", "optional ", "concurrent ", "incremental ", "duplicate ", "custom ", "deprecated ", "internal ");
-    final Fragments titleThings = Fragments.ofJson("configuration", "table function", "error message", "build script",
+    final JsonPieces titleThings = JsonPieces.ofJson("configuration", "table function", "error message", "build script",
             "replica",
             "connection pool", "index", "query cache", "HTTP handler", "schema migration", "date parser", "session",
             "retry policy",
@@ -80,13 +80,13 @@ final class Vocabulary {
             "side bar",
             "materialized view", "type inference", "docker image", "access token", "file descriptor", "thread pool",
             "\\\"undefined\\\"");
-    final Fragments titleEnds = Fragments.ofJson("", " in CI", " on Windows", " after restart", " for large inputs",
+    final JsonPieces titleEnds = JsonPieces.ofJson("", " in CI", " on Windows", " after restart", " for large inputs",
             " when it is empty",
             " (part 2)", " with replication enabled", " under heavy load", " for arm64 and other platforms",
             " without a restart",
             " in nested queries", " since the last release", ", closes an old issue", " to make the tests more stable",
             " from the command line", " and clean up the code around it");
-    final Fragments titleTails = Fragments.ofJson("", "", " (see the discussion on the mailing list)", " 🚀",
+    final JsonPieces titleTails = JsonPieces.ofJson("", "", " (see the discussion on the mailing list)", " 🚀",
             " so that it works with the next version as well",
             ": \\\"Permission denied\\\"", ", as it was before the last change", "", " [backport]",
             " when two of them run at the same time");
@@ -108,15 +108,15 @@ final class Vocabulary {
     private Vocabulary() {
         Names draws = new Names();
         List<String> people = draws.unique(LOGINS, draws::login);
-        logins = Fragments.ofJson(people);
+        logins = JsonPieces.ofJson(people);
         List<String> owners = people.subList(0, 12_000);
-        repositories = Fragments.ofJson(
+        repositories = JsonPieces.ofJson(
                 draws.unique(REPOSITORIES, () -> owners.get(draws.below(owners.size())) + "\\/" + draws.project()));
-        directories = Fragments.ofJson(draws.unique(DIRECTORIES, draws::directory));
-        files = Fragments.ofJson(draws.unique(FILES, draws::file));
+        directories = JsonPieces.ofJson(draws.unique(DIRECTORIES, draws::directory));
+        files = JsonPieces.ofJson(draws.unique(FILES, draws::file));
         List<String> named = new ArrayList<>(List.of("master", "main", "develop", "gh-pages", "dev"));
         named.addAll(draws.unique(BRANCHES - named.size(), draws::branch));
-        branches = Fragments.ofJson(named);
+        branches = JsonPieces.ofJson(named);
     }
 
     /** Draws names one after the other. Owned by the thread that builds the vocabulary. */

@@ -5,6 +5,7 @@ import io.millrace.sql.analysis.from.FromAnalyzer;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.analysis.scope.SpreadSelect;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
@@ -230,6 +231,7 @@ final class SelectAnalyzer {
         if (select.distinct()) {
             node = new LimitByNode(node, outputs, 1, 0);
         }
+        node = unmerged(node, false);
         if (!sortKeys.isEmpty()) {
             node = new SortNode(node, sortKeys, limitSlots.isEmpty() && !select.withTies() ? reach : Long.MAX_VALUE);
         }
@@ -252,7 +254,12 @@ final class SelectAnalyzer {
         } else if (select.limit() != null || select.offset() != null) {
             node = new LimitNode(node, limit, offset);
         }
-        return new PlannedQuery(node, outputs, names);
+        return new PlannedQuery(unmerged(node, true), outputs, names);
+    }
+
+    private PlanNode unmerged(PlanNode node, boolean isWhole) {
+        SpreadSelect spread = scope.spread();
+        return spread == null ? node : spread.unmerged(node, isWhole);
     }
 
     /** rand() and the like have one value in a row, whether WHERE or SELECT asks for it. */
@@ -297,6 +304,11 @@ final class SelectAnalyzer {
         Bound key = grouping.resultOf(b);
         if (key != null) {
             return key;
+        }
+        SpreadSelect spread = scope.spread();
+        Bound onAsker = spread == null ? null : spread.afterMerge(b);
+        if (onAsker != null) {
+            return overGroups.apply(onAsker);
         }
         if (b instanceof Bound.Slot s) {
             Bound window = windows.resultOf(s);

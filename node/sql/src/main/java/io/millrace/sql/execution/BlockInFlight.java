@@ -36,6 +36,11 @@ final class BlockInFlight implements TableSource {
     }
 
     @Override
+    public boolean isInFlight() {
+        return true;
+    }
+
+    @Override
     public BlockStream scan(ScanRequest request, QueryContext context) {
         List<Field> fields = new ArrayList<>();
         List<Column> columns = new ArrayList<>();

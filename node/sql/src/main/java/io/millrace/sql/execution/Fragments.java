@@ -1,27 +1,37 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.parser.SqlParser;
-import io.millrace.sql.syntax.SqlText;
-import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.analysis.QueryPlanner;
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Layout;
+import io.millrace.sql.fragment.FragmentReader;
+import io.millrace.sql.fragment.ShardBatch;
+import io.millrace.sql.operator.Operator;
+import io.millrace.sql.operator.Run;
+import io.millrace.sql.plan.ExchangeNode;
+import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
-import io.millrace.sql.table.Spread;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
-import io.millrace.values.column.ByteText;
+import io.millrace.sql.table.TableSpread;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Both ends of reading a table that has a {@link Spread}. Stateless. */
+/** Both ends of reading a table that has a {@link TableSpread}. Stateless. */
 public final class Fragments {
     /** What a shard answers. Used by one thread; must be closed. */
     public interface Batches extends AutoCloseable {
@@ -42,37 +52,56 @@ public final class Fragments {
      * @throws io.millrace.values.error.UserException what the shard cannot read; also while batches are pulled
      */
     public static Batches run(byte[] fragment, int shardNumber, QueryContext context, TableResolver resolver) {
-        String text = "WITH toUInt32(" + shardNumber + ") AS _number " + ByteText.decode(fragment, 0, fragment.length);
-        SelectResult rows = SelectExecutor
-                .execute(((Statement.SelectStatement) SqlParser.parse(text).statement()).query(), context, resolver);
-        return new Batches() {
-            @Override
-            public @Nullable List<Column> next() {
-                Block block = rows.next();
-                return block == null ? null : block.columns();
+        return context.allowance().during(() -> {
+            Analyzer analyzer = QueryPlanner.analyzer(context, resolver);
+            FragmentReader.Fragment read = FragmentReader.read(fragment, context,
+                    new ShardBinding(analyzer, shardNumber));
+            if (read.countsRowsBeforeLimit()) {
+                context.showRowsBeforeLimit();
             }
+            Run run = new Run(context);
+            return new Running(Operator.open(analyzer.optimize(read.plan()).plan(), run), run);
+        });
+    }
 
-            @Override
-            public void close() {
-                rows.close();
-            }
-        };
+    private static final class Running implements Batches {
+        private final Operator operator;
+        private final Run run;
+        private final Deque<List<Column>> unsent = new ArrayDeque<>();
+
+        Running(Operator operator, Run run) {
+            this.operator = operator;
+            this.run = run;
+        }
+
+        @Override
+        public @Nullable List<Column> next() {
+            return run.context().allowance().during(() -> {
+                Batch batch = unsent.isEmpty() ? operator.next() : null;
+                if (batch != null) {
+                    unsent.addAll(new ShardBatch(batch, Math.max(0, run.rowsBeforeLimit())).toMessages());
+                }
+                return unsent.pollFirst();
+            });
+        }
+
+        @Override
+        public void close() {
+            operator.close();
+        }
     }
 
     /** The rows of all shards, for {@link TableSource#scan}. */
     public static BlockStream scan(TableSource table, ScanRequest request, QueryContext context) {
-        Spread spread = table.spread().orElseThrow();
         Schema schema = new Schema(request.columns().stream().map(name -> field(table.definition(), name)).toList());
-        String text = schema.fields()
-                .stream()
-                .map(field -> "CAST(" + (field.name().equals(Spread.SHARD_NUMBER) ? "_number"
-                        : SqlText.quotedIdentifier(field.name())) + ", " + SqlText.string(field.type().text()) + ")")
-                .collect(Collectors.joining(", ", "SELECT ",
-                        " FROM " + spread.source() + (request.isFinal() ? " FINAL" : "")));
-        Spread.Answers answers = spread.open(ByteText.encode(text), Optional.of(request), context);
+        Layout layout = new Layout(IntStream.range(0, schema.size())
+                .mapToObj(i -> new Bound.Slot(i, schema.field(i).type(), schema.field(i).name()))
+                .toList());
+        // The filter is over the slots of another plan.
+        ScanRequest plain = new ScanRequest(request.columns(), request.predicate(), request.limitHint(),
+                request.isFinal(), Optional.empty());
+        Operator rows = Operator.open(new ExchangeNode(table, new ScanNode(table, plain, layout)), new Run(context));
         return new BlockStream() {
-            private int endedCount;
-
             @Override
             public Schema schema() {
                 return schema;
@@ -80,18 +109,14 @@ public final class Fragments {
 
             @Override
             public @Nullable Block next() {
-                for (; endedCount < answers.count(); endedCount++) {
-                    List<Column> columns = answers.next(answers.awaitAny());
-                    if (columns != null) {
-                        return new Block(schema, columns, columns.getFirst().rowCount());
-                    }
-                }
-                return null;
+                Batch batch = rows.next();
+                return batch == null ? null
+                        : new Block(schema, batch.columns().stream().map(Columns::full).toList(), batch.rowCount());
             }
 
             @Override
             public void close() {
-                answers.close();
+                rows.close();
             }
         };
     }

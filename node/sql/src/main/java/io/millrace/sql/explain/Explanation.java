@@ -3,6 +3,7 @@ package io.millrace.sql.explain;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.sql.analysis.QueryPlanner;
 import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.plan.SettingsNode;
@@ -136,7 +137,9 @@ public final class Explanation {
             QueryContext inner = place.node() instanceof SettingsNode clause
                     ? place.context().withSettings(clause.settings())
                     : place.context();
-            place.node().inputs().reversed().forEach(input -> open.push(new Place(input, place.depth() + 1, inner)));
+            (place.node() instanceof ExchangeNode shards ? List.of(shards.fragment()) : place.node().inputs())
+                    .reversed()
+                    .forEach(input -> open.push(new Place(input, place.depth() + 1, inner)));
         }
         return places;
     }

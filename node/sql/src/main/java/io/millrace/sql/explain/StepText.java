@@ -5,6 +5,7 @@ import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.AsofCondition;
+import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FillNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.GroupingNode;
@@ -48,6 +49,10 @@ record StepText(String name, String description, String memory, List<String> act
     static StepText of(PlanNode plan, BoundText text, QueryContext context) {
         return switch (plan) {
             case ScanNode node -> scan(node);
+            case ExchangeNode node ->
+                new StepText("ReadFromRemote", node.spread().shardCount() + " shards run the steps below",
+                        "holds a few batches of each shard", "Source: " + node.spread().source(),
+                        "Merged by: " + order(node.order(), text));
             case ValuesNode _ -> new StepText("ReadFromPreparedSource", "", STREAMS);
             case OuterRowsNode _ -> new StepText("ReadFromOuterQuery", "", STREAMS);
             case FilterNode node -> new StepText("Filter", "", STREAMS, "Condition: " + text.of(node.condition()));

@@ -2,9 +2,11 @@ package io.millrace.sql.expression;
 
 import io.millrace.sql.function.ByTypeKernel;
 import io.millrace.sql.function.FunctionDefinition;
+import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.HigherOrderFunction;
 import io.millrace.sql.function.Kernel;
 import io.millrace.sql.function.Trait;
+import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
@@ -12,11 +14,13 @@ import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
+import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.number.NumberRules;
+import java.time.ZoneId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -97,11 +101,19 @@ public sealed interface Bound {
         private final DataType type;
         private final DataType declaredType;
         private final Kernel kernel;
+        private final @Nullable CallOrigin origin;
         private final boolean mayThrow;
         private final boolean isVolatile;
         private final int hash;
 
+        /** One that only this node can compute. */
         public Call(FunctionDefinition function, List<Bound> arguments, DataType declaredType, Kernel kernel) {
+            this(function, arguments, declaredType, kernel, null);
+        }
+
+        public Call(FunctionDefinition function, List<Bound> arguments, DataType declaredType, Kernel kernel,
+                @Nullable CallOrigin origin) {
+            this.origin = origin;
             this.function = function;
             this.arguments = List.copyOf(arguments);
             this.type = declaredType.valueType();
@@ -112,6 +124,19 @@ public sealed interface Bound {
             this.isVolatile = function.has(Trait.VOLATILE) && !function.name().equals("materialize")
                     || this.arguments.stream().anyMatch(Bound::isVolatile);
             this.hash = Objects.hash(function.name(), this.arguments);
+        }
+
+        /** Casts a value of the type {@code from}. */
+        public static Call converting(FunctionRegistry functions, DataType from, Bound value, DataType type,
+                ZoneId zone) {
+            Conversion conversion = Casts.of(from, type, zone);
+            return new Call(Objects.requireNonNull(functions.find("_CAST")), List.of(value), type,
+                    (columns, _) -> conversion.apply(columns[0]), new CallOrigin.Converted(from));
+        }
+
+        /** Null if no other node can make the kernel. */
+        public @Nullable CallOrigin origin() {
+            return origin;
         }
 
         public FunctionDefinition function() {

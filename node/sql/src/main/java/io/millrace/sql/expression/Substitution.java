@@ -34,7 +34,7 @@ public final class Substitution {
             case Bound.Constant c -> c;
             case Bound.Parameter p -> p;
             case Bound.Call c -> c.arguments().isEmpty() ? c
-                    : new Bound.Call(c.function(), all(c.arguments()), c.type(), c.kernel());
+                    : new Bound.Call(c.function(), all(c.arguments()), c.type(), c.kernel(), c.origin());
             case Bound.HigherOrder h -> new Bound.HigherOrder(h.name(), h.function(), h.parameters(), apply(h.body()),
                     all(h.arrays()), h.type());
             case Bound.Membership m -> new Bound.Membership(all(m.values()), m.set(), m.negated(), m.type());

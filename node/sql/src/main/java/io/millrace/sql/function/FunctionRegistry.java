@@ -65,6 +65,16 @@ public final class FunctionRegistry {
         return higherOrder.get(name);
     }
 
+    /** A name under which {@link #findHigherOrder} finds it. */
+    public String nameOf(HigherOrderFunction function) {
+        return higherOrder.entrySet()
+                .stream()
+                .filter(each -> each.getValue().equals(function))
+                .findFirst()
+                .orElseThrow()
+                .getKey();
+    }
+
     /** The last part of the package name of the family that has the function, such as {@code array}. Not for aliases. */
     public String topicOf(String name) {
         return Objects.requireNonNull(topics.get(name), name);

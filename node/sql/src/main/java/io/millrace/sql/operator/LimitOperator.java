@@ -1,6 +1,7 @@
 package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.LimitNode;
 import io.millrace.sql.plan.SortNode;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,8 @@ final class LimitOperator implements Operator {
             }
             long start = seen;
             seen += batch.rowCount();
-            if (!(node.input() instanceof SortNode)) {
+            if (!(node.input() instanceof SortNode
+                    || (node.input() instanceof ExchangeNode shards && shards.isSorted()))) {
                 run.countBeforeLimit(seen);
             }
             int from = (int) Math.clamp(node.offset() - start, 0L, batch.rowCount());

@@ -3,6 +3,7 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FillNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.GroupingNode;
@@ -39,6 +40,9 @@ public interface Operator extends AutoCloseable {
             case LimitByNode node -> DistinctOperator.open(node, run).orElseGet(() -> new LimitByOperator(node, run));
             case LimitNode node -> new LimitOperator(node, run);
             case ProjectNode node -> GranuleOperator.open(node, run).orElseGet(() -> new ProjectOperator(node, run));
+            case ExchangeNode node -> new ExchangeOperator(node, run);
+            case ScanNode node when node.table().spread().isPresent() ->
+                open(new ExchangeNode(node.table(), node), run);
             case ScanNode node -> GranuleOperator.open(node, run).orElseGet(() -> new ScanOperator(node, run));
             case SortNode node -> SortOperator.open(node, run);
             case UnionNode node -> new UnionOperator(node, run);

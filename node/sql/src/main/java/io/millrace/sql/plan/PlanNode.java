@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 
 /** A step of a query. Immutable; may be run any number of times. */
 public sealed interface PlanNode
-        permits UnaryNode, JoinNode, OuterRowsNode, PasteNode, RecursionNode, ScanNode, SetFilterNode, UnionNode,
+        permits UnaryNode, ExchangeNode, JoinNode, OuterRowsNode, PasteNode, RecursionNode, ScanNode, SetFilterNode,
+        UnionNode,
         ValuesNode {
     /** What the operator's batches have. */
     Layout layout();
@@ -59,7 +60,7 @@ public sealed interface PlanNode
             case TiesNode n -> new TiesNode(first, n.keys(), n.limit(), n.offset());
             case UnionNode n -> new UnionNode(others, n.layout());
             case WindowNode n -> new WindowNode(first, n.partitionBy(), n.orderBy(), n.calls(), layoutOver(others));
-            case OuterRowsNode _,ScanNode _,ValuesNode _ -> this;
+            case ExchangeNode _,OuterRowsNode _,ScanNode _,ValuesNode _ -> this;
         };
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.sql.rule;
 
+import io.millrace.sql.aggregate.AggregateFunction;
+import io.millrace.sql.aggregate.AggregateOrigin;
 import io.millrace.sql.aggregate.combinator.OwnStates;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Fingerprints;
@@ -87,7 +89,12 @@ final class ProjectionMatch {
             values.add(same == null ? overColumns.apply(whole) : same);
         }
         for (AggregateCall call : groups.calls()) {
-            Bound.Slot states = slotOf(fingerprints.ofStates(call.slot().name(), call.function(),
+            // A shard may be asked for the states of a function in place of its results.
+            AggregateFunction function = call.function().origin() instanceof AggregateOrigin.StatesOf(var whole) ? whole
+                    : call.function();
+            String name = function.origin() instanceof AggregateOrigin.Called called ? called.name()
+                    : call.slot().name();
+            Bound.Slot states = slotOf(fingerprints.ofStates(name, function,
                     call.arguments().stream().map(overScan).toList()));
             if (states == null) {
                 return Optional.empty();

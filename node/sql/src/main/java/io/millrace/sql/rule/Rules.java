@@ -8,7 +8,7 @@ import io.millrace.sql.settings.SettingValues;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The pass: each rule in turn walks the plan once. Stateless. */
+/** The pass: each rule in turn walks the plan once. Then steps move to the shards of spread tables. Stateless. */
 public final class Rules {
     /** In the order in which they run. */
     public static final List<Rule> ALL = List.of(
@@ -53,7 +53,7 @@ public final class Rules {
             }
         }
         UseProjections.requireForced(current, rewrite.context());
-        return new Outcome(current, fired);
+        return new Outcome(new ShardCut().apply(current, rewrite), fired);
     }
 
     private static PlanNode walk(Rule rule, PlanNode node, Rewrite rewrite) {

@@ -219,6 +219,13 @@ public final class QuerySettings {
 
     // Reading from shards
 
+    public static final SettingKey<Long> DISTRIBUTED_GROUP_BY_NO_MERGE = unsigned("distributed_group_by_no_merge", 0,
+            "Give the answer of each shard, one after the other. With 2, ORDER BY and LIMIT apply to all of them.");
+    public static final SettingKey<String> DISTRIBUTED_PRODUCT_MODE = word("distributed_product_mode", "deny",
+            "DistributedProductMode",
+            "With local, a Distributed table after JOIN or IN means each shard's own rows; otherwise all rows.");
+    public static final SettingKey<Long> DISTRIBUTED_PUSH_DOWN_LIMIT = unsigned("distributed_push_down_limit", 1,
+            "Each shard sends no more rows than LIMIT needs.");
     public static final SettingKey<Boolean> FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES = bool(
             "fallback_to_stale_replicas_for_distributed_queries", true,
             "If no replica of a shard has all rows, answer with a notice instead of failing.");
@@ -243,6 +250,8 @@ public final class QuerySettings {
             "Ask only the shards that have the values to which WHERE binds the sharding key.");
     public static final SettingKey<Long> OPTIMIZE_SKIP_UNUSED_SHARDS_LIMIT = unsigned(
             "optimize_skip_unused_shards_limit", 1000, "With more values of the sharding key, all shards are asked.");
+    public static final SettingKey<Boolean> PREFER_GLOBAL_IN_AND_JOIN = bool("prefer_global_in_and_join", false,
+            "Every JOIN and IN after a Distributed table is GLOBAL.");
     public static final SettingKey<Boolean> PREFER_LOCALHOST_REPLICA = bool("prefer_localhost_replica", true,
             "Read the node's own shard on the node itself.");
     public static final SettingKey<Boolean> SKIP_UNAVAILABLE_SHARDS = bool("skip_unavailable_shards", false,

@@ -43,6 +43,11 @@ public final class QueryContext implements FunctionContext {
         return new QueryContext(made, made.profileLimits.held(settings.with(changed)), this, now, hasGuards);
     }
 
+    /** For binding a function as another node did, whose statement had these settings. */
+    public FunctionContext forBinding(SettingValues theirs) {
+        return new QueryContext(made, theirs, this, now, hasGuards);
+    }
+
     /** For opening a scan only to see how it would be read. */
     public QueryContext withoutGuards() {
         return new QueryContext(made, settings, this, now, false);

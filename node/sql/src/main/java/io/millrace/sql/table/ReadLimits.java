@@ -20,11 +20,20 @@ public final class ReadLimits {
     private final long maxEstimatedNs;
 
     public ReadLimits(QueryContext context) {
+        this(context, context);
+    }
+
+    /** For the sum of what shards read. Each of them checks the limits of a leaf itself. */
+    public static ReadLimits ofAllShards(QueryContext context) {
+        return new ReadLimits(context, context.withoutGuards());
+    }
+
+    private ReadLimits(QueryContext context, QueryContext leaf) {
         SettingValues guards = context.guards();
         this.context = context;
         this.size = SizeLimit.of(SizeLimit.Kind.READ, context);
-        this.leafSize = SizeLimit.of(SizeLimit.Kind.READ_LEAF, context);
-        this.leafNs = guards.get(QuerySettings.MAX_EXECUTION_TIME_LEAF).toNanos();
+        this.leafSize = SizeLimit.of(SizeLimit.Kind.READ_LEAF, leaf);
+        this.leafNs = leaf.guards().get(QuerySettings.MAX_EXECUTION_TIME_LEAF).toNanos();
         this.breaksAtLeafTime = guards.get(QuerySettings.TIMEOUT_OVERFLOW_MODE_LEAF).equals("break");
         this.unjudgedNs = guards.get(QuerySettings.TIMEOUT_BEFORE_CHECKING_EXECUTION_SPEED).toNanos();
         this.minRowsPerSecond = guards.get(QuerySettings.MIN_EXECUTION_SPEED);

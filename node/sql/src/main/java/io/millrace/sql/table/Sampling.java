@@ -13,6 +13,7 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What SAMPLE keeps: a range of the values of the table's sampling key.
@@ -53,6 +54,13 @@ public record Sampling(Expression condition, double factor) {
                     .toBigInteger()
                     .min(count);
         }
+    }
+
+    /** Whether the sample depends on how many rows the table has. */
+    public static boolean countsRows(FromItem.Sample sample) {
+        return Stream.of(sample.ratio(), Objects.requireNonNullElse(sample.offset(), "0"))
+                .map(Ratio::of)
+                .anyMatch(ratio -> ratio.dividend().compareTo(ratio.divisor()) > 0);
     }
 
     /** Empty if the sample is the whole table. */

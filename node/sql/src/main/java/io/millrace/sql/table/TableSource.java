@@ -81,11 +81,16 @@ public interface TableSource {
         return Optional.empty();
     }
 
+    /** Whether it stands for a block that is being inserted, and not for what a shard keeps. */
+    default boolean isInFlight() {
+        return false;
+    }
+
     /**
      * For a table whose rows are on several nodes. Plans then read it by fragments. It has no {@link #viewQuery} and no
      * {@link #mergedTables}, and its {@link #scan} is {@code Fragments.scan}. One object must always give the same answer.
      */
-    default Optional<Spread> spread() {
+    default Optional<TableSpread> spread() {
         return Optional.empty();
     }
 }

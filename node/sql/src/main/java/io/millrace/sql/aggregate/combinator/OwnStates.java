@@ -2,6 +2,7 @@ package io.millrace.sql.aggregate.combinator;
 
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.AggregateFunction;
+import io.millrace.sql.aggregate.AggregateOrigin;
 import io.millrace.sql.aggregate.Division;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.string.StringType;
@@ -20,8 +21,8 @@ public final class OwnStates {
     /** Takes the function's arguments, and gives states. */
     public static AggregateFunction making(AggregateFunction function) {
         return new AggregateFunction(TYPE, function.layout(),
-                () -> new SameStates(function.newAccumulator(), Accumulator::add, Accumulator::states),
-                Division.STATES);
+                () -> new SameStates(function.newAccumulator(), Accumulator::add, Accumulator::states), Division.STATES,
+                new AggregateOrigin.StatesOf(function));
     }
 
     /** Takes states, and gives the function's result. */

@@ -2,6 +2,7 @@ package io.millrace.sql.aggregate.registry;
 
 import io.millrace.sql.aggregate.AggregateDefinition;
 import io.millrace.sql.aggregate.AggregateFunction;
+import io.millrace.sql.aggregate.AggregateOrigin;
 import io.millrace.sql.aggregate.AggregateUse;
 import io.millrace.sql.aggregate.basic.BasicAggregates;
 import io.millrace.sql.aggregate.basic.StatisticAggregates;
@@ -119,8 +120,10 @@ public final class AggregateRegistry {
      */
     public AggregateFunction bind(String name, List<Argument> parameters, List<DataType> types) {
         AggregateRegistry registry = PlainCalls.isPlain(name) ? PLAIN : this;
-        return registry.bind(new AggregateName(name, parameters.stream().map(AggregateRegistry::literal).toList()),
-                types);
+        AggregateFunction bound = registry
+                .bind(new AggregateName(name, parameters.stream().map(AggregateRegistry::literal).toList()), types);
+        return new AggregateFunction(bound.declaredType(), bound.layout(), bound.accumulator(), bound.division(),
+                new AggregateOrigin.Called(name, parameters, types));
     }
 
     /** Binds the function of a state type. Unlike a plain call, it may estimate. */

@@ -5,6 +5,7 @@ import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.CallOrigin;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionBinder;
@@ -15,6 +16,7 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.function.tuple.Subcolumn;
 import io.millrace.sql.rule.ExpressionFactory;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.Literal;
@@ -85,6 +87,11 @@ public final class CallBinder implements ExpressionFactory {
                     "Function untuple is allowed only in the list of SELECT and among arguments. In scope "
                             + scope.line());
             case "joinGet", "joinGetOrNull" -> {
+                if (scope.spread() != null && !analyzer.setting(QuerySettings.PREFER_GLOBAL_IN_AND_JOIN)) {
+                    throw new UserException(ErrorCode.NOT_IMPLEMENTED, call.name()
+                            + " with each shard's own table is not supported. Write "
+                            + "LEFT ANY JOIN, or set prefer_global_in_and_join = 1 to use the table of this node's shard");
+                }
                 return new Lookups(binder).joinGet(call);
             }
             case "formatRow", "formatRowNoNewline" -> {
@@ -129,7 +136,8 @@ public final class CallBinder implements ExpressionFactory {
         if (definition == null) {
             throw unknownFunction(call.name());
         }
-        return call(definition, bindArguments(definition.name(), call.arguments()));
+        List<Bound> arguments = bindArguments(definition.name(), call.arguments());
+        return NodeValues.of(definition.name(), arguments, call(definition, arguments), scope);
     }
 
     private List<Bound> bindArguments(String function, List<Expression> arguments) {
@@ -248,9 +256,10 @@ public final class CallBinder implements ExpressionFactory {
                         a instanceof Bound.Constant c ? c.value()
                                 : null))
                 .toList();
+        QueryContext context = contextOf(definition);
         Resolved resolved;
         try {
-            resolved = FunctionBinder.bind(definition, described, contextOf(definition));
+            resolved = FunctionBinder.bind(definition, described, context);
         } catch (UserException e) {
             throw inScope(e);
         }
@@ -266,7 +275,9 @@ public final class CallBinder implements ExpressionFactory {
                 }
             }
         }
-        return new Bound.Call(definition, arguments, resolved.type(), resolved.kernel());
+        boolean isBuiltIn = definition.equals(BuiltInFunctions.registry().find(definition.name()));
+        return new Bound.Call(definition, arguments, resolved.type(), resolved.kernel(),
+                isBuiltIn ? new CallOrigin.BuiltIn(described, context.settings()) : null);
     }
 
     /** The members of a value that is a tuple. */
@@ -364,8 +375,7 @@ public final class CallBinder implements ExpressionFactory {
                 .bind(name, constants, arguments.stream().map(Bound::type).toList());
         boolean keepsName = CHOOSING.contains(name) && function.type().equals(arguments.getFirst().type());
         return keepsName
-                ? new AggregateFunction(arguments.getFirst().declaredType(), function.layout(), function.accumulator(),
-                        function.division())
+                ? function.declaredAs(arguments.getFirst().declaredType())
                 : function;
     }
 

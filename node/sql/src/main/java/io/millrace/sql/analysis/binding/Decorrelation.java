@@ -8,6 +8,7 @@ import io.millrace.sql.expression.Substitution;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FillNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.GroupingNode;
@@ -182,7 +183,8 @@ final class Decorrelation {
             case TiesNode _ -> throw refusal.apply("with WITH TIES");
             case PasteNode _ -> throw refusal.apply("that reads the outer query in a PASTE JOIN");
             case RecursionNode _ -> throw refusal.apply("that reads the outer query in WITH RECURSIVE");
-            case ScanNode _,ValuesNode _,OuterRowsNode _ -> throw new IllegalStateException("no expressions: " + plan);
+            case ExchangeNode _,ScanNode _,ValuesNode _,OuterRowsNode _ ->
+                throw new IllegalStateException("no expressions: " + plan);
         };
     }
 

@@ -3,8 +3,10 @@ package io.millrace.sql.analysis.binding;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.analysis.scope.SpreadSelect;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.ValueSet;
+import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.FromItem;
@@ -39,7 +41,10 @@ import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** IN: with a list, an array, a subquery or a table on the right; with a tuple on the left for several columns. */
@@ -71,10 +76,14 @@ final class Memberships {
         values.forEach(value -> requireOneType(value.type()));
         Query query = subquery(right);
         if (query != null) {
-            Bound indexed = right instanceof Expression.Identifier table
+            boolean isGlobal = call.name().startsWith("global");
+            Bound indexed = right instanceof Expression.Identifier table && (isGlobal || scope.spread() == null)
                     ? new Lookups(binder).membership(values, table, negated)
                     : null;
-            return indexed != null ? indexed : membership(values, subquerySet(values, query), negated);
+            if (indexed != null && !isGlobal) {
+                analyzer.noteOwnValue();
+            }
+            return indexed != null ? indexed : inSubquery(values, query, negated, isGlobal);
         }
         if (values.size() == 1 && NothingType.isNothing(values.getFirst().type())) {
             return new Bound.Constant(NothingType.NULL, Columns.defaults(NothingType.NULL, 1).single());
@@ -201,12 +210,34 @@ final class Memberships {
         return new Bound.Membership(values, set, negated, type);
     }
 
-    private ValueSet subquerySet(List<Bound> values, Query query) {
+    private Bound inSubquery(List<Bound> values, Query query, boolean negated, boolean isGlobal) {
+        int ownValuesBefore = analyzer.ownValueCount();
         ExpressionSubquery subquery = new ExpressionSubquery(binder, query);
         if (subquery.isCorrelated()) {
             throw subquery.refusal("after IN; use EXISTS");
         }
         PlannedQuery planned = subquery.planned();
+        Supplier<Bound> here = () -> membership(values, subquerySet(values, planned, null), negated);
+        SpreadSelect.Paired paired = scope.pairing("IN", isGlobal, ownValuesBefore).of(planned.node()).orElse(null);
+        if (paired == null) {
+            if (!isGlobal && planned.node()
+                    .steps()
+                    .anyMatch(step -> step instanceof ScanNode scan
+                            && analyzer.isStored(scan.table()) && scan.table().spread().isEmpty())) {
+                analyzer.noteOwnValue();
+            }
+            return here.get();
+        }
+        boolean nullable = values.size() == 1 && values.getFirst().type().isNullable();
+        Bound onShards = new Bound.Membership(Stream.concat(values.stream(), Stream.of(paired.ownShard())).toList(),
+                subquerySet(values, planned, paired), negated,
+                nullable ? new NullableType(NumberType.UINT8) : NumberType.UINT8);
+        return Objects.requireNonNull(scope.spread())
+                .orAfterMerge(onShards, () -> analyzer.cast(here.get(), onShards.type()));
+    }
+
+    /** @param paired if not null, the members are those of each shard, with its number as their last value */
+    private ValueSet subquerySet(List<Bound> values, PlannedQuery planned, SpreadSelect.@Nullable Paired paired) {
         List<DataType> given = planned.outputs().stream().map(Bound.Slot::type).toList();
         boolean tuples = values.size() > 1 && given.size() == 1 && given.getFirst() instanceof TupleType;
         if (given.getFirst() instanceof TupleType t && tuples) {
@@ -217,12 +248,15 @@ final class Memberships {
                     "Number of columns in section IN doesn't match. "
                             + values.size() + " at left, " + given.size() + " at right.");
         }
-        Column[] columns = analyzer.run(planned, Long.MAX_VALUE);
-        if (tuples) {
-            columns = ((TupleColumn) Columns.full(columns[0])).elements().toArray(Column[]::new);
-        }
+        Column[] read = analyzer.run(paired == null ? planned
+                : new PlannedQuery(paired.rows(),
+                        Stream.concat(planned.outputs().stream(), Stream.of(paired.theirShard())).toList(), List.of()),
+                Long.MAX_VALUE);
+        Column[] columns = !tuples ? read
+                : Stream.concat(((TupleColumn) Columns.full(read[0])).elements().stream(),
+                        Stream.of(read).skip(1)).toArray(Column[]::new);
         List<DataType> types = new ArrayList<>();
-        for (int i = 0; i < columns.length; i++) {
+        for (int i = 0; i < values.size(); i++) {
             DataType from = given.get(i);
             requireOneType(from);
             DataType to = Supertype.of(TypeTraits.withoutLowCardinality(values.get(i).type()),
@@ -230,6 +264,9 @@ final class Memberships {
                             from));
             columns[i] = Columns.full(Casts.of(from, to, analyzer.context().serverZone()).apply(columns[i]));
             types.add(to);
+        }
+        if (paired != null) {
+            types.add(paired.theirShard().type());
         }
         return new ValueSet(types, columns, columns[0].rowCount());
     }

@@ -294,6 +294,12 @@ public final class FromAnalyzer {
         if (isFinal) {
             finalScans.add(scan);
         }
+        if (kind.equals("table")) {
+            analyzer.noteNamed(source);
+        }
+        if (source.spread().isPresent() && merges.isEmpty() && !scope.isBesideTable()) {
+            scope.useSpread(scan.asSpread());
+        }
         ScopeTable table = new ScopeTable(kind, qualifiers, source.definition().fullName(), scan.columns());
         return FromClause.of(table, scan::build, scan::owns, isFinal || sample != null ? null : source);
     }

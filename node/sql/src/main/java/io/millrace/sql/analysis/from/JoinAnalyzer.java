@@ -8,6 +8,7 @@ import io.millrace.sql.analysis.scope.NamedColumn;
 import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.analysis.scope.ScopeTable;
 import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.analysis.scope.SpreadSelect;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
@@ -47,14 +48,21 @@ final class JoinAnalyzer {
 
     FromClause analyze(FromItem.Join join) {
         FromClause left = sources.analyze(join.left());
+        int ownValuesBefore = analyzer.ownValueCount();
         FromClause right = scope.beside(left, () -> sources.analyze(join.right()));
         Lookups.checkJoin(join, right.only());
+        SpreadSelect.Pairing shards = scope.pairing("JOIN", join.global(), ownValuesBefore);
         if (join.kind() == FromItem.JoinKind.PASTE) {
-            return paste(left, right);
+            return paste(left, right, shards);
         }
         Expression on = join.on();
-        return on == null ? byNames(join, left, right)
-                : byCondition(join, on, shown(join, left, true), shown(join, right, false));
+        FromClause joined = on == null ? byNames(join, left, right, shards)
+                : byCondition(join, on, shown(join, left, true), shown(join, right, false), shards);
+        SpreadSelect spread = scope.spread();
+        if (spread != null && (kind(join).isSwapped() || kind(join) == JoinNode.Kind.FULL)) {
+            spread.noteRowsWithoutShard();
+        }
+        return joined;
     }
 
     /** A side as the query sees it: Nullable, if the join can lack its row and {@code join_use_nulls} is on. */
@@ -70,17 +78,21 @@ final class JoinAnalyzer {
         return join.strictness() == FromItem.JoinStrictness.ASOF;
     }
 
-    private static FromClause paste(FromClause left, FromClause right) {
+    private static FromClause paste(FromClause left, FromClause right, SpreadSelect.Pairing shards) {
         return both(left, right, Map.of()).builtBy((_, limit) -> {
             PlanNode leftNode = left.build().apply(null, limit);
             PlanNode rightNode = right.build().apply(null, limit);
+            if (shards.of(rightNode).isPresent()) {
+                throw ExpressionBinder.notSupported("PASTE JOIN of a Distributed table with each shard's own table");
+            }
             return new PasteNode(leftNode, rightNode, new Layout(
                     Stream.of(leftNode, rightNode).flatMap(node -> node.layout().slots().stream()).toList()));
         });
     }
 
     /** USING, NATURAL and CROSS. */
-    private FromClause byNames(FromItem.Join join, FromClause plainLeft, FromClause plainRight) {
+    private FromClause byNames(FromItem.Join join, FromClause plainLeft, FromClause plainRight,
+            SpreadSelect.Pairing shards) {
         FromClause left = shown(join, plainLeft, true);
         FromClause right = shown(join, plainRight, false);
         boolean isFull = join.kind() == FromItem.JoinKind.FULL;
@@ -103,14 +115,16 @@ final class JoinAnalyzer {
                 using.put(name, keySlots.getLast());
             }
         }
-        return both(left, right, using).builtBy(new JoinPlan(binder, kind(join), left, right, keys, keySlots)::build);
+        return both(left, right, using)
+                .builtBy(new JoinPlan(binder, kind(join), left, right, keys, keySlots, shards)::build);
     }
 
     private static List<String> starNames(FromClause side) {
         return side.star().stream().map(each -> each.column().name()).distinct().toList();
     }
 
-    private FromClause byCondition(FromItem.Join join, Expression on, FromClause left, FromClause right) {
+    private FromClause byCondition(FromItem.Join join, Expression on, FromClause left, FromClause right,
+            SpreadSelect.Pairing shards) {
         JoinNode.Kind kind = kind(join);
         FromClause both = both(left, right, Map.of());
         scope.use(both);
@@ -134,7 +148,7 @@ final class JoinAnalyzer {
         if (kind == JoinNode.Kind.INNER_ANY && !pairing.onBoth().isEmpty()) {
             throw ExpressionBinder.notSupported("this condition in ON of an ANY JOIN: " + QueryLine.of(on));
         }
-        return both.builtBy(new JoinPlan(binder, kind, wideLeft, wideRight, pairing, List.of())::build);
+        return both.builtBy(new JoinPlan(binder, kind, wideLeft, wideRight, pairing, List.of(), shards)::build);
     }
 
     private static boolean isCondition(DataType type) {

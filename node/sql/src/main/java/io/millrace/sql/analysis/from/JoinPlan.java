@@ -2,6 +2,7 @@ package io.millrace.sql.analysis.from;
 
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.scope.FromClause;
+import io.millrace.sql.analysis.scope.SpreadSelect;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.FilterNode;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param keySlots the values joined by USING, which go behind both sides' columns
  */
 record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, FromClause right, JoinCondition on,
-        List<Bound.Slot> keySlots) {
+        List<Bound.Slot> keySlots, SpreadSelect.Pairing shards) {
 
     /** @param filter what rows behind the join must fulfil, or null; {@code FROM a, b WHERE a.id = b.id} is joined by its equality */
     PlanNode build(@Nullable Bound filter, long limit) {
@@ -36,8 +37,15 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
         if (condition.leftKeys().isEmpty() && !inner) {
             condition.addKeys(JoinCondition.TRUE, JoinCondition.TRUE);
         }
-        PlanNode leftNode = side(left, condition.onLeft());
-        PlanNode rightNode = side(right, condition.onRight());
+        // The right side comes first, since it tells whether the left one must have the numbers of its shards.
+        PlanNode rightNode = right.build().apply(JoinCondition.all(condition.onRight(), binder), Long.MAX_VALUE);
+        SpreadSelect.Paired paired = shards.of(rightNode).orElse(null);
+        if (paired != null) {
+            condition.addKeys(paired.ownShard(), paired.theirShard());
+        }
+        rightNode = filtered(paired == null ? rightNode : paired.rows(), condition.onRight());
+        PlanNode leftNode = filtered(left.build().apply(JoinCondition.all(condition.onLeft(), binder), Long.MAX_VALUE),
+                condition.onLeft());
         List<Bound.Slot> slots = new ArrayList<>(leftNode.layout().slots());
         slots.addAll(rightNode.layout().slots());
         slots.addAll(keySlots);
@@ -52,10 +60,6 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
                 JoinCondition.all(condition.onBoth(), binder),
                 on.asof(),
                 used, new Layout(slots));
-    }
-
-    private PlanNode side(FromClause side, List<Bound> conditions) {
-        return filtered(side.build().apply(JoinCondition.all(conditions, binder), Long.MAX_VALUE), conditions);
     }
 
     private static PlanNode filtered(PlanNode input, List<Bound> conditions) {

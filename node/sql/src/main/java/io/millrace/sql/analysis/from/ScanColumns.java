@@ -1,13 +1,19 @@
 package io.millrace.sql.analysis.from;
 
+import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
+import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.ScopeTable;
 import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.analysis.scope.SpreadSelect;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.plan.AggregateCall;
+import io.millrace.sql.plan.AggregateNode;
+import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ScanNode;
@@ -21,11 +27,13 @@ import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
+import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
+import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
@@ -81,11 +89,31 @@ final class ScanColumns {
     /** Leaves only the rows of the sample. The table has a sampling key. */
     void sample(FromItem.Sample sample) {
         Expression key = source.samplingKey().orElseThrow();
-        Sampling.of(sample, key, binderOver(columns).bind(key).type(), source.exactRowCount().orElse(0L))
+        Sampling.of(sample, key, binderOver(columns).bind(key).type(), Sampling.countsRows(sample) ? rowCount() : 0)
                 .ifPresent(sampling -> {
                     inSample = binderOver(columns).bind(sampling.condition());
                     sampleFactor = sampling.factor();
                 });
+    }
+
+    private long rowCount() {
+        if (source.spread().isEmpty()) {
+            return source.exactRowCount().orElse(0L);
+        }
+        Bound.Slot count = analyzer.newSlot(NumberType.UINT64, "count");
+        PlanNode counting = new AggregateNode(
+                new ScanColumns(analyzer, source, false, null).build(null, Long.MAX_VALUE), List.of(),
+                List.of(new AggregateCall(AggregateRegistry.builtIn().bind("count", List.of(), List.of()), List.of(),
+                        count)),
+                new Layout(List.of(count)), true);
+        Column rows = analyzer.run(new PlannedQuery(counting, List.of(count), List.of(count.name())), 1)[0];
+        return LongInput.of(rows, count.type()).at(0);
+    }
+
+    /** For a spread table that comes first in its SELECT. */
+    SpreadSelect asSpread() {
+        return new SpreadSelect(analyzer, source, (name, type) -> used.computeIfAbsent(name,
+                _ -> analyzer.newSlot(type, name.substring(ExchangeNode.ON_SHARD.length()))));
     }
 
     List<NamedColumn> columns() {

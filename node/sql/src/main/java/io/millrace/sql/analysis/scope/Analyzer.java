@@ -22,6 +22,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -34,6 +35,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,8 @@ public final class Analyzer {
     private final IdentityHashMap<LookupTable, KeyedRows> lookups = new IdentityHashMap<>();
     /** Threads share a compiled mutation, which may look into dictionaries. */
     private final Map<DictionaryTable, KeySearch> searches = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final Set<TableSource> storedTables = Collections.newSetFromMap(new IdentityHashMap<>());
+    private int ownValueCount;
     private int nextSlot;
     private int nextParameter;
     private int depth;
@@ -138,6 +142,28 @@ public final class Analyzer {
 
     public void notePerQuery() {
         perQuery = true;
+    }
+
+    /** Of a table that FROM names. */
+    public void noteNamed(TableSource table) {
+        if (!(table instanceof DictionaryTable) && !table.isInFlight()
+                && !context.temporaryTables().containsValue(table)) {
+            storedTables.add(table);
+        }
+    }
+
+    /** Whether each shard has a table of this name, with rows of its own. */
+    public boolean isStored(TableSource table) {
+        return storedTables.contains(table);
+    }
+
+    /** A constant or a set was made that another shard would make differently. */
+    public void noteOwnValue() {
+        ownValueCount++;
+    }
+
+    public int ownValueCount() {
+        return ownValueCount;
     }
 
     public QueryContext context() {
@@ -239,11 +265,11 @@ public final class Analyzer {
         if (value.type().equals(type)) {
             return value;
         }
-        var conversion = Casts.of(value.type(), type, context.serverZone());
         if (value instanceof Bound.Constant c) {
-            return new Bound.Constant(type, Columns.full(conversion.apply(c.value())));
+            return new Bound.Constant(type,
+                    Columns.full(Casts.of(c.type(), type, context.serverZone()).apply(c.value())));
         }
-        return new Bound.Call(function("_CAST"), List.of(value), type, (columns, n) -> conversion.apply(columns[0]));
+        return Bound.Call.converting(BuiltInFunctions.registry(), value.type(), value, type, context.serverZone());
     }
 
     /** Runs a query now. One column per output, all rows. */

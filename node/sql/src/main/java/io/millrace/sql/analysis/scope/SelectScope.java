@@ -47,6 +47,7 @@ public final class SelectScope {
     private final Map<AggregateKey, AggregateCall> aggregates = new LinkedHashMap<>();
     private final Map<Bound, Unfolding> unfoldings = new LinkedHashMap<>();
     private @Nullable FromClause from;
+    private @Nullable SpreadSelect spread;
     private @Nullable String aggregatesForbidden;
     private @Nullable String line;
     /** A table in the WITH of the outer scope that this one does not see. */
@@ -85,6 +86,25 @@ public final class SelectScope {
 
     public void use(FromClause clause) {
         from = clause;
+    }
+
+    public void useSpread(SpreadSelect first) {
+        spread = first;
+    }
+
+    /** Null unless the first table of FROM is spread. */
+    public @Nullable SpreadSelect spread() {
+        return spread;
+    }
+
+    /**
+     * For a JOIN or IN whose right side has just been analyzed.
+     *
+     * @param ownValuesBefore {@link Analyzer#ownValueCount} before that
+     */
+    public SpreadSelect.Pairing pairing(String operator, boolean isGlobal, int ownValuesBefore) {
+        return spread == null || isGlobal ? SpreadSelect.Pairing.NONE
+                : spread.pairing(operator, analyzer.ownValueCount() > ownValuesBefore);
     }
 
     public FromClause from() {
@@ -149,6 +169,11 @@ public final class SelectScope {
         } finally {
             joinedTables = List.of();
         }
+    }
+
+    /** Whether the right side of a join is being analyzed. */
+    public boolean isBesideTable() {
+        return !joinedTables.isEmpty();
     }
 
     /** Whether the name is a column of a table that this subquery is joined with. */

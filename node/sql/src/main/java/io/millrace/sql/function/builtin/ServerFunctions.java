@@ -7,6 +7,7 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.settings.KnownSettings;
@@ -62,6 +63,10 @@ final class ServerFunctions implements FunctionFamily {
                 Trait.PER_QUERY);
         text(r, "buildId", List.of(), c -> "");
         r.add("uptime", (a, c) -> Kernels.constantLong(NumberType.UINT32, c.uptimeSeconds()), Trait.PER_QUERY);
+        // Analysis gives them other values over a Distributed table.
+        for (String name : List.of("shardNum", "shardCount")) {
+            r.add(name, Takes.takes(), (a, c) -> Kernels.constantLong(NumberType.UINT32, 0), Trait.PER_QUERY);
+        }
         r.add("revision", (a, c) -> Kernels.constantLong(NumberType.UINT32, REVISION), Trait.ANY_CASE);
         r.add("connectionId", List.of("connection_id"), (a, c) -> Kernels.constantLong(NumberType.UINT64, 0),
                 Trait.ANY_CASE);

@@ -4,17 +4,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Pieces of JSON text, encoded once and copied many times. Immutable. */
-final class Fragments {
+final class JsonPieces {
     private final byte[] bytes;
     private final int[] starts; // one more than there are pieces
 
-    private Fragments(byte[] bytes, int[] starts) {
+    private JsonPieces(byte[] bytes, int[] starts) {
         this.bytes = bytes;
         this.starts = starts;
     }
 
     /** Pieces that are JSON text already: the inside of a string with its escapes. */
-    static Fragments ofJson(List<String> pieces) {
+    static JsonPieces ofJson(List<String> pieces) {
         int[] starts = new int[pieces.size() + 1];
         byte[][] encoded = new byte[pieces.size()][];
         for (int i = 0; i < encoded.length; i++) {
@@ -25,10 +25,10 @@ final class Fragments {
         for (int i = 0; i < encoded.length; i++) {
             System.arraycopy(encoded[i], 0, all, starts[i], encoded[i].length);
         }
-        return new Fragments(all, starts);
+        return new JsonPieces(all, starts);
     }
 
-    static Fragments ofJson(String... pieces) {
+    static JsonPieces ofJson(String... pieces) {
         return ofJson(List.of(pieces));
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The nodes that have the rows of a table: one for each shard. They run a <i>fragment</i>, the lower piece of a plan, with
  * {@code Fragments.run}. Whoever implements this carries fragments and batches, and looks into neither. Thread-safe.
  */
-public interface Spread {
+public interface TableSpread {
     /** The virtual column with the number of a row's shard. */
     String SHARD_NUMBER = "_shard_num";
 

@@ -1,0 +1,63 @@
+package io.millrace.sql.plan;
+
+import io.millrace.sql.expression.Layout;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableSource;
+import io.millrace.sql.table.TableSpread;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rows that a fragment gives on each shard of a table. The fragment is no input: nothing of it runs here, and rules leave it alone.
+ *
+ * @param table has a {@link TableSpread}. In the fragment, it and every other table mean the rows of one shard
+ * @param order in which each shard gives its rows, and in which they are merged; empty if they come as they are ready
+ */
+public record ExchangeNode(TableSource table, PlanNode fragment, List<OrderColumn> order) implements PlanNode {
+    /** In the columns of a scan, it stands before the SQL of a constant that each shard knows for itself. */
+    public static final String ON_SHARD = "_on_shard ";
+    /** The SQL for a shard's number. */
+    public static final String SHARD_NUMBER = "shardNum()";
+
+    public ExchangeNode {
+        order = List.copyOf(order);
+    }
+
+    public ExchangeNode(TableSource table, PlanNode fragment) {
+        this(table, fragment, List.of());
+    }
+
+    public TableSpread spread() {
+        return table.spread().orElseThrow();
+    }
+
+    public boolean isSorted() {
+        return !order.isEmpty();
+    }
+
+    /** @param other keeps the order */
+    public ExchangeNode withFragment(PlanNode other) {
+        return new ExchangeNode(table, other, order);
+    }
+
+    /** The scan of the table, if a shard gives no rows unless that has some. */
+    public Optional<ScanRequest> decidingScan() {
+        PlanNode node = fragment;
+        while (node instanceof UnaryNode || (node instanceof JoinNode join && !join.kind().isSwapped()
+                && join.kind() != JoinNode.Kind.FULL)) {
+            node = node.inputs().getFirst();
+        }
+        return node instanceof ScanNode scan && scan.table().equals(table) ? Optional.of(scan.request())
+                : Optional.empty();
+    }
+
+    @Override
+    public Layout layout() {
+        return fragment.layout();
+    }
+
+    @Override
+    public List<PlanNode> inputs() {
+        return List.of();
+    }
+}

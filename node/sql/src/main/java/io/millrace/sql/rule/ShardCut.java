@@ -1,0 +1,139 @@
+package io.millrace.sql.rule;
+
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Parts;
+import io.millrace.sql.fragment.Portability;
+import io.millrace.sql.plan.AggregateNode;
+import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.ExchangeNode;
+import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.JoinNode;
+import io.millrace.sql.plan.LimitByNode;
+import io.millrace.sql.plan.LimitNode;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.plan.ProjectNode;
+import io.millrace.sql.plan.ScanNode;
+import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.plan.SortNode;
+import io.millrace.sql.plan.UnaryNode;
+import io.millrace.sql.settings.QuerySettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Moves steps from above the scan of a spread table to its shards, from the bottom up. A step that needs the rows of all shards leaves
+ * a second half with the asker, and nothing passes that. Used once, after the rules.
+ */
+final class ShardCut {
+    private final Portability portability = new Portability();
+
+    PlanNode apply(PlanNode node, Rewrite rewrite) {
+        if (!rewrite.context().settings().get(QuerySettings.QUERY_PLAN_ENABLE_OPTIMIZATIONS)) {
+            return node;
+        }
+        if (node instanceof ScanNode scan) {
+            return scan.table().spread().isPresent() ? new ExchangeNode(scan.table(), scan) : node;
+        }
+        Rewrite inner = node instanceof SettingsNode clause ? rewrite.below(clause) : rewrite;
+        PlanNode step = node.withInputs(node.inputs().stream().map(input -> apply(input, inner)).toList());
+        return !step.inputs().isEmpty() && step.inputs().getFirst() instanceof ExchangeNode below
+                ? above(step, below, rewrite)
+                : step;
+    }
+
+    private PlanNode above(PlanNode step, ExchangeNode below, Rewrite rewrite) {
+        if (below.isSorted()) {
+            return step instanceof LimitByNode node ? limitedBy(node, below) : step;
+        }
+        boolean pushesLimit = rewrite.context().settings().get(QuerySettings.DISTRIBUTED_PUSH_DOWN_LIMIT) != 0;
+        return switch (step) {
+            case FilterNode node -> filtered(node, below, rewrite.expressions());
+            case ProjectNode node -> portability.allows(node) ? moved(node, below)
+                    : node.withInput(narrowed(below, node, rewrite.expressions()));
+            case ArrayJoinNode node when portability.allows(node) -> moved(node, below);
+            case AggregateNode node -> new PartialGroups(node, portability, rewrite).over(below)
+                    .orElseGet(() -> node.withInput(narrowed(below, node, rewrite.expressions())));
+            case SortNode node -> sorted(node, below, pushesLimit ? node.limit() : Long.MAX_VALUE);
+            case LimitNode node when pushesLimit && node.reach() < Long.MAX_VALUE ->
+                node.withInput(below.withFragment(new LimitNode(below.fragment(), node.reach(), 0)));
+            case LimitByNode node -> limitedBy(node, below);
+            case JoinNode node -> joined(node, below);
+            default -> step;
+        };
+    }
+
+    private static ExchangeNode moved(UnaryNode step, ExchangeNode below) {
+        return below.withFragment(step.withInput(below.fragment()));
+    }
+
+    /** A condition that may fail does not pass one that stays. */
+    private PlanNode filtered(FilterNode filter, ExchangeNode below, ExpressionFactory expressions) {
+        if (portability.allows(filter.condition())) {
+            return moved(filter, below);
+        }
+        List<Bound> moving = new ArrayList<>();
+        List<Bound> staying = new ArrayList<>();
+        for (Bound condition : Parts.conjuncts(filter.condition())) {
+            boolean moves = portability.allows(condition) && (staying.isEmpty() || Effects.isHarmless(condition));
+            (moves ? moving : staying).add(condition);
+        }
+        return moving.isEmpty() || staying.isEmpty() || filter.condition().isVolatile() ? filter
+                : new FilterNode(moved(new FilterNode(below, expressions.and(moving)), below),
+                        expressions.and(staying));
+    }
+
+    /** Columns that only the steps on the shards have needed are not sent. */
+    private static ExchangeNode narrowed(ExchangeNode below, PlanNode reader, ExpressionFactory expressions) {
+        List<Bound.Slot> slots = List.copyOf(Slots.readBy(reader.expressions()));
+        if (slots.size() == below.layout().size()) {
+            return below;
+        }
+        return below.withFragment(slots.isEmpty()
+                ? Slots.computing(below.fragment(), Map.of(expressions.newSlot(Slots.ONE.type(), "row"), Slots.ONE))
+                : Slots.picking(below.fragment(), slots));
+    }
+
+    private static PlanNode sorted(SortNode sort, ExchangeNode below, long limit) {
+        if (limit != sort.limit()) {
+            return sort;
+        }
+        PlanNode rows = new SortNode(below.fragment(), sort.keys(), limit);
+        return new ExchangeNode(below.table(), limit == Long.MAX_VALUE ? rows : new LimitNode(rows, limit, 0),
+                sort.keys());
+    }
+
+    /** The first rows of a key are among the first of that key on each shard. */
+    private static PlanNode limitedBy(LimitByNode node, ExchangeNode below) {
+        return node.limit() > Long.MAX_VALUE - node.offset() ? node
+                : node.withInput(below
+                        .withFragment(new LimitByNode(below.fragment(), node.keys(), node.limit() + node.offset(), 0)));
+    }
+
+    /** A join with each shard's own table has the shards' numbers as its last keys. On a shard, these are equal anyway. */
+    private PlanNode joined(JoinNode join, ExchangeNode left) {
+        if (!(join.right() instanceof ExchangeNode right && right.table().equals(left.table()) && !right.isSorted()
+                && !join.leftKeys().isEmpty() && isShardNumber(join.leftKeys().getLast(), left)
+                && isShardNumber(join.rightKeys().getLast(), right) && portability.allows(join))) {
+            return join;
+        }
+        int keyCount = Math.max(1, join.leftKeys().size() - 1);
+        return left.withFragment(new JoinNode(left.fragment(), right.fragment(), join.leftKeys().subList(0, keyCount),
+                join.rightKeys().subList(0, keyCount), join.pairCondition(), join.asof(), join.kind(), join.layout()));
+    }
+
+    private static boolean isShardNumber(Bound key, ExchangeNode rows) {
+        return key instanceof Bound.Slot slot && rows.fragment()
+                .steps()
+                .filter(step -> step.layout().has(slot.id()))
+                .anyMatch(step -> switch (step) {
+                    case ScanNode scan -> scan.request()
+                            .columns()
+                            .get(scan.layout().positionOf(slot.id()))
+                            .equals(ExchangeNode.ON_SHARD + ExchangeNode.SHARD_NUMBER);
+                    case ProjectNode project -> Slots.valueOf(slot, project) instanceof Bound.Call call
+                            && call.function().name().equals(ExchangeNode.SHARD_NUMBER);
+                    default -> false;
+                });
+    }
+}
