@@ -1,39 +1,38 @@
 package io.millrace.sql.execution;
 
-import io.millrace.values.column.ByteText;
-import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnBytes;
-import io.millrace.values.type.ColumnShapes;
-import java.util.HexFormat;
-import java.util.stream.IntStream;
-import io.millrace.values.column.LongColumn;
-import io.millrace.values.column.StringColumn;
-import io.millrace.values.type.Block;
-import io.millrace.sql.table.BlockStream;
-import io.millrace.values.error.ErrorCode;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.nio.file.Path;
-import io.millrace.sql.table.ScanRequest;
-import io.millrace.sql.parser.SqlParser;
-import io.millrace.sql.syntax.Statement;
-import java.util.stream.Stream;
-import io.millrace.sql.table.TableDefinition;
-import org.junit.jupiter.api.Test;
-import io.millrace.values.error.UserException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.sql.explain.Explanation;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.values.column.ByteText;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBytes;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** Where plans are cut, and what depends on the shard. The shards have the ids 0 to 99, 100 to 199 and 200 to 299. */
 class SpreadQueriesTest {
     private final MemoryShards shards = new MemoryShards()
-            .with("t", Blocks.of("SELECT number AS id, id % 4 AS k, nullIf(id % 5, 0) AS n, concat('s', toString(id % 7)) AS s FROM numbers(300)"))
+            .with("t", Blocks.of(
+                    "SELECT number AS id, id % 4 AS k, nullIf(id % 5, 0) AS n, concat('s', toString(id % 7)) AS s FROM numbers(300)"))
             .with("few", Blocks.of("SELECT arrayJoin([1, 150, 101, 2, 201, 299])::UInt64 AS id, id * 2 AS twice"));
 
     private List<String> rows(String sql) {
@@ -54,32 +53,45 @@ class SpreadQueriesTest {
         assertThat(sentFor("SELECT x FROM $t ARRAY JOIN [id, k] AS x WHERE x = 250")).isEqualTo(1);
         assertThat(sentFor("SELECT id FROM $t WHERE arrayExists(x -> x = id, [5, 205])")).isEqualTo(2);
         assertThat(sentFor("SELECT id FROM $t WHERE k = 1 LIMIT 2, 3")).isEqualTo(15);
-        assertThat(sentFor("SELECT id FROM $t WHERE k = 1 LIMIT 2, 3 SETTINGS distributed_push_down_limit = 0")).isEqualTo(75);
-        assertThat(sentFor("SELECT id FROM $t WHERE id = 7 SETTINGS query_plan_enable_optimizations = 0")).isEqualTo(300);
+        assertThat(sentFor("SELECT id FROM $t WHERE k = 1 LIMIT 2, 3 SETTINGS distributed_push_down_limit = 0"))
+                .isEqualTo(75);
+        assertThat(sentFor("SELECT id FROM $t WHERE id = 7 SETTINGS query_plan_enable_optimizations = 0"))
+                .isEqualTo(300);
     }
 
     @Test
     void whatIsNotPortableStaysWithTheAsker() {
         assertThat(sentFor("SELECT id FROM $t WHERE arrayReduce('sum', [id, 1]) = 6 AND k = 1")).isEqualTo(75);
         assertThat(sentFor("SELECT id FROM $t WHERE arrayReduce('sum', [k]) > 0 AND intDiv(6, k) = 2")).isEqualTo(300);
-        assertThat(sentFor("SELECT max(r) FROM (SELECT rowNumberInAllBlocks() AS r FROM $t WHERE k = 0)")).isEqualTo(75);
-        assertThat(sentFor("SELECT arrayReduce('sum', [k % 2]) AS odd, count() FROM $t GROUP BY odd ORDER BY odd")).isEqualTo(12);
+        assertThat(sentFor("SELECT max(r) FROM (SELECT rowNumberInAllBlocks() AS r FROM $t WHERE k = 0)"))
+                .isEqualTo(75);
+        assertThat(sentFor("SELECT arrayReduce('sum', [k % 2]) AS odd, count() FROM $t GROUP BY odd ORDER BY odd"))
+                .isEqualTo(12);
     }
 
     @Test
     void aCallIsBoundWithTheArgumentsAndSettingsThatItHad() {
         assertThat(sentFor("SELECT count() FROM (SELECT 1 AS c, id FROM $t) WHERE isConstant(c) = 0")).isEqualTo(3);
-        assertThat(sentFor("SELECT * FROM (SELECT toTypeName(CAST(n + 0 AS Int8)) AS y FROM $t WHERE id = 1 SETTINGS cast_keep_nullable = 1)")).isEqualTo(1);
+        assertThat(sentFor(
+                "SELECT * FROM (SELECT toTypeName(CAST(n + 0 AS Int8)) AS y FROM $t WHERE id = 1 SETTINGS cast_keep_nullable = 1)"))
+                .isEqualTo(1);
     }
 
     @Test
     void shardsSendGroups() {
-        assertThat(sentFor("SELECT k, count(), sum(n), avg(id), min(s), max(id), median(id) FROM $t GROUP BY k ORDER BY k")).isEqualTo(12);
+        assertThat(sentFor(
+                "SELECT k, count(), sum(n), avg(id), min(s), max(id), median(id) FROM $t GROUP BY k ORDER BY k"))
+                .isEqualTo(12);
         assertThat(sentFor("SELECT k, s, count() FROM $t GROUP BY CUBE(k, s) ORDER BY ALL")).isEqualTo(84);
         assertThat(sentFor("SELECT uniq(s), uniqIf(s, k = 1), count() FROM $t")).isEqualTo(42);
         assertThat(sentFor("SELECT uniq(s), uniq(id) FROM $t")).isEqualTo(3);
         assertThat(sentFor("SELECT DISTINCT k FROM $t ORDER BY k")).isEqualTo(12);
         assertThat(sentFor("SELECT arraySort(topKWeighted(4)(k, id)) FROM $t")).isEqualTo(300);
+    }
+
+    @Test
+    void theSumInAnAverageDoesNotWrapAroundOnItsWay() {
+        sentFor("SELECT avg(1700000000000000000 + id), avg(-1700000000000000000 - id), avgIf(bitNot(id), k = 1) FROM $t");
     }
 
     @Test
@@ -112,7 +124,8 @@ class SpreadQueriesTest {
 
     @Test
     void rowsBeforeTheLimitAreThoseOfAllShards() {
-        try (SelectResult result = SelectExecutor.execute(Blocks.query("SELECT id FROM all_t WHERE k > 0 ORDER BY id LIMIT 2"),
+        try (SelectResult result = SelectExecutor.execute(
+                Blocks.query("SELECT id FROM all_t WHERE k > 0 ORDER BY id LIMIT 2"),
                 MemoryShards.context(1).build(), shards)) {
             assertThat(Blocks.text(result.next())).containsExactly("1", "2");
             assertThat(result.next()).isNull();
@@ -130,18 +143,22 @@ class SpreadQueriesTest {
 
     @Test
     void eachRowHasTheValuesOfItsShard() {
-        assertThat(rows("SELECT hostName(), getMacro('shard'), shardNum(), shardCount(), _shard_num, min(id) FROM all_t GROUP BY ALL ORDER BY 1"))
+        assertThat(rows(
+                "SELECT hostName(), getMacro('shard'), shardNum(), shardCount(), _shard_num, min(id) FROM all_t GROUP BY ALL ORDER BY 1"))
                 .containsExactly("host1|01|1|3|1|0", "host2|02|2|3|2|100", "host3|03|3|3|3|200");
-        assertThat(rows("SELECT hostName(), row_number() OVER (ORDER BY id) FROM all_t WHERE hostName() != 'host1' AND id % 100 = 0"))
+        assertThat(rows(
+                "SELECT hostName(), row_number() OVER (ORDER BY id) FROM all_t WHERE hostName() != 'host1' AND id % 100 = 0"))
                 .containsExactly("host2|1", "host3|2");
         assertThat(rows("SELECT hostName(), count() FROM all_t")).containsExactly("host1|300");
-        assertThat(rows("SELECT DISTINCT hostName(), shardNum() FROM (SELECT id FROM all_t)")).containsExactly("host1|0");
+        assertThat(rows("SELECT DISTINCT hostName(), shardNum() FROM (SELECT id FROM all_t)"))
+                .containsExactly("host1|0");
     }
 
     @Test
     void spreadTablesAfterJoinAndInHaveAllRows() {
         for (String global : List.of("", "GLOBAL ")) {
-            assertThat(sentFor("SELECT id FROM $t WHERE id " + global + "IN (SELECT id FROM $few) ORDER BY id")).isEqualTo(12);
+            assertThat(sentFor("SELECT id FROM $t WHERE id " + global + "IN (SELECT id FROM $few) ORDER BY id"))
+                    .isEqualTo(12);
             sentFor("SELECT id, twice FROM $t " + global + "FULL JOIN $few USING (id) ORDER BY id");
         }
         sentFor("SELECT id FROM $t WHERE id = (SELECT max(id) FROM $few)");
@@ -151,15 +168,19 @@ class SpreadQueriesTest {
     @Test
     void aPlainTableAfterJoinAndInIsThatOfEachShard() {
         List<String> colocated = List.of("1", "101", "201", "299");
-        for (String rest : List.of("JOIN few USING (id)", "AS a, few AS b WHERE a.id = b.id", "LEFT SEMI JOIN few USING (id)",
+        for (String rest : List.of("JOIN few USING (id)", "AS a, few AS b WHERE a.id = b.id",
+                "LEFT SEMI JOIN few USING (id)",
                 "WHERE id IN (SELECT id FROM few)", "WHERE id IN (SELECT max(id) FROM few GROUP BY twice)",
                 "WHERE (id, id * 2) IN few", "JOIN few USING (id) WHERE arrayReduce('sum', [twice]) > 0",
                 "AS a JOIN few AS b ON arrayReduce('sum', [a.id]) = b.id")) {
             assertThat(rows("SELECT id FROM all_t " + rest + " ORDER BY 1")).as(rest).isEqualTo(colocated);
-            assertThat(rows("SELECT id FROM all_t " + rest.replace("few", "all_few") + " ORDER BY 1 SETTINGS distributed_product_mode = 'local'"))
-                    .as(rest).isEqualTo(colocated);
+            assertThat(rows("SELECT id FROM all_t " + rest.replace("few", "all_few")
+                    + " ORDER BY 1 SETTINGS distributed_product_mode = 'local'"))
+                    .as(rest)
+                    .isEqualTo(colocated);
         }
-        assertThat(rows("SELECT n IN (SELECT id FROM few) FROM all_t WHERE id IN (0, 1, 101, 102) ORDER BY id")).containsExactly("NULL", "1", "0", "1");
+        assertThat(rows("SELECT n IN (SELECT id FROM few) FROM all_t WHERE id IN (0, 1, 101, 102) ORDER BY id"))
+                .containsExactly("NULL", "1", "0", "1");
         assertThat(rows("SELECT count() FROM all_t RIGHT JOIN few USING (id)")).containsExactly("6");
     }
 
@@ -172,7 +193,8 @@ class SpreadQueriesTest {
 
     @Test
     void afterGlobalAndAfterTheShardsAPlainTableIsTheAskers() {
-        for (String query : List.of("all_t GLOBAL JOIN few USING (id) ORDER BY id", "all_t WHERE id GLOBAL IN (SELECT id FROM few) ORDER BY id",
+        for (String query : List.of("all_t GLOBAL JOIN few USING (id) ORDER BY id",
+                "all_t WHERE id GLOBAL IN (SELECT id FROM few) ORDER BY id",
                 "all_t JOIN few USING (id) ORDER BY id SETTINGS prefer_global_in_and_join = 1",
                 "(SELECT id FROM all_t) AS a JOIN few USING (id) ORDER BY id", "few JOIN all_t USING (id) ORDER BY id",
                 "all_t GROUP BY id HAVING id IN (SELECT id FROM few) ORDER BY id")) {
@@ -186,17 +208,22 @@ class SpreadQueriesTest {
                 "WHERE id IN (SELECT id FROM few WHERE id IN (SELECT id FROM t))", "a further IN",
                 "WHERE id IN (SELECT id FROM few JOIN all_t USING (id))", "table default.all_t",
                 "AS a RIGHT JOIN all_few AS b USING (id) JOIN few AS c ON c.id = b.id", "RIGHT or FULL JOIN")
-                .forEach((rest, obstacle) -> assertThatThrownBy(() -> rows("SELECT count() FROM all_t " + rest)).as(rest)
-                        .isInstanceOfSatisfying(UserException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_IMPLEMENTED))
-                        .hasMessageContainingAll(obstacle, "write GLOBAL"));
+                .forEach(
+                        (rest, obstacle) -> assertThatThrownBy(() -> rows("SELECT count() FROM all_t " + rest)).as(rest)
+                                .isInstanceOfSatisfying(UserException.class,
+                                        e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_IMPLEMENTED))
+                                .hasMessageContainingAll(obstacle, "write GLOBAL"));
     }
 
     @Test
     void withoutMergingEachShardGivesItsOwnAnswer() {
         String setting = " SETTINGS distributed_group_by_no_merge = ";
-        assertThat(rows("SELECT hostName(), max(id) FROM all_t" + setting + 1)).containsExactly("host1|99", "host2|199", "host3|299");
-        assertThat(rows("SELECT id FROM all_t ORDER BY id DESC LIMIT 1" + setting + 1)).containsExactly("99", "199", "299");
-        assertThat(rows("SELECT max(id) AS m FROM all_t ORDER BY m DESC LIMIT 2" + setting + 2)).containsExactly("299", "199");
+        assertThat(rows("SELECT hostName(), max(id) FROM all_t" + setting + 1)).containsExactly("host1|99", "host2|199",
+                "host3|299");
+        assertThat(rows("SELECT id FROM all_t ORDER BY id DESC LIMIT 1" + setting + 1)).containsExactly("99", "199",
+                "299");
+        assertThat(rows("SELECT max(id) AS m FROM all_t ORDER BY m DESC LIMIT 2" + setting + 2)).containsExactly("299",
+                "199");
         assertThat(rows("SELECT sum(u) FROM (SELECT uniq(k) AS u FROM all_t" + setting + "1)")).containsExactly("12");
         assertThat(rows("SELECT count() FROM all_t JOIN few USING (id)" + setting + 1)).containsExactly("1", "1", "2");
         assertThatThrownBy(() -> rows("SELECT count() FROM all_t GLOBAL JOIN few USING (id)" + setting + 1))
@@ -209,16 +236,20 @@ class SpreadQueriesTest {
         TableDefinition source = TableDefinition.plain("default", "source", "Null", block.schema().fields());
         for (String query : List.of("source WHERE id IN (SELECT id FROM all_few)", "all_few JOIN source USING (id)",
                 "all_few WHERE id IN (SELECT id FROM source)")) {
-            CompiledView view = CompiledView.compile(Blocks.query("SELECT id FROM " + query), source, shards, () -> MemoryShards.context(1).build());
+            CompiledView view = CompiledView.compile(Blocks.query("SELECT id FROM " + query), source, shards,
+                    () -> MemoryShards.context(1).build());
             assertThat(Blocks.text(view.apply(block))).as(query).containsExactly("2", "299");
         }
     }
 
     @Test
     void aScanGivesTheRowsOfAllShards() {
-        try (BlockStream rows = shards.table("default", "all_few").orElseThrow()
+        try (BlockStream rows = shards.table("default", "all_few")
+                .orElseThrow()
                 .scan(ScanRequest.of(List.of("_shard_num", "id")), MemoryShards.context(1).build())) {
-            assertThat(Stream.generate(rows::next).takeWhile(Objects::nonNull).flatMap(block -> Blocks.text(block).stream()))
+            assertThat(Stream.generate(rows::next)
+                    .takeWhile(Objects::nonNull)
+                    .flatMap(block -> Blocks.text(block).stream()))
                     .containsExactly("1|1", "1|150", "2|101", "2|2", "3|201", "3|299");
         }
     }
@@ -226,10 +257,12 @@ class SpreadQueriesTest {
     @Test
     void explainShowsWhatTheShardsRun() {
         Statement.Explain explain = (Statement.Explain) SqlParser
-                .parse("EXPLAIN actions = 0, description = 0 SELECT k, avg(id) FROM all_t WHERE n > 1 GROUP BY k").statement();
+                .parse("EXPLAIN actions = 0, description = 0 SELECT k, avg(id) FROM all_t WHERE n > 1 GROUP BY k")
+                .statement();
         try (BlockStream lines = Explanation.of(explain, MemoryShards.context(1).build(), shards)) {
             assertThat(Blocks.text(lines.next()).stream().map(String::strip))
-                    .containsExactly("Expression", "Aggregating", "ReadFromRemote", "Aggregating", "Filter", "ReadFromStorage");
+                    .containsExactly("Expression", "Aggregating", "ReadFromRemote", "Aggregating", "Filter",
+                            "ReadFromStorage");
         }
     }
 
@@ -240,12 +273,17 @@ class SpreadQueriesTest {
     @Test
     void aFragmentOfVersion1IsStillRead() throws IOException {
         try (InputStream golden = getClass().getResourceAsStream("fragment-1.bin");
-                Fragments.Batches batches = Fragments.run(golden.readAllBytes(), 2, MemoryShards.context(2).build(), shards.shards.get(1))) {
+                Fragments.Batches batches = Fragments.run(golden.readAllBytes(), 2, MemoryShards.context(2).build(),
+                        shards.shards.get(1))) {
             List<Column> batch = batches.next();
-            assertThat(((LongColumn) batch.get(0)).copyValues()).as("header").containsExactly(2, 1, 0);
-            assertThat(IntStream.range(0, 2).mapToObj(row -> ((StringColumn) batch.get(1)).stringAt(row) + " "
-                    + HexFormat.of().formatHex(ByteText.encode(((StringColumn) batch.get(2)).stringAt(row))) + " "
-                    + ((LongColumn) batch.get(3)).valueAt(row))).containsExactly("");
+            assertThat(((LongColumn) batch.get(0)).copyValues()).as("header").containsExactly(2, 2, 0);
+            assertThat(IntStream.range(0, 2)
+                    .mapToObj(row -> ((StringColumn) batch.get(1)).stringAt(row) + " "
+                            + HexFormat.of().formatHex(ByteText.encode(((StringColumn) batch.get(2)).stringAt(row)))
+                            + " "
+                            + ((LongColumn) batch.get(3)).valueAt(row)))
+                    .containsExactly("s1 01200000000000000008 8",
+                            "s2 01170000000000000006 6");
         }
     }
 

@@ -29,6 +29,11 @@ import java.util.function.LongBinaryOperator;
 public final class BasicAggregates {
     private BasicAggregates() {}
 
+    /** Exact forms of the functions whose states lose something. */
+    public static List<AggregateDefinition> exactDefinitions() {
+        return List.of(define("avg", use -> average(use, true), ANY_CASE));
+    }
+
     public static List<AggregateDefinition> definitions() {
         return List.of(
                 define("count", BasicAggregates::count, ANY_CASE, NEVER_NULL),
@@ -36,7 +41,7 @@ public final class BasicAggregates {
                 define("sumWithOverflow", use -> sumAs(use, use.onlyType(), false)),
                 define("sumCount", BasicAggregates::sumCount, NEVER_NULL),
                 define("sumKahan", BasicAggregates::sumKahan),
-                define("avg", BasicAggregates::average, ANY_CASE),
+                define("avg", use -> average(use, false), ANY_CASE),
                 define("avgWeighted", BasicAggregates::weightedAverage),
                 define("min", use -> chosen(use, ValueChoice.LEAST), ANY_CASE),
                 define("max", use -> chosen(use, ValueChoice.GREATEST), ANY_CASE),
@@ -107,14 +112,14 @@ public final class BasicAggregates {
         return use.function(result, () -> new IntegerFold(type, result, operator, start));
     }
 
-    private static AggregateFunction average(AggregateUse use) {
+    private static AggregateFunction average(AggregateUse use, boolean isPlain) {
         DataType type = use.onlyType();
         if (TimeType.isTime(type) || type instanceof TimeOfDayType) {
-            return use.function(type, () -> new ExactAverage(type));
+            return use.function(type, () -> new ExactAverage(type, isPlain));
         }
         boolean isFloating = NumberRules.isFloating(numeric(use, type));
         return use.function(NumberType.FLOAT64,
-                () -> isFloating ? new FloatAverage(use.types()) : new ExactAverage(type));
+                () -> isFloating ? new FloatAverage(use.types()) : new ExactAverage(type, isPlain));
     }
 
     private static AggregateFunction weightedAverage(AggregateUse use) {

@@ -17,11 +17,17 @@ import java.util.Arrays;
 
 /** avg of all but floating-point numbers: the sum is exact, and only the result is rounded. */
 final class ExactAverage extends Accumulator {
+    /** In the count of a plain call's state: the part of the sum that did not fit follows, as 8 bytes. */
+    private static final long HAS_CARRY = 1L << 62;
+
     private final DataType type;
+    private final boolean isPlain;
     private final ExactSums sums;
     private final RowCounter counts = new RowCounter();
 
-    ExactAverage(DataType type) {
+    /** @param isPlain whether its states are its own, and so need not wrap around as those of ClickHouse do */
+    ExactAverage(DataType type, boolean isPlain) {
+        this.isPlain = isPlain;
         this.type = type;
         this.sums = new ExactSums(type.shape().isSigned(),
                 Math.max(type.shape().widthBytes(), ElementCodec.isPlainNumber(type) ? 8 : 16));
@@ -62,13 +68,22 @@ final class ExactAverage extends Accumulator {
     @Override
     public void write(int group, ByteSink out) {
         sums.write(group, out);
-        counts.write(group, out);
+        long carry = isPlain ? sums.carry(group) : 0;
+        out.putVarint(counts.count(group) | (carry == 0 ? 0 : HAS_CARRY));
+        if (carry != 0) {
+            out.putLittleEndian(carry, Long.BYTES);
+        }
     }
 
     @Override
     public void read(int group, StateInput in) {
         sums.read(group, in);
-        counts.read(group, in);
+        long count = in.varint();
+        if (isPlain && (count & HAS_CARRY) != 0) {
+            count -= HAS_CARRY;
+            sums.addCarry(group, in.signed(Long.BYTES));
+        }
+        counts.addCount(group, count);
     }
 
     @Override

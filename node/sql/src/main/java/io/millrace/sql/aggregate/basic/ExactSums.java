@@ -145,6 +145,16 @@ final class ExactSums {
         }
     }
 
+    /** What {@link #write} loses of a sum, in units of the spare word. */
+    long carry(int group) {
+        int spare = (group + 1) * wordCount - 1;
+        return words[spare] - (isSigned ? words[spare - 1] >> 63 : 0);
+    }
+
+    void addCarry(int group, long carry) {
+        words[(group + 1) * wordCount - 1] += carry;
+    }
+
     /** Whether the sum is a signed integer of so many words. */
     boolean fits(int group, int count) {
         int at = group * wordCount;

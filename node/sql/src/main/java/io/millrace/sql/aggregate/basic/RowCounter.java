@@ -67,6 +67,10 @@ final class RowCounter extends Accumulator {
         return 8L * counts.length;
     }
 
+    void addCount(int group, long count) {
+        counts[group] += count;
+    }
+
     long count(int group) {
         return counts[group];
     }

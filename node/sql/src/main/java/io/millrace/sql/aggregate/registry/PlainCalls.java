@@ -5,6 +5,7 @@ import static io.millrace.sql.aggregate.AggregateDefinition.Property.TAKES_PARAM
 import io.millrace.sql.aggregate.AggregateDefinition;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.AggregateUse;
+import io.millrace.sql.aggregate.basic.BasicAggregates;
 import io.millrace.sql.aggregate.collecting.CollectingAggregates;
 import io.millrace.sql.aggregate.combinator.Combinator;
 import io.millrace.sql.aggregate.quantile.QuantileAggregates;
@@ -19,7 +20,9 @@ import java.util.stream.Stream;
  */
 final class PlainCalls {
     private static final Map<String, AggregateDefinition> EXACT = Stream
-            .concat(CollectingAggregates.exactDefinitions().stream(), QuantileAggregates.exactDefinitions().stream())
+            .of(BasicAggregates.exactDefinitions(), CollectingAggregates.exactDefinitions(),
+                    QuantileAggregates.exactDefinitions())
+            .flatMap(List::stream)
             .collect(Collectors.toUnmodifiableMap(AggregateDefinition::name, definition -> definition));
 
     private PlainCalls() {}
