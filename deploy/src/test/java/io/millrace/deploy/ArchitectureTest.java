@@ -58,7 +58,7 @@ final class ArchitectureTest {
     private static final List<MavenModule> MODULES = List.of(
             new MavenModule("coordination", "", "failure failpoint meter thread", "time tls codec", "znode",
                     "rescue", "ephemeral fence table",
-                    "keyvalue lease member log order", "ledger replica ddl shard", "commit", "zookeeper embedded"),
+                    "keyvalue lease member log", "ledger replica ddl shard", "commit order", "zookeeper embedded"),
             new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",
                     "cast registry sort", "input"),
             new MavenModule("replication/storage", "coordination values", "part", "medium call", "rocks", "store",

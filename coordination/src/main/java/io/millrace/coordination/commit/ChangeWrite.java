@@ -46,6 +46,7 @@ final class ChangeWrite implements FencedWrite<Long> {
         change.structureVersions()
                 .forEach((partition, expected) -> add(Role.STRUCTURE,
                         new ZnodeOp.SetData(table.structure(partition), "", expected)));
+        change.alongside().forEach(op -> add(Role.STRUCTURE, op));
         if (change.entry() instanceof LogEntry.SchemaChanged schema) {
             add(Role.SCHEMA, new ZnodeOp.SetData(table.schema(),
                     new TableSchema(schema.schemaVersion(), schema.schema()).encode(),

@@ -2,6 +2,7 @@ package io.millrace.coordination.commit;
 
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.FencedWrite;
 import io.millrace.coordination.fence.WriterFence;
@@ -72,7 +73,12 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
      * @throws UnknownOutcomeException ask {@link #settle} later
      */
     public boolean commit(List<Entries> changes, Deadline deadline) {
-        List<ZnodeOp> ops = new ArrayList<>();
+        return commit(changes, List.of(), deadline);
+    }
+
+    /** The same, with more operations in the transaction. */
+    public boolean commit(List<Entries> changes, List<ZnodeOp> alongside, Deadline deadline) {
+        List<ZnodeOp> ops = new ArrayList<>(alongside);
         changes.forEach(change -> ops.addAll(change.plan(znodes)));
         addReceipt(ops);
         try {

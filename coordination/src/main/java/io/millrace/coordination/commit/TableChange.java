@@ -3,6 +3,7 @@ package io.millrace.coordination.commit;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.znode.ZnodeOp;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,13 +18,21 @@ import java.util.OptionalInt;
  * @param expectedSchemaVersion for a schema-changed: the version of the schema's znode that was read; it is then
  *                              written in the same multi. Empty otherwise
  * @param forgottenHashes       block hashes whose rows go with this fact, so that they can be inserted again
+ * @param alongside             more operations of the multi. A conflict in one counts as a structure that has moved
  */
 public record TableChange(TablePath table, LogEntry entry, Map<String, Integer> structureVersions,
-        OptionalInt expectedSchemaVersion, List<BlockHash> forgottenHashes) {
+        OptionalInt expectedSchemaVersion, List<BlockHash> forgottenHashes, List<ZnodeOp> alongside) {
+
+    public TableChange(TablePath table, LogEntry entry, Map<String, Integer> structureVersions,
+            OptionalInt expectedSchemaVersion, List<BlockHash> forgottenHashes) {
+        this(table, entry, structureVersions, expectedSchemaVersion, forgottenHashes, List.of());
+    }
+
     public TableChange {
         Objects.requireNonNull(table, "table");
         structureVersions = Map.copyOf(structureVersions);
         forgottenHashes = List.copyOf(forgottenHashes);
+        alongside = List.copyOf(alongside);
         boolean isSchema = entry instanceof LogEntry.SchemaChanged;
         if (entry instanceof LogEntry.PartsAdded || isSchema != expectedSchemaVersion.isPresent()) {
             throw new IllegalArgumentException(

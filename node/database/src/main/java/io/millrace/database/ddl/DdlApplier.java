@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +57,7 @@ public final class DdlApplier implements Runnable {
     private Executor changes = Runnable::run;
     private Consumer<IndexedStatement> afterBatch = _ -> {};
     private Runnable atEnd = () -> {};
+    private LongSupplier lastAllowed = () -> Long.MAX_VALUE;
     private final FaultHandler faults;
     private final Failpoints failpoints;
     private final Semaphore wakes = new Semaphore(0);
@@ -103,6 +105,11 @@ public final class DdlApplier implements Runnable {
     /** Call this before the start. The action runs whenever the log is found to have nothing new, so about once a second. */
     public void atEndOfLog(Runnable action) {
         atEnd = action;
+    }
+
+    /** Call this before the start. Statements above that index wait; it is asked after they were read. */
+    public void applyUpTo(LongSupplier index) {
+        lastAllowed = index;
     }
 
     /** Makes it look at the log now. */
@@ -202,6 +209,12 @@ public final class DdlApplier implements Runnable {
         if (statements.isEmpty()) {
             atEnd.run();
             absencesMadeUp = absencesBefore;
+        } else {
+            long last = lastAllowed.getAsLong();
+            statements = statements.stream().filter(statement -> statement.index() <= last).toList();
+            if (statements.isEmpty()) {
+                return 0;
+            }
         }
         for (IndexedStatement statement : statements) {
             if (stopping) {

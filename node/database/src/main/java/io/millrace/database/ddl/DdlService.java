@@ -112,6 +112,14 @@ public final class DdlService {
         }
     }
 
+    /** Refuses a statement that does not fit the catalog, or the rows of this node. Logs nothing. */
+    public void check(DdlStatement statement, String database,
+            Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {
+        Catalog catalog = holder.catalog();
+        host.check(catalog, CatalogMachine.propose(catalog,
+                new Completion(catalog, database, UUID::randomUUID, types(columnsOf)).complete(statement)));
+    }
+
     private DdlStatement executeOnce(DdlStatement statement, String database, Duration timeout,
             Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {
         Catalog catalog = holder.catalog();

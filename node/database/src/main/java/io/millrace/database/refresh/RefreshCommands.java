@@ -58,7 +58,7 @@ public final class RefreshCommands {
         boolean isForViews = object.contains("VIEW");
         QualifiedName name = command.target() == null ? null : command.target().inDatabase(context.currentDatabase());
         boolean isForAll = object.equals("VIEWS") || object.equals("ALL BACKGROUND");
-        if (isForAll != (name == null) || command.cluster() != null || command.argument() != null
+        if (isForAll != (name == null) || command.argument() != null
                 || !command.modifiers().isEmpty()) {
             if (isForViews) {
                 throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: " + command.title()

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The task for each kind of statement. Of several that would take a statement, the one added first gets it. Filled once, then only read. */
@@ -37,17 +38,18 @@ public final class StatementTasks {
     }
 
     /** @throws UserException NOT_IMPLEMENTED (48) for a SYSTEM command without a task */
-    QueryResult run(Statement statement, StatementCall call) {
-        if (statement instanceof Statement.SystemCommand command) {
+    public QueryResult run(Statement statement, StatementCall call) {
+        Optional<Entry<?>> taking = entries.stream()
+                .filter(entry -> entry.takes(statement, call.context()))
+                .findFirst();
+        if (taking.isEmpty() && statement instanceof Statement.SystemCommand command) {
             StatementTask<Statement.SystemCommand> task = commands.get(command.action());
             if (task == null) {
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED, command.title() + " is not supported");
             }
             return task.run(command, call);
         }
-        return entries.stream()
-                .filter(entry -> entry.takes(statement, call.context()))
-                .findFirst()
+        return taking
                 .orElseThrow(() -> new IllegalStateException("no task takes " + statement.getClass().getSimpleName()))
                 .run(statement, call);
     }

@@ -3,6 +3,7 @@ package io.millrace.database.system;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.order.Orders;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.ingest.consume.ConsumerStatus;
@@ -70,6 +71,9 @@ public interface NodeFacts {
 
     /** Empty if the shards are not known. */
     List<ShardWarning> shardWarnings();
+
+    /** Empty in rescue mode. */
+    Optional<Orders> orders();
 
     Map<String, String> macros();
 

@@ -36,7 +36,7 @@ public final class SystemTables {
                         MergeTables.merges(node, storage, ticker),
                         MutationTables.mutations(node, storage.merges()), PartTables.detachedParts(node, storage),
                         ZooKeeperTables.znodes(storage.zooKeeper()), ZooKeeperTables.connection(storage.zooKeeper()),
-                        ReplicaTables.replicas(node),
+                        ReplicaTables.replicas(node), OrderTable.of(node),
                         ReplicaTables.replicationQueue(node),
                         ReplicaTables.clusters(node), KafkaTables.consumers(node), KafkaTables.ledger(node),
                         OutboxStatus.table(node),

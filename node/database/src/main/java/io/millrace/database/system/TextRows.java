@@ -28,15 +28,21 @@ public final class TextRows {
         List<List<String>> rows = new ArrayList<>();
         try (SelectResult result = SelectExecutor.execute(parse(select), context, tables)) {
             for (Block block = result.next(); block != null; block = result.next()) {
-                List<StringColumn> columns = block.columns()
-                        .stream()
-                        .map(column -> (StringColumn) Columns.full(column))
-                        .toList();
-                IntStream.range(0, block.rowCount())
-                        .forEach(row -> rows.add(columns.stream().map(column -> column.stringAt(row)).toList()));
+                rows.addAll(of(block));
             }
         }
         return rows;
+    }
+
+    /** @param block all its columns are of type String */
+    public static List<List<String>> of(Block block) {
+        List<StringColumn> columns = block.columns()
+                .stream()
+                .map(column -> (StringColumn) Columns.full(column))
+                .toList();
+        return IntStream.range(0, block.rowCount())
+                .mapToObj(row -> columns.stream().map(column -> column.stringAt(row)).toList())
+                .toList();
     }
 
     public static Query parse(String select) {

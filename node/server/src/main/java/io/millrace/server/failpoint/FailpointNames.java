@@ -3,6 +3,7 @@ package io.millrace.server.failpoint;
 import io.millrace.coordination.commit.CommitFailpoints;
 import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.fence.FenceFailpoints;
+import io.millrace.coordination.order.OrderFailpoints;
 import io.millrace.database.ddl.DdlFailpoints;
 import io.millrace.database.refresh.RefreshFailpoints;
 import io.millrace.database.table.kafka.ProduceFailpoints;
@@ -33,7 +34,7 @@ public final class FailpointNames {
             RecoveryFailpoints.class,
             MutationFailpoints.class, MoveFailpoints.class,
             ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class, OutboxFailpoints.class,
-            RefreshFailpoints.class,
+            RefreshFailpoints.class, OrderFailpoints.class,
             StartFailpoints.class);
 
     private static final SortedSet<String> ALL = find();

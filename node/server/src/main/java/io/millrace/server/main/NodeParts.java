@@ -11,11 +11,14 @@ import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.statement.StatementRunner;
 import io.millrace.database.statement.alter.AlterParts;
 import io.millrace.database.statement.alter.PartitionMoves;
+import io.millrace.database.statement.alter.ShardChanges;
 import io.millrace.database.statement.alter.TargetTables;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TemporaryTableDdl;
 import io.millrace.database.statement.insert.Inserts;
 import io.millrace.database.statement.insert.SpilledInput;
+import io.millrace.database.statement.oncluster.AllNodes;
+import io.millrace.database.statement.oncluster.OrderExecution;
 import io.millrace.database.table.LiveTables;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.failpoint.ArmedFailpoints;
@@ -83,6 +86,7 @@ final class NodeParts {
             TableParts.Opened opened = tables.open(); // step 5
             start.failpoints().reach(StartFailpoints.AFTER_TABLES);
             StatementRunner statements = statements(storage, tables, opened);
+            AllNodes.serve(storage.calls(), statements, ticker);
             runInitial(initial, cluster, tables, statements);
             serve(statements, cluster, storage, tables);
         } catch (RuntimeException | Error e) {
@@ -129,12 +133,18 @@ final class NodeParts {
         Inserts inserts = new Inserts(catalog, tables, schemas, opened.asyncInserts(),
                 () -> new SpilledInput(temporary, bytes -> start.store().room().refusal(bytes, 0)));
         TargetTables targets = new TargetTables(tables, storage.merges(), parts.retention.catalog(), ticker);
-        NodeStatements kinds = new NodeStatements(catalog, tables, ticker);
-        kinds.addQueries(parts.activity);
-        kinds.addChanges(new LoggedDdl(catalog, opened.ddl(), tables, inserts, inForce),
-                new TemporaryTableDdl(catalog, tables, parts.lifecycle, inserts, storage.memory()),
+        ShardChanges changes = new ShardChanges(
                 new AlterParts(targets, tables, parts.retention,
-                        new PartitionMoves(targets, new Partitions(storage.context()), tables.services().contexts())));
+                        new PartitionMoves(targets, new Partitions(storage.context()), tables.services().contexts())),
+                new LoggedDdl(catalog, opened.ddl(), tables, inserts, inForce));
+        start.keep(parts.orders)
+                .start(new OrderExecution(changes, parts.resources, opened.applier()::appliedIndex),
+                        opened.applier()::wake);
+        NodeStatements kinds = new NodeStatements(catalog, tables, ticker);
+        kinds.addOnCluster(changes);
+        kinds.addQueries(parts.activity);
+        kinds.addChanges(changes, new TemporaryTableDdl(catalog, tables, parts.lifecycle, inserts, storage.memory()),
+                parts.orders);
         kinds.addTableCommands(storage.merges(), parts.retention, opened.asyncInserts(), parts.refreshes.commands());
         kinds.addNodeCommands(start.inForce(), schemas, storage.replicas(), storage.context().znodes());
         return new StatementRunner(inForce, kinds.tasks(), catalog, tables, opened.asyncInserts(), parts.resources,

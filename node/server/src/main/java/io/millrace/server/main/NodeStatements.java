@@ -1,5 +1,6 @@
 package io.millrace.server.main;
 
+import io.millrace.coordination.order.OrderRunner;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.activity.Activity;
@@ -13,6 +14,7 @@ import io.millrace.database.statement.alter.AlterTable;
 import io.millrace.database.statement.alter.KillMutation;
 import io.millrace.database.statement.alter.LightweightDelete;
 import io.millrace.database.statement.alter.OptimizeTable;
+import io.millrace.database.statement.alter.ShardChanges;
 import io.millrace.database.statement.alter.SmallTableChange;
 import io.millrace.database.statement.alter.TableCheck;
 import io.millrace.database.statement.alter.TargetTables;
@@ -20,6 +22,10 @@ import io.millrace.database.statement.alter.TruncateTable;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TemporaryTableDdl;
 import io.millrace.database.statement.insert.Population;
+import io.millrace.database.statement.oncluster.AfterBacklog;
+import io.millrace.database.statement.oncluster.AllNodes;
+import io.millrace.database.statement.oncluster.AllShards;
+import io.millrace.database.statement.oncluster.ShardedDdl;
 import io.millrace.database.statement.query.ExplainStatement;
 import io.millrace.database.statement.query.KillQuery;
 import io.millrace.database.statement.query.SelectRows;
@@ -68,6 +74,12 @@ final class NodeStatements {
         return tasks;
     }
 
+    /** Before all others, which act on this node or its shard. */
+    void addOnCluster(ShardChanges changes) {
+        tasks.add(Statement.class, new AllNodes(changes.logged(), tasks));
+        tasks.add(Statement.class, new AllShards(changes));
+    }
+
     void addQueries(Activity activity) {
         tasks.add(Statement.SelectStatement.class, new SelectRows(tables));
         tasks.add(Statement.Explain.class, new ExplainStatement(tables));
@@ -85,12 +97,15 @@ final class NodeStatements {
     }
 
     /** The order matters: special cases come first, and the DDL log takes what is left. */
-    void addChanges(LoggedDdl logged, TemporaryTableDdl temporary, AlterParts parts) {
+    void addChanges(ShardChanges changes, TemporaryTableDdl temporary, OrderRunner orders) {
+        LoggedDdl logged = changes.logged();
+        AlterParts parts = changes.parts();
         TargetTables targets = parts.targets();
-        tasks.add(Statement.Insert.class, logged.inserts());
+        tasks.add(Statement.Insert.class, new AfterBacklog<>(orders, ticker, logged.inserts()));
         tasks.add(Statement.CheckTable.class, new TableCheck(targets));
         tasks.add(Statement.Kill.class, new KillMutation(targets));
         tasks.add(DdlStatement.class, temporary);
+        tasks.add(DdlStatement.class, new ShardedDdl(changes));
         tasks.add(DdlStatement.class, new SmallTableChange(targets, tables));
         tasks.add(DdlStatement.Optimize.class, new OptimizeTable(targets, tables));
         tasks.add(DdlStatement.Truncate.class, new TruncateTable(targets, tables));
@@ -104,16 +119,16 @@ final class NodeStatements {
 
     void addTableCommands(Merges merges, Retention retention, AsyncInserts asyncInserts, RefreshCommands refreshes) {
         tasks.add(Set.of(SystemAction.STOP_MERGES, SystemAction.START_MERGES),
-                new ControlMerges(catalog, tables, merges));
+                new ControlMerges(catalog, merges));
         tasks.add(Set.of(SystemAction.STOP_TTL_MERGES, SystemAction.START_TTL_MERGES),
-                new ControlTtl(catalog, tables, retention));
+                new ControlTtl(catalog, retention));
         ControlConsumers consumers = new ControlConsumers(catalog::catalog, tables, ticker);
         tasks.add(RefreshCommands.actions(), refreshes.task(consumers));
         tasks.add(Set.of(SystemAction.SEEK), consumers);
         tasks.add(Set.of(SystemAction.REPLAY_DEAD_LETTERS), new ReplayDeadLetters(tables));
         tasks.add(Set.of(SystemAction.RELOAD_DICTIONARY, SystemAction.RELOAD_DICTIONARIES),
                 new ReloadDictionaries(catalog, tables));
-        tasks.add(Set.of(SystemAction.FLUSH_ASYNC_INSERT_QUEUE), new FlushAsyncInserts(catalog, tables, asyncInserts));
+        tasks.add(Set.of(SystemAction.FLUSH_ASYNC_INSERT_QUEUE), new FlushAsyncInserts(catalog, asyncInserts));
         tasks.add(Set.of(SystemAction.FLUSH_DISTRIBUTED), new FlushDistributed(catalog));
     }
 
@@ -123,7 +138,7 @@ final class NodeStatements {
                 new DropReplica(catalog::catalog, replicas, new Macros(config.get().macros()), znodes));
         tasks.add(Set.of(SystemAction.RELOAD_CONFIG, SystemAction.RELOAD_USERS), new ReloadConfig(config));
         tasks.add(Set.of(SystemAction.DROP_FORMAT_SCHEMA_CACHE, SystemAction.DROP_FORMAT_SCHEMA_CACHE_FOR_PROTOBUF,
-                SystemAction.CLEAR_FORMAT_SCHEMA_CACHE), new DropSchemaCache(schemas, tables));
+                SystemAction.CLEAR_FORMAT_SCHEMA_CACHE), new DropSchemaCache(schemas));
         // System tables are made when they are read, so nothing is ever waiting to be flushed.
         tasks.add(Set.of(SystemAction.FLUSH_LOGS), (_, call) -> call.done());
     }

@@ -5,6 +5,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.order.Orders;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
@@ -153,6 +154,11 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
                         .flatMap(List::stream)
                         .toList())
                 .orElse(List.of());
+    }
+
+    @Override
+    public Optional<Orders> orders() {
+        return Optional.of(tables.services().storage().orders()).filter(_ -> rescueMessage().isEmpty());
     }
 
     @Override

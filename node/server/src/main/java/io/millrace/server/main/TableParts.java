@@ -7,6 +7,7 @@ import io.millrace.coordination.ddl.DdlTruncation;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.order.OrderRunner;
 import io.millrace.coordination.shard.OwnNode;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.time.Ticker;
@@ -79,6 +80,7 @@ final class TableParts {
     final TableLifecycle lifecycle;
     final QueryResources resources;
     final Refreshes refreshes;
+    final OrderRunner orders;
     final RunningNode running;
     final Activity activity;
     private final Startup start;
@@ -94,7 +96,7 @@ final class TableParts {
     private volatile boolean isOpen;
 
     /** What statements need, and what exists only when the tables are open. */
-    record Opened(DdlService ddl, AsyncInserts asyncInserts) {}
+    record Opened(DdlService ddl, DdlApplier applier, AsyncInserts asyncInserts) {}
 
     /** Loads the catalog, and opens no table yet. */
     TableParts(Startup start, ClusterParts cluster, StorageParts storage, NodeSchemas schemas) {
@@ -119,6 +121,8 @@ final class TableParts {
         retention = new Retention(storage.context(), storage.merges(), current);
         live = new LiveTables(services(schemas));
         new LiveMoves(live).serve();
+        orders = new OrderRunner(live.services().storage().orders(), live.services().storage().macros().shard(),
+                topologies, storage.context().threads(), start.failpoints(), start.end());
         resources = new QueryResources(storage.memory(), new QueryThreads(CpuShare.ofMachine(meters)),
                 new TemporaryDisk(config.temporaryPath(), config.maxTemporaryBytes(), config.keepFreeBytes())
                         .shownIn(meters));
@@ -175,7 +179,10 @@ final class TableParts {
         });
         cluster.rescue.whenEntered(applier::configurationChanged); // stops the consumers
         cluster.znodes.addSessionListener(applier::sessionChanged);
-        live.consumption().holdBlocksUnless(applier::hasCaughtUp);
+        var _ = cluster.unlessRescued(orders::lookForBacklog);
+        applier.applyUpTo(orders::lastDdlIndex);
+        storage.calls().addGate(_ -> orders.backlog());
+        live.consumption().holdBlocksUnless(() -> applier.hasCaughtUp() && orders.backlog().isEmpty());
         // The disk may be full, and opening puts right what the last run has left.
         start.patiently().untilDone("the tables cannot be opened yet", () -> {
             lifecycle.start(catalog.catalog());
@@ -197,7 +204,7 @@ final class TableParts {
         start.keep(asyncInserts);
         start.keep(storage.calls()).followDdl(applier::appliedIndex);
         isOpen = true;
-        return new Opened(ddl, asyncInserts);
+        return new Opened(ddl, applier, asyncInserts);
     }
 
     private void startMaintenance(DdlService ddl) {
@@ -210,6 +217,7 @@ final class TableParts {
                     ddl.freeExpired(Instant.now());
                     truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
                     refreshes.sweep();
+                    orders.sweep();
                 })).ifPresent(start::keep);
         start.keep(new Scrub(replicas, context, ScrubLimits.DEFAULT));
         start.keep(new Recovery(context, replicas, storage.merges(), live.inserts().replay(),

@@ -61,6 +61,7 @@ final class DocumentedStepsTest {
             new Protocol("open", "replication/storage/src/main/java/io/millrace/storage/store", "Steps of opening"),
             new Protocol("outbox", "node/database/src/main/java/io/millrace/database/table/outbox", "Steps"),
             new Protocol("refresh", "node/database/src/main/java/io/millrace/database/refresh", "Steps of a refresh"),
+            new Protocol("order", "coordination/src/main/java/io/millrace/coordination/order", "Steps"),
             new Protocol("fence", "coordination/src/main/java/io/millrace/coordination/fence", "Steps"),
             new Protocol("commit", "coordination/src/main/java/io/millrace/coordination/commit", "Steps"),
             new Protocol("ddl", "node/database/src/main/java/io/millrace/database/catalog", "Steps of a statement"),

@@ -20,9 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What reaches only one shard or node is refused, whether the others run or not. */
 final class ShardsIT {
     private static final List<String> ON_ONE_SHARD = List.of("SELECT count() FROM cluster(default, default.t)",
-            "TRUNCATE TABLE t ON CLUSTER default", "DELETE FROM t ON CLUSTER default WHERE n = 1",
-            "ALTER TABLE t ON CLUSTER default DELETE WHERE n = 1",
-            "ALTER TABLE t ON CLUSTER default DROP PARTITION tuple()", "OPTIMIZE TABLE t ON CLUSTER default",
             "CREATE TABLE spread AS t ENGINE = Distributed(default, default, t)", "SELECT count() FROM spread");
 
     @TempDir
@@ -86,7 +83,6 @@ final class ShardsIT {
                 b.run("INSERT INTO t VALUES (1)");
                 c.run("INSERT INTO t VALUES (2)");
             }
-            assertThat(a.ask("TRUNCATE TABLE t ON CLUSTER default")).contains("Code: 48", "[01, 02]");
             String replicas = "SELECT name FROM system.zookeeper WHERE path = '/tables/"
                     + a.ask("SELECT uuid FROM system.tables WHERE name = 't'") + "/01/replicas' ORDER BY name";
             assertThat(a.ask(replicas)).isEqualTo("a\nr3");
@@ -106,11 +102,9 @@ final class ShardsIT {
             a.run("TRUNCATE TABLE t ON CLUSTER default");
             assertThat(a.ask("SELECT * FROM clusterAllReplicas(default, default.t)")).contains("Code: 48",
                     "b is stopped");
-            assertThat(a.ask("ALTER TABLE t ON CLUSTER default FREEZE")).contains("Code: 48");
             try (TestNode c = start("c", "02", zooKeeper)) {
                 c.run("INSERT INTO t VALUES (2)");
             }
-            assertThat(a.ask("TRUNCATE TABLE t ON CLUSTER default")).contains("Code: 48", "[01, 02]");
             assertThat(a.ask("SELECT * FROM remote('127.0.0.1', default.t)")).contains("Code: 48", "remote");
             assertThat(members(zooKeeper)).containsPattern("(?m) c +no .*shard=02");
         }

@@ -12,9 +12,11 @@ import io.millrace.coordination.log.MutationEvent;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableGoneException;
+import io.millrace.coordination.order.Errand;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
@@ -146,7 +148,7 @@ final class MergePublisher {
         context.reach(MergeFailpoints.AFTER_CHOICE);
         String token = "drop-" + context.replicas().partIds().get();
         Optional<Long> logIndex = append(new LogEntry.PartsDropped(token, replica.replica(), ids(parts), reason),
-                versions); // step 2
+                versions, Errand.marks()); // step 2
         logIndex.ifPresent(this::awaitVisible);
         return logIndex.map(_ -> parts);
     }
@@ -155,10 +157,13 @@ final class MergePublisher {
     OptionalLong decide(Supplier<Optional<MutationEvent>> decision) {
         OptionalLong logIndex = repeat(() -> {
             Map<String, Integer> versions = catchUp(List.of(TableStorage.MUTATIONS));
-            Optional<LogEntry> entry = decision.get().map(this::entryOf);
-            return entry.isEmpty() ? Optional.of(OptionalLong.empty())
-                    : append(entry.get(), versions).map(OptionalLong::of);
+            Optional<MutationEvent> event = decision.get();
+            return event.isEmpty() ? Optional.of(OptionalLong.empty())
+                    : append(entryOf(event.get()), versions,
+                            event.get() instanceof MutationEvent.Submitted ? Errand.marks() : List.of())
+                            .map(OptionalLong::of);
         });
+        logIndex.ifPresent(Errand::logged);
         logIndex.ifPresent(this::awaitVisible);
         return logIndex;
     }
@@ -227,13 +232,18 @@ final class MergePublisher {
 
     /** The entry's log index; empty if a structure version has moved. */
     private Optional<Long> append(LogEntry entry, Map<String, Integer> versions) {
+        return append(entry, versions, List.of());
+    }
+
+    private Optional<Long> append(LogEntry entry, Map<String, Integer> versions, List<ZnodeOp> alongside) {
         checkpoint.run();
         Committer committer = context.replicas().committer();
         ChangeOutcome outcome;
         mayBeLogged = true;
         try {
             outcome = committer
-                    .append(new TableChange(replica.path(), entry, versions, OptionalInt.empty(), List.of()));
+                    .append(new TableChange(replica.path(), entry, versions, OptionalInt.empty(), List.of(),
+                            alongside));
         } finally {
             committer.forget(entry.token());
         }

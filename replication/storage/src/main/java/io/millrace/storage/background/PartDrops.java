@@ -5,6 +5,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.LogTruncatedException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.order.Errand;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
@@ -36,7 +37,7 @@ public final class PartDrops {
 
     /** @param partition empty for all */
     public void dropPartition(Optional<String> partition, String reason, Duration timeout) {
-        long start = merges.sync(timeout);
+        long start = Errand.upTo(merges.sync(timeout));
         // Later inserts stay, unless a merge joins them with older rows first.
         List<PartFact> dropped = merges.drop(
                 part -> part.minBlock() <= start && partition.map(part.tablePartition()::equals).orElse(true), reason,

@@ -2,9 +2,11 @@ package io.millrace.storage.partition;
 
 import io.millrace.coordination.commit.JointCommit;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.order.Errand;
 import io.millrace.storage.detached.Backups;
 import io.millrace.storage.detached.DetachedParts;
 import io.millrace.storage.detached.PartFolder;
@@ -48,7 +50,7 @@ public final class PartitionChanges {
     }
 
     public void detach(PartChoice choice) {
-        long start = command.sync(table);
+        long start = Errand.upTo(command.sync(table));
         List<PartFact> gone = new ArrayList<>();
         List<PartFact> some;
         do {
@@ -97,7 +99,7 @@ public final class PartitionChanges {
     }
 
     public void attach(PartChoice choice) {
-        command.sync(table);
+        var _ = Errand.upTo(command.sync(table)); // an order may go on after any handover, which uses up its folders
         for (List<CheckedFolder> batch : batches(CheckedFolder.check(folders(choice), table, origin()))) {
             Handover handover = new Handover(command, table);
             try (HandoverCopies copies = handover.copiesFor(table)) {
@@ -126,6 +128,11 @@ public final class PartitionChanges {
 
     public void attachFrom(PartitionTable source, PartChoice choice) {
         try (PartSnapshot held = command.hold(source, choice)) {
+            if (Errand.isRunning() && held.parts().size() > MAX_PARTS) { // a crash between two handovers would double rows
+                throw new UserException(ErrorCode.LIMIT_EXCEEDED, "ATTACH PARTITION FROM copies at most " + MAX_PARTS
+                        + " parts ON CLUSTER, and " + source.name() + " has " + held.parts().size()
+                        + ". Copy one partition at a time, or OPTIMIZE the source first");
+            }
             for (List<VisiblePart> batch : batches(held.parts())) {
                 Handover handover = new Handover(command, table);
                 try (HandoverCopies copies = handover.copiesFor(table)) {
@@ -188,7 +195,7 @@ public final class PartitionChanges {
                             .limit(MAX_PARTS)
                             .forEach(part -> copyOf.put(part.partId(), copies.copy(table, List.of(part))));
                 }
-                long start = command.sync(table);
+                long start = Errand.upTo(command.sync(table));
                 List<PartFact> some = command.retry(() -> tryMove(handover, firstParts(choice, start), target,
                         parts -> copies.adding(parts.stream().map(copier).toList())));
                 handover.finish(target, table);

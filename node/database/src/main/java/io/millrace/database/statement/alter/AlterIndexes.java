@@ -37,28 +37,37 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
 
     @Override
     public QueryResult run(DdlStatement.AlterTable statement, StatementCall call) {
-        QueryContext context = call.context();
-        targets.requireOneShard(statement.cluster());
-        List<AlterAction> definitions = new ArrayList<>();
-        List<AlterAction.Rewrite> rewrites = new ArrayList<>();
-        for (AlterAction action : statement.actions()) {
-            switch (action) {
-                case AlterAction.Rewrite rewrite -> rewrites.add(rewrite);
-                case AlterAction.OfElement _,AlterAction.AddColumn _ -> definitions.add(action);
-                default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                        "MATERIALIZE and CLEAR of an index or a projection are not supported together with "
-                                + SqlText.format(action)
-                                + ": send two statements");
-            }
-        }
+        List<AlterAction> definitions = definitionsIn(statement);
         if (!definitions.isEmpty()) {
             ddl.run(new DdlStatement.AlterTable(statement.name(), statement.cluster(), definitions), call);
         }
+        prepare(statement, call.context()).forEach(Runnable::run);
+        return call.done();
+    }
+
+    static List<AlterAction> definitionsIn(DdlStatement.AlterTable statement) {
+        for (AlterAction action : statement.actions()) {
+            if (!(action instanceof AlterAction.OfElement || action instanceof AlterAction.AddColumn)) {
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                        "MATERIALIZE and CLEAR of an index or a projection are not supported together with "
+                                + SqlText.format(action) + ": send two statements");
+            }
+        }
+        return statement.actions().stream().filter(action -> !(action instanceof AlterAction.Rewrite)).toList();
+    }
+
+    /** Checks the commands that are no definitions. Nothing changes until the result is run. */
+    List<Runnable> prepare(DdlStatement.AlterTable statement, QueryContext context) {
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
         Catalog catalog = targets.currentCatalog(name, context);
         TableEntry table = catalog.require(catalog.require(name).innerTable().orElse(name));
-        rewrite(table, rewrites.stream().filter(rewrite -> exists(rewrite, table)).toList(), context);
-        return call.done();
+        List<AlterAction.Rewrite> rewrites = statement.actions()
+                .stream()
+                .filter(AlterAction.Rewrite.class::isInstance)
+                .map(AlterAction.Rewrite.class::cast)
+                .filter(rewrite -> exists(rewrite, table))
+                .toList();
+        return List.of(rewrite(table, rewrites, context));
     }
 
     private static boolean exists(AlterAction.Rewrite rewrite, TableEntry table) {
@@ -85,7 +94,7 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
         return rewrites.stream().filter(kind::isInstance).map(AlterAction.Rewrite::name).collect(Collectors.toSet());
     }
 
-    private void rewrite(TableEntry table, List<AlterAction.Rewrite> rewrites, QueryContext context) {
+    private Runnable rewrite(TableEntry table, List<AlterAction.Rewrite> rewrites, QueryContext context) {
         TableMerges merges = targets.mergesOf(table);
         if (!(tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource source)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
@@ -103,14 +112,16 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
                 built.putIfAbsent(partition, rewrite);
             }
         }
-        cleared.forEach((partition, some) -> merges.clear(names(some, AlterAction.RewriteIndex.class),
-                names(some, AlterAction.RewriteProjection.class), partition, TargetTables.PATIENCE,
-                context.allowance()));
-        built.forEach((partition, action) -> {
-            long id = merges.mutations()
-                    .submit(MutationCommand.rewrite(SqlText.format(action), partition, table.schemaVersion()),
-                            TargetTables.PATIENCE);
-            merges.mutations().await(id, context.settings().get(QuerySettings.MUTATIONS_SYNC));
-        });
+        return () -> {
+            cleared.forEach((partition, some) -> merges.clear(names(some, AlterAction.RewriteIndex.class),
+                    names(some, AlterAction.RewriteProjection.class), partition, TargetTables.PATIENCE,
+                    context.allowance()));
+            built.forEach((partition, action) -> {
+                long id = merges.mutations()
+                        .submit(MutationCommand.rewrite(SqlText.format(action), partition, table.schemaVersion()),
+                                TargetTables.PATIENCE);
+                merges.mutations().await(id, context.settings().get(QuerySettings.MUTATIONS_SYNC));
+            });
+        };
     }
 }

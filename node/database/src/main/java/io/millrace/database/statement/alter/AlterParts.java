@@ -14,9 +14,11 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The commands of ALTER TABLE that drop, move or rewrite parts. Any thread. */
 public record AlterParts(TargetTables targets, LiveTables tables, Retention retention, PartitionMoves partitions) {
@@ -28,27 +30,23 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
                 || action instanceof AlterAction.MaterializeTtl;
     }
 
-    void run(DdlStatement.AlterTable statement, QueryContext context) {
+    /** All commands are checked before the first one deletes. Nothing changes until the results are run. */
+    List<Runnable> prepare(DdlStatement.AlterTable statement, QueryContext context) {
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
         boolean onlyFreezes = RescueRule.onlyFreezes(statement);
         Catalog catalog = onlyFreezes && tables.services().storage().rescue().isOn() ? targets.appliedCatalog()
                 : targets.currentCatalog(name, context);
         TableEntry table = TargetTables.ownRows(name, catalog);
-        targets.requireOneShard(statement.cluster());
-        if (statement.actions().stream().anyMatch(PartitionMoves::isLocal)) {
-            tables.shards().requireOneNodeFor(statement.cluster(), "A command on detached parts or backups");
-        }
-        // All commands are checked before the first one deletes.
         List<Runnable> commands = statement.actions()
                 .stream()
                 .map(action -> action instanceof AlterAction.OnPartition on
                         ? partitions.prepare(on.command(), table, catalog, context)
                         : prepare(action, table, context))
-                .toList();
-        commands.forEach(Runnable::run);
-        if (!onlyFreezes) {
-            targets.awaitReplicas(table, false, TargetTables.alterSync(context));
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (!onlyFreezes && TargetTables.alterSync(context) >= 2) {
+            commands.add(() -> targets.awaitReplicas(table, false, 2));
         }
+        return commands;
     }
 
     private Runnable prepare(AlterAction action, TableEntry table, QueryContext context) {

@@ -33,8 +33,8 @@ public record AlterTable(TargetTables targets, AlterParts parts, StatementTask<D
             before.ifPresent(table -> awaitMutations(table, actions, context));
         }
         if (actions.stream().anyMatch(AlterParts::takes)) {
-            parts.run(statement, context);
-        } else if (actions.stream().anyMatch(action -> setsTtl(action) || removesTtl(action))) {
+            parts.prepare(statement, context).forEach(Runnable::run);
+        } else if (changesTtl(actions)) {
             alterTtl(statement, call);
         } else {
             ddl.run(statement, call);
@@ -48,7 +48,7 @@ public record AlterTable(TargetTables targets, AlterParts parts, StatementTask<D
         return call.done();
     }
 
-    private void awaitMutations(TableEntry table, List<AlterAction> actions, QueryContext context) {
+    void awaitMutations(TableEntry table, List<AlterAction> actions, QueryContext context) {
         if (targets.tables().find(table.uuid()).orElse(null) instanceof MergeTreeSource source) {
             try {
                 targets.mergesOf(table).sync(TargetTables.CATALOG_PATIENCE);
@@ -59,6 +59,17 @@ public record AlterTable(TargetTables targets, AlterParts parts, StatementTask<D
             new EarlierMutations(table, source.replica().storage(), targets.mergesOf(table)).await(actions,
                     Deadline.after(targets.ticker(), TargetTables.PATIENCE), context);
         }
+    }
+
+    static boolean changesTtl(List<AlterAction> actions) {
+        return actions.stream().anyMatch(action -> setsTtl(action) || removesTtl(action));
+    }
+
+    /** Whether the commands, which have led to this definition, are to apply its TTL to the rows that are there. */
+    static boolean appliesTtl(List<AlterAction> actions, TableEntry table, QueryContext context) {
+        return actions.stream().anyMatch(AlterTable::setsTtl) && TargetTables.alterSync(context) > 0
+                && context.settings().get(QuerySettings.MATERIALIZE_TTL_AFTER_MODIFY)
+                && !TtlClauses.of(table).isEmpty();
     }
 
     private static boolean setsTtl(AlterAction action) {
@@ -86,10 +97,7 @@ public record AlterTable(TargetTables targets, AlterParts parts, StatementTask<D
         }
         open.ifPresent(table -> table.revokeConfirmations(TargetTables.PATIENCE));
         TableEntry table = targets.appliedCatalog().require(name);
-        boolean isWanted = statement.actions().stream().anyMatch(AlterTable::setsTtl)
-                && TargetTables.alterSync(context) > 0
-                && context.settings().get(QuerySettings.MATERIALIZE_TTL_AFTER_MODIFY);
-        if (isWanted && !TtlClauses.of(table).isEmpty() && !targets.mergesOf(table).isStopped()) {
+        if (appliesTtl(statement.actions(), table, context) && !targets.mergesOf(table).isStopped()) {
             try {
                 parts.materialize(table, Optional.empty(), context);
             } catch (UserException e) {

@@ -26,19 +26,25 @@ record ColumnRewrite(TableEntry before, TableEntry after) {
 
     /** @param sync {@code alter_sync} */
     void run(TableMerges merges, long sync) {
-        List<String> stale = Stream.concat(changedColumns(), newLookups()).toList();
-        if (stale.isEmpty()) {
+        String reason = reason();
+        if (reason.isEmpty()) {
             return;
         }
         try {
             long id = merges.mutations()
-                    .submit(MutationCommand.rewrite("(" + String.join(", ", stale) + ")", Optional.empty(),
+                    .submit(MutationCommand.rewrite(reason, Optional.empty(),
                             after.schemaVersion()), TIMEOUT);
             merges.mutations().await(id, merges.isStopped() ? 0 : sync);
         } catch (UserException | RetriableException | UnknownOutcomeException e) {
             throw new UserException(ErrorCode.UNFINISHED, "Table " + after.name()
                     + " is changed, but its old parts are not all rewritten. Cause: " + e.getMessage(), e);
         }
+    }
+
+    /** As {@code system.mutations} shows it; empty if nothing is to be rewritten. */
+    String reason() {
+        List<String> stale = Stream.concat(changedColumns(), newLookups()).toList();
+        return stale.isEmpty() ? "" : "(" + String.join(", ", stale) + ")";
     }
 
     private Stream<String> changedColumns() {

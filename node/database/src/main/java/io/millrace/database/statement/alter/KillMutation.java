@@ -10,6 +10,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.background.TableMutations;
 import io.millrace.values.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,24 +27,38 @@ public record KillMutation(TargetTables targets) implements StatementTask<Statem
 
     @Override
     public QueryResult run(Statement.Kill statement, StatementCall call) {
-        QueryContext context = call.context();
-        targets.requireOneShard(statement.cluster());
+        return call.texts(List.of("kill_status", "database", "table", "mutation_id", "command"),
+                kill(statement, call.context()));
+    }
+
+    /** For an order. Nothing changes until the result is run. */
+    List<Runnable> prepare(Statement.Kill statement, QueryContext context) {
+        var _ = select(statement.where(), context);
+        return List.of(() -> {
+            // Another replica may have run the order that made the mutation.
+            targets.merges().all().forEach(table -> table.sync(MutationSubmission.PATIENCE));
+            var _ = kill(statement, context);
+        });
+    }
+
+    private List<List<String>> kill(Statement.Kill statement, QueryContext context) {
         List<List<String>> answer = new ArrayList<>();
         Map<List<String>, String> statuses = new HashMap<>();
         for (List<String> row : select(statement.where(), context)) {
             String status = statement.mode() == Statement.KillMode.TEST ? "unknown_status"
                     : statuses.computeIfAbsent(row.subList(0, 3), _ -> {
                         TableEntry table = MutationSubmission.find(targets, QualifiedName.of(row.get(0), row.get(1)),
-                                null,
                                 ErrorCode.NOT_IMPLEMENTED, context);
-                        return targets.mergesOf(table)
-                                .mutations()
-                                .kill(Long.parseLong(row.get(2)), MutationSubmission.PATIENCE) ? "waiting"
-                                        : "finished";
+                        TableMutations mutations = targets.mergesOf(table).mutations();
+                        long id = Long.parseLong(row.get(2));
+                        if (!mutations.canKill(id)) {
+                            return "cant_cancel";
+                        }
+                        return mutations.kill(id, MutationSubmission.PATIENCE) ? "waiting" : "finished";
                     });
             answer.add(Stream.concat(Stream.of(status), row.stream()).toList());
         }
-        return call.texts(List.of("kill_status", "database", "table", "mutation_id", "command"), answer);
+        return answer;
     }
 
     /** The newest first: a later mutation would start when the one before it is killed. */

@@ -2,9 +2,6 @@ package io.millrace.database.statement.alter;
 
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.ddl.DdlService;
-import io.millrace.database.session.QueryResult;
-import io.millrace.database.statement.StatementCall;
-import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.projection.ProjectionModes;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.AlterAction;
@@ -17,16 +14,15 @@ import java.util.List;
 
 /** DELETE FROM: a mutation whose rows are hidden at once. */
 public record LightweightDelete(TargetTables targets,
-        DdlService ddl) implements StatementTask<DdlStatement.DeleteFrom> {
+        DdlService ddl) implements RowChange<DdlStatement.DeleteFrom> {
     @Override
-    public QueryResult run(DdlStatement.DeleteFrom statement, StatementCall call) {
-        QueryContext context = call.context();
+    public List<Runnable> prepare(DdlStatement.DeleteFrom statement, QueryContext context) {
         if (!context.settings().get(QuerySettings.ENABLE_LIGHTWEIGHT_DELETE)
                 || !context.settings().get(QuerySettings.ALLOW_EXPERIMENTAL_LIGHTWEIGHT_DELETE)) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
                     "DELETE FROM is turned off by the setting enable_lightweight_delete");
         }
-        TableEntry table = MutationSubmission.find(targets, statement.name(), statement.cluster(),
+        TableEntry table = MutationSubmission.find(targets, statement.name(),
                 ErrorCode.BAD_ARGUMENTS, context);
         ProjectionModes.checkLightweightDelete(table);
         MutationSubmission submission = new MutationSubmission(table, targets, ddl, context);
@@ -35,7 +31,7 @@ public record LightweightDelete(TargetTables targets,
         AlterAction shown = new AlterAction.UpdateRows(
                 List.of(new AlterAction.Assignment("_row_exists", Literal.IntegerLiteral.of(0))), statement.partition(),
                 statement.where());
-        submission.run(List.of(shown), true, context.settings().get(QuerySettings.LIGHTWEIGHT_DELETES_SYNC));
-        return call.done();
+        return List.of(submission.prepare(List.of(shown), true,
+                context.settings().get(QuerySettings.LIGHTWEIGHT_DELETES_SYNC)));
     }
 }

@@ -9,6 +9,7 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.database.table.mutation.MutationPlanner;
+import io.millrace.database.table.mutation.SharedValues;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
@@ -20,6 +21,7 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -49,11 +51,11 @@ final class MutationSubmission {
         }
         this.source = open;
         this.planner = new MutationPlanner(table, open.meaning().layout(), open.keys().get().keyColumns(), context,
-                tables);
+                tables, targets.order().orElseGet(() -> SharedValues.of(Map.of())));
     }
 
     /** The table itself, or the hidden table of a materialized view. */
-    static TableEntry find(TargetTables targets, QualifiedName written, @Nullable String cluster, ErrorCode refusal,
+    static TableEntry find(TargetTables targets, QualifiedName written, ErrorCode refusal,
             QueryContext context) {
         QualifiedName name = written.inDatabase(context.currentDatabase());
         TableEntry table = TargetTables.ownRows(name, targets.currentCatalog(name, context));
@@ -61,7 +63,7 @@ final class MutationSubmission {
             throw new UserException(refusal,
                     "Mutations are not supported for table " + name + ": its engine is " + table.engineName());
         }
-        targets.requireOneShard(cluster);
+
         return table;
     }
 
@@ -84,12 +86,17 @@ final class MutationSubmission {
         return partition;
     }
 
-    void run(List<AlterAction> shown, boolean isLightweight, long sync) {
+    /** Checks the commands together. The result submits them. */
+    Runnable prepare(List<AlterAction> shown, boolean isLightweight, long sync) {
         MutationCommand command = new MutationCommand(shown.stream().map(SqlText::format).toList(),
                 partitions.contains(Optional.empty()) ? List.of()
                         : partitions.stream().flatMap(Optional::stream).toList(),
                 table.schemaVersion(), isLightweight, planner.program(ddl::requireLevelOf));
-        if (isLightweight) {
+        return () -> submit(command, sync);
+    }
+
+    private void submit(MutationCommand command, long sync) {
+        if (command.isLightweight()) {
             tryOut(command);
         }
         long id;

@@ -2,12 +2,8 @@ package io.millrace.database.statement.alter;
 
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.session.QueryResult;
-import io.millrace.database.statement.StatementCall;
-import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.SmallRows;
-import io.millrace.database.table.distributed.ShardCheck;
 import io.millrace.database.table.mergetree.DeduplicateRule;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
@@ -31,14 +27,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** OPTIMIZE. */
-public record OptimizeTable(TargetTables targets, LiveTables tables) implements StatementTask<DdlStatement.Optimize> {
+public record OptimizeTable(TargetTables targets, LiveTables tables) implements RowChange<DdlStatement.Optimize> {
     @Override
-    public QueryResult run(DdlStatement.Optimize statement, StatementCall call) {
-        QueryContext context = call.context();
-        MergeTreeSource table = targets.mergeTree(call.fullName(statement.name()), this::storing, "OPTIMIZE", context);
-        if (statement.cluster() != null) {
-            tables.shards().requireOneNow("OPTIMIZE ON CLUSTER", ShardCheck.TO_EACH_SHARD);
-        }
+    public List<Runnable> prepare(DdlStatement.Optimize statement, QueryContext context) {
+        QualifiedName name = statement.name().inDatabase(context.currentDatabase());
+        MergeTreeSource table = targets.mergeTree(name, this::storing, "OPTIMIZE", context);
+
         if (statement.partition() instanceof DdlStatement.PartitionChoice.All) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
                     "OPTIMIZE does not take PARTITION ALL; FINAL without PARTITION merges all partitions");
@@ -46,7 +40,7 @@ public record OptimizeTable(TargetTables targets, LiveTables tables) implements 
         Optional<String> partition = Optional.ofNullable(statement.partition())
                 .flatMap(choice -> new PartitionClause(table.meaning(), context).id(choice));
         if (statement.deduplicateBy() != null) {
-            ProjectionModes.checkDeduplicate(storing(call.fullName(statement.name())));
+            ProjectionModes.checkDeduplicate(storing(name));
         }
         MergeRule rule = statement.deduplicateBy() == null ? MergeRule.KEEP_ALL
                 : DeduplicateRule.of(columns(statement.deduplicateBy(), table, context), table.meaning(), context);
@@ -55,18 +49,26 @@ public record OptimizeTable(TargetTables targets, LiveTables tables) implements 
             rule = statement.isFinal() ? rule.andThen(cleanup) : rule; // as in ClickHouse
         }
         boolean skipsMerged = context.settings().get(QuerySettings.OPTIMIZE_SKIP_MERGED_PARTITIONS);
+        OptimizeRequest request = new OptimizeRequest(partition, statement.isFinal(), rule, TargetTables.PATIENCE,
+                skipsMerged);
+        return List.of(() -> optimize(statement, table, request, context));
+    }
+
+    private void optimize(DdlStatement.Optimize statement, MergeTreeSource table, OptimizeRequest request,
+            QueryContext context) {
+        Optional<String> partition = request.partition();
         boolean hasMerged = targets.merges()
                 .find(table.replica().tableId())
                 .orElseThrow(() -> new UserException(ErrorCode.ABORTED,
                         "Table " + statement.name() + " was detached or dropped"))
-                .optimize(new OptimizeRequest(partition, statement.isFinal(), rule, TargetTables.PATIENCE, skipsMerged),
+                .optimize(request,
                         context.allowance());
         boolean isWholeTable = statement.isFinal() && partition.isEmpty();
         if (!hasMerged && !isWholeTable && context.settings().get(QuerySettings.OPTIMIZE_THROW_IF_NOOP)) {
             throw new UserException(ErrorCode.CANNOT_ASSIGN_OPTIMIZE, "Cannot OPTIMIZE table " + statement.name()
                     + ": there are no parts to merge" + partition.map(id -> " in partition " + id).orElse(""));
         }
-        return call.done();
+
     }
 
     /** The table itself, or the target of a materialized view. */

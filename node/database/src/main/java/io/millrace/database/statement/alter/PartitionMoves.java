@@ -10,7 +10,6 @@ import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.PartitionCommand;
 import io.millrace.sql.syntax.QualifiedName;
@@ -33,16 +32,6 @@ import java.util.stream.Stream;
 /** The commands of ALTER TABLE that detach, attach, move, replace or freeze parts. They run on this node. Any thread. */
 public record PartitionMoves(TargetTables targets, Partitions partitions, Supplier<QueryContext> serverContexts) {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-
-    /** Whether the command acts on files that only this node has. */
-    static boolean isLocal(AlterAction action) {
-        return action instanceof AlterAction.OnPartition(PartitionCommand command) && switch (command) {
-            case PartitionCommand.Attach _,PartitionCommand.DropDetached _,PartitionCommand.Freeze _,PartitionCommand.Unfreeze _ ->
-                true;
-            case PartitionCommand.Detach _,PartitionCommand.AttachFrom _,PartitionCommand.ReplaceFrom _,PartitionCommand.MoveTo _ ->
-                false;
-        };
-    }
 
     /** Checks a command. Nothing changes until the result is run. */
     Runnable prepare(PartitionCommand command, TableEntry table, Catalog catalog, QueryContext context) {

@@ -2,10 +2,9 @@ package io.millrace.database.statement.alter;
 
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.EngineClause;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
-import io.millrace.database.session.QueryResult;
-import io.millrace.database.statement.StatementCall;
-import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.engine.SmallEngine;
 import io.millrace.database.table.keyvalue.RowEdit;
@@ -17,51 +16,52 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** OPTIMIZE, ALTER UPDATE, ALTER DELETE and DELETE FROM of a {@link SmallEngine}. */
-public record SmallTableChange(TargetTables targets, LiveTables tables) implements StatementTask<DdlStatement> {
+public record SmallTableChange(TargetTables targets, LiveTables tables) implements RowChange<DdlStatement> {
     @Override
     public boolean takes(DdlStatement statement, QueryContext context) {
         return tableOf(statement, context).flatMap(name -> engineOf(name, targets.appliedCatalog())).isPresent();
     }
 
     @Override
-    public QueryResult run(DdlStatement statement, StatementCall call) {
-        QueryContext context = call.context();
+    public List<Runnable> prepare(DdlStatement statement, QueryContext context) {
         QualifiedName name = tableOf(statement, context).orElseThrow();
         SmallEngine engine = engineOf(name, targets.currentCatalog(name, context))
                 .orElseThrow(
                         () -> new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + name + " was dropped or replaced"));
+        adviceFor(engine.entry()).ifPresent(advice -> {
+            throw new UserException(statement instanceof DdlStatement.DeleteFrom ? ErrorCode.BAD_ARGUMENTS
+                    : ErrorCode.NOT_IMPLEMENTED, "Changing or merging rows is not supported. " + advice);
+        });
+        List<RowEdit> edits;
         switch (statement) {
             case DdlStatement.Optimize s -> {
                 if (s.partition() != null || s.deduplicateBy() != null || s.isCleanup()) {
                     throw engine.unsupported("OPTIMIZE with PARTITION, DEDUPLICATE or CLEANUP");
                 }
-                requireWhole(engine, s.cluster());
-                engine.optimize(context);
+                return List.of(() -> engine.optimize(context));
             }
             case DdlStatement.DeleteFrom s -> {
                 if (!engine.entry().kind().has(TableKind.Feature.PRIMARY_KEY)) {
                     throw new EngineClause(engine.entry()).error(ErrorCode.BAD_ARGUMENTS,
                             "DELETE FROM is not supported");
                 }
-                requireWhole(engine, s.cluster());
-                engine.edit(List.of(edit(engine, new AlterAction.DeleteRows(null, s.where()), context)), context);
+                edits = List.of(edit(engine, new AlterAction.DeleteRows(null, s.where()), context));
             }
-            case DdlStatement.AlterTable s -> {
-                requireWhole(engine, s.cluster());
-                engine.edit(s.actions().stream().map(action -> edit(engine, action, context)).toList(), context);
-            }
+            case DdlStatement.AlterTable s ->
+                edits = s.actions().stream().map(action -> edit(engine, action, context)).toList();
             default -> throw new IllegalArgumentException("not taken: " + statement);
         }
-        return call.done();
+        return List.of(() -> engine.edit(edits, context));
     }
 
-    private void requireWhole(SmallEngine engine, @Nullable String cluster) {
-        if (cluster != null && engine.entry().kind().has(TableKind.Feature.REPLICA)) {
-            tables.requireOneShard("Changing " + engine.entry().name() + " ON CLUSTER");
-        }
+    /** For a statement that was sent to a Distributed table. */
+    static Optional<String> adviceFor(TableEntry table) {
+        return TableArguments.destination(table)
+                .filter(_ -> table.kind() == TableKind.DISTRIBUTED)
+                .map(local -> "Distributed table " + table.name() + " has no rows of its own: run the statement on "
+                        + local + " with ON CLUSTER");
     }
 
     private RowEdit edit(SmallEngine engine, AlterAction action, QueryContext context) {

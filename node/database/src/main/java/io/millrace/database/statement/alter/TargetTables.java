@@ -10,9 +10,9 @@ import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.LiveTables;
-import io.millrace.database.table.distributed.ShardCheck;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
+import io.millrace.database.table.mutation.SharedValues;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
@@ -27,14 +27,25 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** Finds the table whose rows or parts a statement changes. Any thread. */
-public record TargetTables(LiveTables tables, Merges merges, CurrentCatalog catalog, Ticker ticker) {
+/** Finds the table whose rows or parts a statement changes. Any thread.
+ *
+ * @param order present for the tasks of one order; they belong to its thread
+ */
+public record TargetTables(LiveTables tables, Merges merges, CurrentCatalog catalog, Ticker ticker,
+        Optional<SharedValues> order) {
     /** For ZooKeeper, for other replicas, for running merges and for missing parts, each time. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
     static final Duration CATALOG_PATIENCE = Duration.ofSeconds(15);
     private static final Duration POLL = Duration.ofMillis(50);
+
+    public TargetTables(LiveTables tables, Merges merges, CurrentCatalog catalog, Ticker ticker) {
+        this(tables, merges, catalog, ticker, Optional.empty());
+    }
+
+    TargetTables inOrder(SharedValues values) {
+        return new TargetTables(tables, merges, catalog, ticker, Optional.of(values));
+    }
 
     /** As far as this node has come. */
     Catalog appliedCatalog() {
@@ -45,6 +56,9 @@ public record TargetTables(LiveTables tables, Merges merges, CurrentCatalog cata
     Catalog currentCatalog(QualifiedName name, QueryContext context) {
         if (SystemTables.DATABASE.equals(name.database()) && !DeadLetterTables.includes(name)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Deleting rows of " + name + " is not supported");
+        }
+        if (order.isPresent()) {
+            return appliedCatalog(); // later statements wait for the order
         }
         return Retry.every(POLL)
                 .call(Deadline.after(ticker, CATALOG_PATIENCE), List.of(RetriableException.class), () -> {
@@ -109,11 +123,5 @@ public record TargetTables(LiveTables tables, Merges merges, CurrentCatalog cata
         SettingValues settings = context.settings();
         return settings.get(settings.isSet(QuerySettings.ALTER_SYNC) ? QuerySettings.ALTER_SYNC
                 : QuerySettings.REPLICATION_ALTER_PARTITIONS_SYNC);
-    }
-
-    void requireOneShard(@Nullable String cluster) {
-        if (cluster != null) {
-            tables.shards().requireOneNow("Changing rows or parts ON CLUSTER", ShardCheck.TO_EACH_SHARD);
-        }
     }
 }

@@ -21,6 +21,18 @@ import java.util.stream.Stream;
 public record DropLimits(LiveTables tables, SettingValues settings) {
     /** Checks the tables that a statement drops or replaces. */
     void check(DdlStatement statement, Catalog catalog, String database) {
+        dropped(statement, catalog, database).forEach(this::checkTable);
+    }
+
+    /** Whether {@link #check} may refuse the statement in some shard. */
+    public boolean mayRefuse(DdlStatement statement, Catalog catalog, String database) {
+        boolean hasLimit = settings.get(QuerySettings.MAX_TABLE_SIZE_TO_DROP) > 0;
+        return dropped(statement, catalog, database)
+                .anyMatch(table -> (hasLimit && table.kind().has(TableKind.Feature.PARTS))
+                        || tables.engine(table.uuid()).flatMap(KafkaEngine::outboxOf).isPresent());
+    }
+
+    private static Stream<TableEntry> dropped(DdlStatement statement, Catalog catalog, String database) {
         Stream<TableEntry> dropped = switch (statement) {
             case DdlStatement.Drop drop when drop.kind() == DdlStatement.EntityKind.DATABASE -> catalog.tables()
                     .filter(table -> drop.names().stream().anyMatch(name -> name.name().equals(table.database())));
@@ -32,7 +44,7 @@ public record DropLimits(LiveTables tables, SettingValues settings) {
                 catalog.attached(create.name().inDatabase(database)).stream();
             default -> Stream.empty();
         };
-        dropped.forEach(table -> checkTable(table.innerTable().flatMap(catalog::attached).orElse(table)));
+        return dropped.map(table -> table.innerTable().flatMap(catalog::attached).orElse(table));
     }
 
     public void checkTable(TableEntry table) {

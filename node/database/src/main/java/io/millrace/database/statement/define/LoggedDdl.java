@@ -44,12 +44,26 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         if (statement instanceof DdlStatement.Attach attach && attach.kind() == DdlStatement.EntityKind.DATABASE) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "ATTACH DATABASE is not supported");
         }
+        execute(statement, database, timeout(context), context);
+        return call.done();
+    }
+
+    /** How long a statement waits for other nodes. */
+    public Duration timeout(QueryContext context) {
         SettingValues settings = context.settings();
-        Duration timeout = settings.isSet(QuerySettings.DISTRIBUTED_DDL_TASK_TIMEOUT)
+        return settings.isSet(QuerySettings.DISTRIBUTED_DDL_TASK_TIMEOUT)
                 ? Duration.ofSeconds(Math.max(1, settings.get(QuerySettings.DISTRIBUTED_DDL_TASK_TIMEOUT)))
                 : config.get().ddlTimeout();
-        execute(statement, database, timeout, context);
-        return call.done();
+    }
+
+    /** Refuses an ALTER or a DROP as {@link #run} would on this node, and changes nothing. */
+    public void check(DdlStatement statement, QueryContext context) {
+        String database = context.currentDatabase();
+        new DropLimits(tables, context.settings()).check(statement, catalog.catalog(), database);
+        if (statement instanceof DdlStatement.AlterTable) {
+            ddl.check(new NestedColumns(catalog.catalog(), database, context.settings())
+                    .flatten(TableArguments.qualify(statement, database)), database, query -> columns(query, context));
+        }
     }
 
     private void execute(DdlStatement statement, String database, Duration timeout, QueryContext context) {

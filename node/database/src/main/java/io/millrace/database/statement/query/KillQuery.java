@@ -32,7 +32,7 @@ public record KillQuery(Activity activity, LiveTables tables) implements Stateme
     @Override
     public QueryResult run(Statement.Kill statement, StatementCall call) {
         QueryContext context = call.context();
-        tables.shards().requireOneNodeFor(statement.cluster(), "KILL QUERY");
+
         // Listed first, so that a later statement which takes over an id is not hit.
         List<Activity.RunningQuery> candidates = activity.running(context.currentUser());
         Set<List<String>> ids = Set.copyOf(TextRows.of(

@@ -34,10 +34,6 @@ public record ControlConsumers(Supplier<Catalog> catalog, LiveTables tables,
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
         QueryContext context = call.context();
-        if (command.cluster() != null) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: " + command.title()
-                    + " has no ON CLUSTER. Send it to each node, or use 'millrace admin pause --all'");
-        }
         boolean isForAll = command.action().words().endsWith(" ALL BACKGROUND");
         QualifiedName name = command.target();
         if (isForAll != (name == null) || command.argument() != null || !command.modifiers().isEmpty()) {

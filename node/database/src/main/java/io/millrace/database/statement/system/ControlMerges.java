@@ -5,7 +5,6 @@ import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
-import io.millrace.database.table.LiveTables;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SystemAction;
 import io.millrace.storage.background.Merges;
@@ -13,11 +12,10 @@ import io.millrace.storage.background.TableMerges;
 import java.util.List;
 
 /** SYSTEM STOP and START MERGES, of one table or of all that are open now. As in ClickHouse, a name without merges is no error. */
-public record ControlMerges(CatalogHolder catalog, LiveTables tables,
+public record ControlMerges(CatalogHolder catalog,
         Merges merges) implements StatementTask<Statement.SystemCommand> {
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
-        tables.shards().requireOneNodeFor(command.cluster(), command.title());
         Catalog now = catalog.catalog();
         List<TableMerges> chosen = command.target() == null ? merges.all()
                 : now.attached(call.fullName(command.target()))

@@ -6,18 +6,16 @@ import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
-import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SystemAction;
 import java.util.stream.Stream;
 
 /** SYSTEM STOP and START TTL MERGES, of one table or of all that exist now. As in ClickHouse, an unknown name is no error. */
-public record ControlTtl(CatalogHolder catalog, LiveTables tables,
+public record ControlTtl(CatalogHolder catalog,
         Retention retention) implements StatementTask<Statement.SystemCommand> {
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
-        tables.shards().requireOneNodeFor(command.cluster(), command.title());
         Catalog now = catalog.catalog();
         Stream<TableEntry> chosen = command.target() == null ? now.tables()
                 : now.attached(call.fullName(command.target()))

@@ -4,7 +4,6 @@ import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
-import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.asyncinsert.AsyncWriter;
 import io.millrace.sql.syntax.Statement;
@@ -16,12 +15,11 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** SYSTEM FLUSH ASYNC INSERT QUEUE. */
-public record FlushAsyncInserts(CatalogHolder catalog, LiveTables tables,
+public record FlushAsyncInserts(CatalogHolder catalog,
         AsyncInserts queues) implements StatementTask<Statement.SystemCommand> {
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
         QueryContext context = call.context();
-        tables.shards().requireOneNodeFor(command.cluster(), command.title());
         if (command.argument() != null || !command.modifiers().isEmpty()) {
             throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: expected " + command.title() + " [table]");
         }

@@ -23,7 +23,6 @@ public record ReloadDictionaries(CatalogHolder catalog,
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
         QueryContext context = call.context();
-        tables.shards().requireOneNodeFor(command.cluster(), command.title());
         if (command.action() == SystemAction.RELOAD_DICTIONARIES) {
             catalog.catalog()
                     .tables()

@@ -16,7 +16,7 @@ public record ReplayDeadLetters(LiveTables tables) implements StatementTask<Stat
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
         QueryContext context = call.context();
-        if (command.target() == null || command.argument() != null || command.cluster() != null
+        if (command.target() == null || command.argument() != null
                 || !command.modifiers().isEmpty()) {
             throw new UserException(ErrorCode.SYNTAX_ERROR,
                     "Syntax error: SYSTEM REPLAY DEAD LETTERS takes the name of a Kafka table and nothing else");

@@ -45,7 +45,7 @@ import java.util.stream.Stream;
  * @param mayLookUp whether calls of {@code dictGet} may stay
  */
 record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tables, FixedTables constants,
-        boolean mayLookUp) {
+        SharedValues shared, boolean mayLookUp) {
     private static final SettingValues WHOLE_RESULT = SettingValues.DEFAULTS.with(QuerySettings.LIMIT, "0")
             .with(QuerySettings.OFFSET, "0")
             .with(QuerySettings.MAX_RESULT_ROWS, "0")
@@ -161,6 +161,10 @@ record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tab
     private Block run(String select, Expression of) {
         Query query = ((Expression.Subquery) SqlParser.parseExpression("(" + select + " " + SqlText.format(of) + ")"))
                 .query();
+        return shared.resultOf(query, () -> compute(query, of));
+    }
+
+    private Block compute(Query query, Expression of) {
         try (SelectResult result = execute(query, of)) {
             List<Field> fields = IntStream.range(0, result.schema().size())
                     .mapToObj(i -> new Field("c" + i, result.schema().field(i).type()))

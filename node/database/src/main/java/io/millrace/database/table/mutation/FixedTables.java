@@ -101,32 +101,34 @@ final class FixedTables implements TableResolver {
         return true;
     }
 
-    /** Each column is a chunk of a part, in Base64. */
     List<Fields> encode() {
-        List<Fields> tables = new ArrayList<>();
-        for (Block block : blocks.values()) {
-            List<Fields> columns = new ArrayList<>();
-            for (Field field : block.schema().fields()) {
-                ByteWriter chunk = new ByteWriter(256);
-                new ChunkEncoder().encode(block.column(field.name()), chunk);
-                columns.add(fields(field).with("chunk", Base64.getEncoder().encodeToString(chunk.copyBytes())));
-            }
-            tables.add(new Fields().with("rows", block.rowCount()).withObjects("columns", columns));
-        }
-        return tables;
+        return blocks.values().stream().map(FixedTables::fields).toList();
     }
 
     static FixedTables decode(List<Fields> encoded) {
         FixedTables tables = new FixedTables();
-        for (Fields table : encoded) {
-            int rowCount = table.intValue("rows");
-            List<Fields> columns = table.objects("columns");
-            tables.add(new Block(new Schema(columns.stream().map(FixedTables::field).toList()), columns.stream()
-                    .map(each -> new ChunkDecoder().decode(field(each).type(),
-                            Base64.getDecoder().decode(each.string("chunk")), rowCount))
-                    .toList(), rowCount));
-        }
+        encoded.forEach(table -> tables.add(block(table)));
         return tables;
+    }
+
+    /** Each column is a chunk of a part, in Base64. */
+    static Fields fields(Block block) {
+        List<Fields> columns = new ArrayList<>();
+        for (Field field : block.schema().fields()) {
+            ByteWriter chunk = new ByteWriter(256);
+            new ChunkEncoder().encode(block.column(field.name()), chunk);
+            columns.add(fields(field).with("chunk", Base64.getEncoder().encodeToString(chunk.copyBytes())));
+        }
+        return new Fields().with("rows", block.rowCount()).withObjects("columns", columns);
+    }
+
+    static Block block(Fields table) {
+        int rowCount = table.intValue("rows");
+        List<Fields> columns = table.objects("columns");
+        return new Block(new Schema(columns.stream().map(FixedTables::field).toList()), columns.stream()
+                .map(each -> new ChunkDecoder().decode(field(each).type(),
+                        Base64.getDecoder().decode(each.string("chunk")), rowCount))
+                .toList(), rowCount);
     }
 
     static Fields fields(Field field) {

@@ -58,12 +58,17 @@ public final class MutationPlanner {
     /** @param inKeys the columns that the sorting key or the partition key reads */
     public MutationPlanner(TableEntry table, TableLayout layout, Set<String> inKeys, QueryContext context,
             TableResolver tables) {
+        this(table, layout, inKeys, context, tables, SharedValues.of(Map.of()));
+    }
+
+    public MutationPlanner(TableEntry table, TableLayout layout, Set<String> inKeys, QueryContext context,
+            TableResolver tables, SharedValues shared) {
         this.table = table;
         this.layout = layout;
         this.context = context;
         this.keyColumns = new HashSet<>(inKeys);
-        this.fixer = new ExpressionFixer(table, context, tables, constants, false);
-        this.defaultFixer = new ExpressionFixer(table, context, tables, constants, true);
+        this.fixer = new ExpressionFixer(table, context, tables, constants, shared, false);
+        this.defaultFixer = new ExpressionFixer(table, context, tables, constants, shared, true);
         EngineArguments engine = EngineArguments.of(table.engine().orElseThrow());
         if (WITH_SIGN_OR_VERSION.contains(engine.variant()) && !engine.ofVariant().isEmpty()
                 && engine.ofVariant().getFirst() instanceof Expression.Identifier column) {

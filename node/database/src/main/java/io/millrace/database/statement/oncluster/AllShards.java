@@ -1,0 +1,155 @@
+package io.millrace.database.statement.oncluster;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.shard.Topology;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.session.TemporaryTable;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.statement.alter.ShardChanges;
+import io.millrace.database.statement.oncluster.OrderTerms.Kind;
+import io.millrace.database.table.distributed.RowOrigin;
+import io.millrace.database.table.mutation.SharedValues;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A statement that changes rows ON CLUSTER, where this node cannot do it all: checks it here, and makes it an order. */
+public record AllShards(ShardChanges changes) implements StatementTask<Statement> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AllShards.class);
+
+    @Override
+    public boolean takes(Statement statement, QueryContext context) {
+        if (!OrderedStatement.isOnCluster(statement) || !ShardChanges.changesRows(statement)
+                || desk().storage().rescue().isOn()
+                || (statement instanceof DdlStatement ddl && TemporaryTable.isTargetOf(ddl, context))) {
+            return false;
+        }
+        Topology topology = desk().storage().topologies().fresh();
+        if (OrderedStatement.isForEachReplica(statement)) {
+            return !topology.isOneShard() || topology.own().nodes().size() > 1;
+        }
+        return !topology.isOneShard() && isForEachShard(statement, context);
+    }
+
+    /** Not if the table is one for all shards, or has no parts, or does not exist. */
+    private boolean isForEachShard(Statement statement, QueryContext context) {
+        if (statement instanceof Statement.Kill kill) {
+            return kill.mode() != Statement.KillMode.TEST;
+        }
+        Catalog catalog = catalog(statement, context);
+        Set<Boolean> ofShard = tablesOf(statement, catalog, context).stream()
+                .map(RowOrigin::isOfShard)
+                .collect(Collectors.toSet());
+        if (ofShard.size() > 1) {
+            throw OrderedStatement.refused("Passing parts between a table of each shard and one that all shards share",
+                    "Use INSERT … SELECT");
+        }
+        boolean isViewWithTo = statement instanceof DdlStatement.Truncate truncate
+                && catalog.attached(truncate.name().inDatabase(context.currentDatabase()))
+                        .filter(table -> table.target().isPresent() && table.innerTable().isEmpty())
+                        .isPresent();
+        return ofShard.contains(true) && !isViewWithTo;
+    }
+
+    @Override
+    public QueryResult run(Statement written, StatementCall call) {
+        QueryContext context = call.context();
+        OrderedStatement.check(written);
+        desk().requireLevel("Changing rows ON CLUSTER on several shards or nodes");
+        Statement statement = written instanceof DdlStatement.AlterTable alter ? afterDefinitions(alter, call)
+                : written;
+        Catalog catalog = catalog(statement, context);
+        List<TableEntry> tables = tablesOf(statement, catalog, context);
+        if (tables.stream().noneMatch(table -> table.kind().has(TableKind.Feature.PARTS))) {
+            checkWithoutMutation(statement, catalog, context);
+        }
+        SharedValues values = SharedValues.collecting(query -> isShared(query, catalog, context));
+        var _ = changes.prepare(statement, context, values);
+        boolean isMaintenance = OrderedStatement.isMaintenance(statement);
+        HostReport report = desk().give(statement,
+                OrderTerms.of(isMaintenance ? Kind.MAINTAIN : Kind.CHANGE, statement, catalog, context).with(values),
+                catalog, isMaintenance ? tables.getFirst().uuid().toString() : "", context);
+        if (report.judge(context) && ShardChanges.isMutation(statement) && !report.notes().isEmpty()
+                && context.settings().get(QuerySettings.MUTATIONS_SYNC) == 2
+                && HostReport.outputMode(context).equals("throw")) {
+            throw new UserException(ErrorCode.UNFINISHED, "The mutation is done in all live shards. " + report.notes());
+        }
+        tables.forEach(this::showHere);
+        return report.answer(call, changes.logged().tables());
+    }
+
+    /** Runs the commands that change the definition, and returns the others. */
+    private Statement afterDefinitions(DdlStatement.AlterTable alter, StatementCall call) {
+        List<AlterAction> definitions = ShardChanges.definitionsIn(alter);
+        if (definitions.isEmpty()) {
+            return alter;
+        }
+        changes.logged().run(new DdlStatement.AlterTable(alter.name(), alter.cluster(), definitions), call).close();
+        return new DdlStatement.AlterTable(alter.name(), alter.cluster(),
+                alter.actions().stream().filter(AlterAction.Rewrite.class::isInstance).toList());
+    }
+
+    /** These statements keep no values, and have no single transaction that could show that they were run. */
+    private static void checkWithoutMutation(Statement statement, Catalog catalog, QueryContext context) {
+        if (SyntaxTrees.any(statement, AlterAction.UpdateRows.class::isInstance)) {
+            throw OrderedStatement.refused("UPDATE of a table that is no MergeTree table",
+                    "Send it to one node of each shard");
+        }
+        if (RowOrigin.in(statement, context.currentDatabase(), catalog).contains(RowOrigin.WHOLE_CLUSTER)) {
+            throw OrderedStatement.refused("Reading other shards in this statement", "Write the values into it");
+        }
+    }
+
+    private static boolean isShared(Query query, Catalog catalog, QueryContext context) {
+        Set<RowOrigin> origins = RowOrigin.in(query, context.currentDatabase(), catalog);
+        if (origins.contains(RowOrigin.OWN_SHARD) && origins.size() > 1) {
+            throw OrderedStatement.refused("A subquery that reads a shard's own table together with a Distributed or"
+                    + " Memory table or a dictionary", "Make it read only Distributed tables, or only the shard's own");
+        }
+        return !origins.contains(RowOrigin.OWN_SHARD);
+    }
+
+    /** Another replica may have run the order, and the client's next query comes here. */
+    private void showHere(TableEntry table) {
+        try {
+            changes.logged().tables().catchUp(table);
+        } catch (RetriableException | UserException e) {
+            LOG.info("This node may not show the change of {} yet: {}", table.name(), e.getMessage());
+        }
+    }
+
+    private Catalog catalog(Statement statement, QueryContext context) {
+        return changes.currentCatalog(OrderedStatement.tableOf(statement)
+                .map(name -> name.inDatabase(context.currentDatabase()))
+                .orElse(QualifiedName.of(Catalog.DEFAULT_DATABASE, "mutations")), context);
+    }
+
+    private static List<TableEntry> tablesOf(Statement statement, Catalog catalog, QueryContext context) {
+        return Stream.concat(OrderedStatement.tableOf(statement).stream(), OrderedStatement.otherTablesOf(statement))
+                .flatMap(name -> catalog.attached(name.inDatabase(context.currentDatabase())).stream())
+                .map(table -> OrderedStatement.storing(table, catalog))
+                .toList();
+    }
+
+    private OrderDesk desk() {
+        return new OrderDesk(changes.logged());
+    }
+}

@@ -1,0 +1,127 @@
+package io.millrace.database.statement.oncluster;
+
+import io.millrace.coordination.ddl.DdlResult;
+import io.millrace.coordination.shard.ShardNode;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.system.TextRows;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** How a statement went in each shard or on each node, and the answer that {@code distributed_ddl_output_mode} makes of it. Immutable. */
+record HostReport(List<Line> lines) {
+
+    private static final String COLUMNS = "host String, port UInt16, status Nullable(Int64), error String,"
+            + " num_hosts_remaining UInt64, num_hosts_active UInt64, shard String";
+
+    /**
+     * @param who    "Shard 01" or "Node n1"
+     * @param result empty if the statement has not ended there
+     * @param note   why it has not
+     */
+    record Line(String who, String shard, ShardNode node, Optional<DdlResult> result, boolean isStopped, String note) {
+
+        boolean isLate() {
+            return result.isEmpty() && !isStopped;
+        }
+
+        boolean hasFailed() {
+            return result.filter(how -> !how.isOk()).isPresent();
+        }
+
+        String text() {
+            return result.map(DdlResult::message).orElse(note);
+        }
+    }
+
+    HostReport {
+        lines = List.copyOf(lines);
+    }
+
+    /** @throws UserException the first failure; else TIMEOUT_EXCEEDED (159) if one that is live has not ended */
+    void requireSuccess() {
+        requireNoFailure();
+        if (lines.stream().anyMatch(Line::isLate)) {
+            throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, notes());
+        }
+    }
+
+    private void requireNoFailure() {
+        lines.stream().filter(Line::hasFailed).findFirst().ifPresent(first -> {
+            int number = first.result().orElseThrow().errorCode();
+            String others = lines.stream()
+                    .filter(line -> !line.equals(first))
+                    .map(line -> ". " + (line.result().isEmpty() ? line.note()
+                            : line.who() + (line.hasFailed() ? " has failed too" : " has succeeded")))
+                    .collect(Collectors.joining());
+            throw new UserException(Stream.of(ErrorCode.values())
+                    .filter(code -> code.number() == number)
+                    .findFirst()
+                    .orElse(ErrorCode.UNKNOWN_EXCEPTION), first.who() + " has failed: " + first.text() + others);
+        });
+    }
+
+    /** About those where it has not ended. */
+    String notes() {
+        return lines.stream().filter(line -> line.result().isEmpty()).map(Line::note).collect(Collectors.joining(". "));
+    }
+
+    static String outputMode(QueryContext context) {
+        return context.settings().text(KnownSettings.get().find("distributed_ddl_output_mode"));
+    }
+
+    /** Throws what the output mode wants thrown. Returns whether it wants rows. */
+    boolean judge(QueryContext context) {
+        String mode = outputMode(context);
+        if (mode.startsWith("null_status_on_timeout")) {
+            requireNoFailure();
+        } else if (!mode.equals("never_throw")) {
+            requireSuccess();
+        }
+        if (!notes().isEmpty()) {
+            context.notice(notes());
+        }
+        return !mode.startsWith("none");
+    }
+
+    /** ClickHouse's columns, and the shard. */
+    QueryResult answer(StatementCall call, TableResolver tables) {
+        if (!judge(call.context())) {
+            return call.done();
+        }
+        long remaining = lines.stream().filter(line -> line.result().isEmpty()).count();
+        long active = lines.stream().filter(Line::isLate).count();
+        String rows = lines.stream()
+                .map(line -> "(%s, %s, %s, %s, %d, %d, %s)".formatted(SqlText.string(line.node().name()),
+                        portOf(line.node()), line.result().map(how -> Integer.toString(how.errorCode())).orElse("NULL"),
+                        SqlText.string(line.text()), remaining, active, SqlText.string(line.shard())))
+                .collect(Collectors.joining(", "));
+        // Without the statement's settings and time limit, which must not cut the answer to what has happened.
+        try (SelectResult result = SelectExecutor.execute(
+                TextRows.parse("SELECT * FROM values(" + SqlText.string(COLUMNS) + ", " + rows + ")"),
+                QueryContext.builder(call.context().principal()).build(), tables)) {
+            List<Block> blocks = new ArrayList<>();
+            for (Block block = result.next(); block != null; block = result.next()) {
+                blocks.add(block);
+            }
+            return call.rows(BlockStream.of(result.schema(), blocks));
+        }
+    }
+
+    private static String portOf(ShardNode node) {
+        return node.live().map(info -> info.addresses().get("tcp")).map(at -> at.replaceFirst(".*:", "")).orElse("0");
+    }
+}

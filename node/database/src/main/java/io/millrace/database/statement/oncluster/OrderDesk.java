@@ -1,0 +1,147 @@
+package io.millrace.database.statement.oncluster;
+
+import io.millrace.coordination.failure.RequestTooLargeException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.NodeBehind;
+import io.millrace.coordination.order.Order;
+import io.millrace.coordination.order.OrderFailpoints;
+import io.millrace.coordination.order.OrderProgress;
+import io.millrace.coordination.order.Orders;
+import io.millrace.coordination.shard.ShardNode;
+import io.millrace.coordination.shard.Topology;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.statement.define.LoggedDdl;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Logs orders and waits for the shards, on the node that got the statement. Any thread. */
+record OrderDesk(LoggedDdl logged) {
+
+    private static final Duration LOG_TIMEOUT = Duration.ofSeconds(15);
+    /** Of one shard. Its queue is listed in one request. */
+    private static final int MAX_OPEN = 10_000;
+
+    StorageServices storage() {
+        return logged.tables().services().storage();
+    }
+
+    /** In rescue mode no other shard can be reached. */
+    boolean isOneShard() {
+        return storage().topologies().known().map(Topology::isOneShard).orElse(true);
+    }
+
+    List<NodeBehind> nodesBehind() {
+        return new ClusterLevel(storage().context().znodes()).behind();
+    }
+
+    /** @throws UserException SUPPORT_IS_DISABLED (344) */
+    void requireLevel(String what) {
+        List<NodeBehind> behind = nodesBehind();
+        if (!behind.isEmpty()) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, what
+                    + " can be used as soon as all nodes of the cluster understand it. These have to be upgraded first: "
+                    + NodeBehind.text(behind));
+        }
+    }
+
+    /** Returns when all live shards have ended the order, or at {@code distributed_ddl_task_timeout}. */
+    HostReport give(Statement statement, OrderTerms terms, Catalog catalog, String lane, QueryContext context) {
+        StorageServices storage = storage();
+        Order order = new Order(UUID.randomUUID().toString(), storage.nodeName(), SqlText.format(statement),
+                catalog.ddlIndex(), storage.topologies().fresh().names(), OrderedStatement.isForEachReplica(statement),
+                lane, terms.attributes());
+        storage.context().failpoints().reach(OrderFailpoints.BEFORE_LOG);
+        long number = log(order);
+        storage.context().failpoints().reach(OrderFailpoints.AFTER_LOG);
+        return await(number, order, context);
+    }
+
+    private long log(Order order) {
+        Orders orders = storage().orders();
+        try {
+            for (String shard : order.shards()) {
+                if (orders.openCount(shard) >= MAX_OPEN) {
+                    throw new UserException(ErrorCode.LIMIT_EXCEEDED, "Nothing was changed: shard " + shard + " has "
+                            + MAX_OPEN + " ON CLUSTER statements to run. Start it, or drop its nodes");
+                }
+            }
+            return orders.log(order, Deadline.after(storage().ticker(), LOG_TIMEOUT));
+        } catch (RequestTooLargeException e) {
+            throw new UserException(ErrorCode.TOO_BIG_AST,
+                    "The statement is too large with the values of its subqueries. Split it into several", e);
+        } catch (RetriableException e) {
+            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    "The statement was not run in any shard, and may be sent again. Cause: " + e.getMessage(), e);
+        } catch (UnknownOutcomeException e) {
+            throw new UserException(ErrorCode.UNFINISHED, "The statement may or may not run. Look in"
+                    + " system.distributed_ddl_queue before you send it again. Cause: " + e.getMessage(), e);
+        }
+    }
+
+    private HostReport await(long number, Order order, QueryContext context) {
+        Duration timeout = logged.timeout(context);
+        String late = " has not finished within " + timeout.toSeconds()
+                + " s (setting distributed_ddl_task_timeout), and goes on; see system.distributed_ddl_queue";
+        Deadline deadline = Deadline.after(storage().ticker(), timeout);
+        Retry retry = Retry.doubling(Duration.ofMillis(2), Duration.ofMillis(200));
+        Map<String, OrderProgress> ended = new HashMap<>();
+        for (long round = 0;; round++) {
+            try {
+                storage().orders()
+                        .progress(number, order.shards().stream().filter(each -> !ended.containsKey(each)).toList())
+                        .forEach((shard, progress) -> progress.result().ifPresent(_ -> ended.put(shard, progress)));
+                // This node has seen all events from before the order. A shard that starts later finds the order by itself.
+                HostReport report = report(order, ended, storage().topologies().current(), late);
+                if (report.lines().stream().noneMatch(HostReport.Line::isLate)) {
+                    return report;
+                }
+            } catch (RetriableException e) {
+                round += 100; // the connection may come back before the deadline
+            }
+            if (deadline.isPassed() || !deadline.sleep(retry.pauseAfter(round / 4))) {
+                return report(order, ended, storage().topologies().current(), late);
+            }
+            checkRunning(context);
+        }
+    }
+
+    private static void checkRunning(QueryContext context) {
+        try {
+            context.checkRunning();
+        } catch (UserException e) {
+            throw new UserException(e.code(), "The statement is logged and every shard will run it; only the wait has"
+                    + " ended. Cause: " + e.getMessage(), e);
+        }
+    }
+
+    /** Without the shards that were dropped or emptied since. */
+    private static HostReport report(Order order, Map<String, OrderProgress> ended, Topology topology, String late) {
+        return new HostReport(order.shards().stream().flatMap(name -> topology.find(name).stream()).map(shard -> {
+            Optional<OrderProgress> progress = Optional.ofNullable(ended.get(shard.name()));
+            List<String> doneBy = progress.map(OrderProgress::doneBy).orElse(List.of());
+            ShardNode host = shard.nodes()
+                    .stream()
+                    .filter(node -> doneBy.contains(node.name()))
+                    .findFirst()
+                    .orElse(shard.nodes().getFirst());
+            String who = "Shard " + shard.name();
+            boolean isStopped = shard.liveNodes().isEmpty();
+            return new HostReport.Line(who, shard.name(), host, progress.flatMap(OrderProgress::result), isStopped,
+                    who + (isStopped ? " is stopped, and will run the statement when it returns" : late));
+        }).toList());
+    }
+}

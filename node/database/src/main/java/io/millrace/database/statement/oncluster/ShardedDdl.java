@@ -1,0 +1,94 @@
+package io.millrace.database.statement.oncluster;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.statement.alter.ShardChanges;
+import io.millrace.database.statement.define.DropLimits;
+import io.millrace.database.statement.oncluster.OrderTerms.Kind;
+import io.millrace.database.table.distributed.RowOrigin;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.Optional;
+
+/**
+ * DDL that depends on rows, on several shards: an ALTER of columns or of the TTL, and a DROP with limits. Each shard checks it first,
+ * and rewrites its parts afterwards. Beside nodes that know no orders, only this node's shard does.
+ */
+public record ShardedDdl(ShardChanges changes) implements StatementTask<DdlStatement> {
+
+    @Override
+    public boolean takes(DdlStatement statement, QueryContext context) {
+        return (statement instanceof DdlStatement.Drop || statement instanceof DdlStatement.AlterTable)
+                && !desk().isOneShard() && dependsOnRows(statement, context) && desk().nodesBehind().isEmpty();
+    }
+
+    private boolean dependsOnRows(DdlStatement statement, QueryContext context) {
+        if (statement instanceof DdlStatement.AlterTable alter) {
+            return !ShardChanges.changesRows(alter) && ShardChanges.dependsOnRows(alter)
+                    && catalog().attached(alter.name().inDatabase(context.currentDatabase()))
+                            .filter(table -> table.kind().has(TableKind.Feature.PARTS) && RowOrigin.isOfShard(table))
+                            .isPresent();
+        }
+        return new DropLimits(changes.logged().tables(), context.settings()).mayRefuse(statement, catalog(),
+                context.currentDatabase());
+    }
+
+    @Override
+    public QueryResult run(DdlStatement statement, StatementCall call) {
+        QueryContext context = call.context();
+        Catalog before = catalog();
+        changes.logged().check(statement, context);
+        try {
+            desk().give(statement, OrderTerms.of(Kind.CHECK, statement, before, context), before, "", context)
+                    .requireSuccess();
+        } catch (UserException e) {
+            throw new UserException(e.code(),
+                    "Nothing was changed, because not every shard has agreed. " + e.getMessage(), e);
+        }
+        try {
+            changes.logged().run(statement, call).close();
+        } catch (UserException e) {
+            if (e.code() == ErrorCode.TIMEOUT_EXCEEDED) { // it is logged, and some node lags
+                var _ = follow(statement, before, context);
+            }
+            throw e;
+        }
+        follow(statement, before, context).ifPresent(report -> {
+            try {
+                report.requireSuccess();
+            } catch (UserException e) {
+                throw new UserException(ErrorCode.UNFINISHED,
+                        "The table is changed, but its old parts are not all rewritten. " + e.getMessage(), e);
+            }
+        });
+        return call.done();
+    }
+
+    private Optional<HostReport> follow(DdlStatement statement, Catalog before, QueryContext context) {
+        if (!(statement instanceof DdlStatement.AlterTable alter)) {
+            return Optional.empty();
+        }
+        Catalog after = catalog();
+        TableEntry old = before.require(alter.name().inDatabase(context.currentDatabase()));
+        return after.attached(old.name())
+                .filter(now -> now.uuid().equals(old.uuid()))
+                .map(now -> ShardChanges.AfterAlter.of(alter.actions(), old, now, context))
+                .filter(ShardChanges.AfterAlter::isNeeded)
+                .map(work -> desk().give(alter, OrderTerms.of(Kind.FOLLOW, alter, after, context).with(work), after, "",
+                        context));
+    }
+
+    private Catalog catalog() {
+        return changes.logged().catalog().catalog();
+    }
+
+    private OrderDesk desk() {
+        return new OrderDesk(changes.logged());
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * ON CLUSTER. A statement that changes rows becomes an order for all shards ({@code coordination.order}), and one that acts on a single
+ * node is sent to all live nodes.
+ */
+@NullMarked
+package io.millrace.database.statement.oncluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,119 @@
+package io.millrace.database.table.distributed;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SyntaxTrees;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Where rows come from that a query reads. Rows of no origin, such as those of {@code numbers}, are the same everywhere. */
+public enum RowOrigin {
+    /** The memory or the state of the node that asks. */
+    OWN_NODE,
+    /** Other rows in each shard. */
+    OWN_SHARD,
+    /** The same rows for every node, which can change. */
+    WHOLE_CLUSTER;
+
+    private static final Set<String> MEMBERSHIPS = Set.of("in", "notIn", "globalIn", "globalNotIn");
+    private static final Set<String> OVER_CLUSTER = Set.of("cluster", "clusterAllReplicas", "remote", "remoteSecure");
+    private static final Set<String> OF_NODE = Set.of("getMacro", "hostName", "hostname");
+    private static final Set<String> CONSTANT_SYSTEM_TABLES = Set.of("one", "numbers", "numbers_mt", "zeros",
+            "zeros_mt");
+
+    /**
+     * Those of a syntax tree, also through views. Pure.
+     *
+     * @param database for names without one
+     */
+    public static Set<RowOrigin> in(Object tree, String database, Catalog catalog) {
+        Search search = new Search(catalog, new HashSet<>(), EnumSet.noneOf(RowOrigin.class));
+        search.tree(tree, database);
+        return search.found();
+    }
+
+    /** Whether each shard has other rows in this very table. */
+    public static boolean isOfShard(TableEntry table) {
+        return table.kind().has(TableKind.Feature.REPLICA) && !ShardPaths.isOneLog(table);
+    }
+
+    private record Search(Catalog catalog, Set<QualifiedName> seen, Set<RowOrigin> found) {
+
+        void tree(Object tree, String database) {
+            SyntaxTrees.nodes(tree).forEach(node -> {
+                switch (node) {
+                    case FromItem.Table table -> table(table.name().inDatabase(database));
+                    case FromItem.Function function -> tableFunction(function, database);
+                    case Expression.FunctionCall call -> function(call, database);
+                    default -> {}
+                }
+            });
+        }
+
+        private void tableFunction(FromItem.Function function, String database) {
+            String name = function.call().name();
+            if (OVER_CLUSTER.contains(name) || name.equals("dictionary")) {
+                found.add(WHOLE_CLUSTER);
+            } else if (name.equals("merge")) {
+                found.add(OWN_SHARD);
+            } else if (function.hasNamedArguments()) {
+                table(QualifiedName.of(Objects.requireNonNullElse(function.database(), database), name));
+            }
+        }
+
+        private void function(Expression.FunctionCall call, String database) {
+            if (OF_NODE.contains(call.name())) {
+                found.add(OWN_SHARD);
+            } else if (call.name().startsWith("dictGet") || call.name().equals("dictHas")) {
+                found.add(WHOLE_CLUSTER);
+            } else if (call.name().startsWith("joinGet") && !call.arguments().isEmpty()) {
+                named(call.arguments().getFirst(), database);
+            } else if (MEMBERSHIPS.contains(call.name()) && call.arguments().size() == 2
+                    && call.arguments().getLast() instanceof Expression.Identifier name) {
+                named(name, database);
+            }
+        }
+
+        private void named(Expression table, String database) {
+            List<String> parts = switch (table) {
+                case Expression.Identifier name -> name.parts();
+                case Literal.StringLiteral name -> List.of(name.value().split("\\.", 2));
+                default -> List.of("");
+            };
+            if (!parts.contains("")) {
+                table(QualifiedName.of(parts.size() > 1 ? parts.getFirst() : database, parts.getLast()));
+            }
+        }
+
+        private void table(QualifiedName name) {
+            Optional<TableEntry> entry = catalog.attached(name);
+            if (entry.isEmpty() && "system".equals(name.database()) && !CONSTANT_SYSTEM_TABLES.contains(name.name())) {
+                found.add(OWN_SHARD);
+            }
+            entry.filter(_ -> seen.add(name)).ifPresent(this::table);
+        }
+
+        private void table(TableEntry table) {
+            switch (table.kind()) {
+                case MERGE_TREE, LOG, SET, JOIN, KEY_VALUE -> found.add(isOfShard(table) ? OWN_SHARD : WHOLE_CLUSTER);
+                case MERGE -> found.add(OWN_SHARD);
+                case MEMORY -> found.add(OWN_NODE);
+                case DISTRIBUTED, DICTIONARY, KEEPER_MAP, REDIS, KAFKA -> found.add(WHOLE_CLUSTER);
+                case VIEW -> table.query().ifPresent(query -> tree(query, table.database()));
+                case MATERIALIZED_VIEW -> table.target().ifPresent(this::table);
+                case BUFFER -> TableArguments.destination(table).ifPresent(this::table);
+                case NULL, UNREADABLE -> {}
+            }
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Shard 01 has the nodes s1r1 and s1r2, shard 02 has s2r1. Each test leaves them all running. */
+final class OnClusterIT {
+
+    @TempDir
+    private static Path dir;
+    private static ShardedCluster cluster;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = ShardedCluster.of(dir, "", 2, 1);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static TestNode one() {
+        return cluster.node("s1r1");
+    }
+
+    private static TestNode two() {
+        return cluster.node("s2r1");
+    }
+
+    /** Shard 01 gets the keys 1 and 2, shard 02 gets 3 and 4. */
+    private static void create(String table) throws Exception {
+        one().run("CREATE TABLE " + table + " (k UInt8, x UInt32) ENGINE = MergeTree PARTITION BY k % 2 ORDER BY k",
+                "INSERT INTO " + table + " VALUES (1, 0), (2, 0)");
+        two().run("INSERT INTO " + table + " VALUES (3, 0), (4, 0)");
+    }
+
+    private static void inBothShards(String... statements) throws Exception {
+        for (String statement : statements) {
+            assertThat(one().ask(statement)).as(statement)
+                    .matches("s1r[12]\t\\d+\t0\t\t0\t0\t01\ns2r1\t\\d+\t0\t\t0\t0\t02");
+        }
+    }
+
+    private static String ofBoth(String expression, String table) throws Exception {
+        String select = "SELECT arraySort(groupArray(" + expression + ")) FROM " + table;
+        return one().ask(select) + two().ask(select);
+    }
+
+    @Test
+    void mutationsReachAllShardsWithTheSameTime() throws Exception {
+        create("m");
+        inBothShards("ALTER TABLE m ON CLUSTER default UPDATE x = x + 1 WHERE 1 SETTINGS mutations_sync = 1",
+                "DELETE FROM m ON CLUSTER default WHERE k IN (SELECT max(k) FROM m)");
+        assertThat(ofBoth("k * 10 + x", "m")).isEqualTo("[11][31]");
+
+        inBothShards("ALTER TABLE m ON CLUSTER default UPDATE x = toUnixTimestamp64Micro(now64(6)) % 1000000000"
+                + " + (SELECT rand() % 1000) WHERE 1 SETTINGS mutations_sync = 2");
+        assertThat(two().ask("SELECT x FROM m")).isEqualTo(one().ask("SELECT x FROM m")).isNotEqualTo("1");
+
+        inBothShards("TRUNCATE TABLE m ON CLUSTER default");
+        assertThat(ofBoth("k", "m")).isEqualTo("[][]");
+    }
+
+    @Test
+    void partitionCommandsAndMergesReachAllShards() throws Exception {
+        create("p");
+        one().run("CREATE TABLE p2 AS p");
+        inBothShards("ALTER TABLE p ON CLUSTER default DETACH PARTITION 0");
+        assertThat(ofBoth("k", "p")).isEqualTo("[1][3]");
+        inBothShards("ALTER TABLE p ON CLUSTER default ATTACH PARTITION 0",
+                "ALTER TABLE p ON CLUSTER default MOVE PARTITION 1 TO TABLE p2",
+                "ALTER TABLE p2 ON CLUSTER default REPLACE PARTITION 0 FROM p, ATTACH PARTITION 0 FROM p",
+                "ALTER TABLE p ON CLUSTER default FREEZE WITH NAME 'b'",
+                "ALTER TABLE p ON CLUSTER default UNFREEZE WITH NAME 'b'");
+        assertThat(ofBoth("k", "p") + ofBoth("k", "p2")).isEqualTo("[2][4][1,2,2][3,4,4]");
+        inBothShards("OPTIMIZE TABLE p2 ON CLUSTER default FINAL DEDUPLICATE",
+                "ALTER TABLE p2 ON CLUSTER default DROP PARTITION 1",
+                "ALTER TABLE p2 ON CLUSTER default ADD INDEX i x TYPE minmax, MATERIALIZE INDEX i");
+        assertThat(ofBoth("k", "p2")).isEqualTo("[2][4]");
+    }
+
+    @Test
+    void aShardThatReturnsRunsWhatItMissedInOrderWithDdlAndBeforeNewRows() throws Exception {
+        create("a");
+        create("b");
+        create("gone");
+        cluster.stop("s2r1");
+        assertThat(one().ask("ALTER TABLE a ON CLUSTER default UPDATE x = x + 1 WHERE 1"))
+                .contains("s2r1\t0\t\\N\tShard 02 is stopped, and will run the statement when it returns");
+        one().run("ALTER TABLE a RENAME COLUMN x TO y", "ALTER TABLE a MODIFY COLUMN y String",
+                "EXCHANGE TABLES a AND b",
+                "TRUNCATE TABLE a ON CLUSTER default SETTINGS distributed_ddl_output_mode = 'none'",
+                "TRUNCATE TABLE gone ON CLUSTER default SETTINGS distributed_ddl_output_mode = 'none'",
+                "DROP TABLE gone SYNC", "CREATE TABLE gone (k UInt8) ENGINE = MergeTree ORDER BY k");
+        assertThat(one().ask("ALTER TABLE b ON CLUSTER default DELETE WHERE k = 3 SETTINGS mutations_sync = 2"))
+                .contains("Code: 341", "Shard 02 is stopped");
+        assertThat(one().ask("SYSTEM FLUSH LOGS ON CLUSTER default")).contains("Node s2r1 is stopped");
+
+        cluster.start("s2r1").run("INSERT INTO a VALUES (5, 0)", "INSERT INTO gone VALUES (6)");
+        two().await("SELECT count() FROM system.distributed_ddl_queue WHERE status != 'Finished'", "0");
+        two().await("SELECT count() FROM system.mutations WHERE table = 'b' AND NOT is_done", "0");
+        assertThat(ofBoth("k", "a") + ofBoth("k", "gone")).isEqualTo("[][5][][6]");
+        assertThat(ofBoth("toString(k) || y", "b")).isEqualTo("['11','21']['41']");
+        assertThat(two().ask("SELECT command FROM system.mutations WHERE table = 'b'")).contains("MODIFY COLUMN");
+    }
+
+    @Test
+    void aFailureInOneShardIsReportedAndBlocksNothing() throws Exception {
+        create("f");
+        assertThat(one().ask("DELETE FROM f ON CLUSTER default WHERE throwIf(k = 4) OR k = 1"))
+                .contains("Code: 395", "Shard 02 has failed", "Shard 01 has succeeded");
+        assertThat(one().ask("SELECT shard FROM system.distributed_ddl_queue WHERE exception_code = 395"))
+                .isEqualTo("02");
+        assertThat(one()
+                .ask("ALTER TABLE f ON CLUSTER default UPDATE x = throwIf(k = 4) WHERE 1 SETTINGS mutations_sync = 1"))
+                .contains("Code: 341", "Shard 02");
+        inBothShards("KILL MUTATION ON CLUSTER default WHERE table = 'f'",
+                "ALTER TABLE f ON CLUSTER default UPDATE x = 7 WHERE 1 SETTINGS mutations_sync = 1");
+        assertThat(ofBoth("x", "f")).isEqualTo("[7][7,7]");
+    }
+
+    @Test
+    void aStatementIsCheckedBeforeItIsLogged() throws Exception {
+        create("c");
+        assertThat(one().ask("ALTER TABLE c ON CLUSTER default UPDATE nope = 1 WHERE 1")).contains("Code: 16");
+        assertThat(one().ask("ALTER TABLE c ON CLUSTER default DROP PART '1_0_0_0'")).contains("Code: 48", "PARTITION");
+        assertThat(one().ask("readonly=1", "TRUNCATE TABLE c ON CLUSTER default")).contains("Code: 164");
+        assertThat(one().ask("SELECT count() FROM system.distributed_ddl_queue WHERE query LIKE '% c ON %'"))
+                .isEqualTo("0");
+    }
+
+    @Test
+    void everyShardChecksAChangeOfType() throws Exception {
+        one().run("CREATE TABLE s (k UInt8, s String) ENGINE = MergeTree ORDER BY k", "INSERT INTO s VALUES (1, '1')");
+        two().run("INSERT INTO s VALUES (2, 'two')");
+        assertThat(one().ask("ALTER TABLE s MODIFY COLUMN s UInt8")).contains("Nothing was changed", "Shard 02");
+        one().run("ALTER TABLE s MODIFY TTL toDateTime(k) WHERE k = 2", "ALTER TABLE s MODIFY COLUMN s UInt8");
+        assertThat(ofBoth("s", "s")).isEqualTo("[1][]");
+    }
+
+    @Test
+    void aTableThatIsOneLogIsChangedOnceAndSmallEnginesInEachShard() throws Exception {
+        one().run(
+                "CREATE TABLE w (k UInt8, x UInt8) ENGINE = ReplicatedMergeTree('/all/whole', '{replica}') ORDER BY k",
+                "INSERT INTO w VALUES (1, 0)",
+                "ALTER TABLE w ON CLUSTER default UPDATE x = x + 1 WHERE 1 SETTINGS mutations_sync = 2",
+                "CREATE TABLE l (k UInt8) ENGINE = Log", "CREATE TABLE mem (k UInt8) ENGINE = Memory");
+        assertThat(ofBoth("x", "w")).isEqualTo("[1][1]");
+        two().run("INSERT INTO l VALUES (1)", "INSERT INTO mem VALUES (1)");
+        inBothShards("TRUNCATE TABLE l ON CLUSTER default");
+        assertThat(one().ask("TRUNCATE TABLE mem ON CLUSTER default").lines()).hasSize(3);
+        assertThat(ofBoth("k", "l") + ofBoth("k", "mem")).isEqualTo("[][][][]");
+    }
+
+    @Test
+    void statementsForOneNodeGoToAllNodes() throws Exception {
+        create("n");
+        assertThat(one().ask("SYSTEM STOP MERGES ON CLUSTER default n").lines()).hasSize(3);
+        assertThat(two().ask("OPTIMIZE TABLE n FINAL")).contains("Code: 236");
+        assertThat(one().ask("SYSTEM START MERGES ON CLUSTER default n").lines()).hasSize(3);
+        two().run("OPTIMIZE TABLE n FINAL");
+
+        AtomicReference<String> answer = new AtomicReference<>();
+        Thread slow = Thread.ofVirtual().start(() -> {
+            try {
+                answer.set(two().ask("query_id=slow",
+                        "SELECT sleepEachRow(0.01) FROM system.numbers SETTINGS max_block_size = 1"));
+            } catch (Exception e) {
+                answer.set(e.toString());
+            }
+        });
+        two().await("SELECT count() FROM system.processes WHERE query_id = 'slow'", "1");
+        assertThat(one().ask("KILL QUERY ON CLUSTER default WHERE query_id = 'slow' SYNC"))
+                .startsWith("finished\tslow")
+                .endsWith("s2r1");
+        slow.join();
+        assertThat(answer.get()).contains("Code: 394");
+    }
+}
