@@ -1,11 +1,22 @@
 package io.millrace.coordination.znode;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /** One operation of a {@link Znodes#multi}. */
 public sealed interface ZnodeOp {
     /** The path as asked for; a sequential create appends to it. */
     String path();
+
+    /** In a request, without the cluster's root. Headers, access list and lengths stay below 100 bytes. */
+    default long sizeBytes() {
+        String text = switch (this) {
+            case Create create -> create.text();
+            case SetData set -> set.text();
+            case Check _,Delete _ -> "";
+        };
+        return 100L + path().length() + text.getBytes(StandardCharsets.UTF_8).length;
+    }
 
     /** Creates a znode; its parent must exist and be persistent. */
     record Create(String path, String text, CreateMode mode) implements ZnodeOp {

@@ -26,24 +26,13 @@ final class MultiRequest {
         }
         long sizeBytes = 0;
         for (ZnodeOp op : ops) {
-            // Headers, access list and lengths of one operation stay below 100 bytes.
-            sizeBytes += 100L + config.basePath().length() + op.path().length();
-            sizeBytes += switch (op) {
-                case ZnodeOp.Create create -> utf8Bytes(create.text());
-                case ZnodeOp.SetData set -> utf8Bytes(set.text());
-                case ZnodeOp.Check _ -> 0;
-                case ZnodeOp.Delete _ -> 0;
-            };
+            sizeBytes += config.basePath().length() + op.sizeBytes();
         }
         if (sizeBytes > config.maxRequestBytes()) {
             throw new RequestTooLargeException("a multi of " + ops.size() + " operations has " + sizeBytes
                     + " bytes, more than ZooKeeper takes (" + config.maxRequestBytes()
                     + "); write fewer parts at once, or raise jute.maxbuffer on the servers and here");
         }
-    }
-
-    private static long utf8Bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
     static List<Op> convert(List<ZnodeOp> ops, List<ACL> acl, UnaryOperator<String> toAbsolute) {

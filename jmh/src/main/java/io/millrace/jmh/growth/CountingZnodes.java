@@ -17,6 +17,7 @@ final class CountingZnodes implements Znodes {
     private long listings;
     private long names;
     private long writes;
+    private long lastWriteBytes;
 
     CountingZnodes(Znodes inner) {
         this.inner = inner;
@@ -24,6 +25,11 @@ final class CountingZnodes implements Znodes {
 
     Requests requests() {
         return new Requests(reads, listings, names, writes);
+    }
+
+    /** The size of the latest transaction, as a node reckons it against ZooKeeper's limit. */
+    long lastWriteBytes() {
+        return lastWriteBytes;
     }
 
     @Override
@@ -64,6 +70,7 @@ final class CountingZnodes implements Znodes {
     @Override
     public List<String> multi(List<ZnodeOp> ops) {
         writes++;
+        lastWriteBytes = ops.stream().mapToLong(ZnodeOp::sizeBytes).sum();
         return inner.multi(ops);
     }
 

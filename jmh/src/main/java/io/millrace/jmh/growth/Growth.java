@@ -27,6 +27,9 @@ public final class Growth {
     @Option(names = "--replicas", paramLabel = "N", description = "of a shard; with 0, all nodes are replicas of one shard")
     @Within(least = 0, most = 100_000)
     private int replicas = 3;
+    @Option(names = "--routed", description = "each block has rows for all shards, as through a Distributed table")
+    private boolean isRouted;
+
     @Option(names = "--topic-partitions", paramLabel = "N", description = "spread over all nodes")
     @Within(least = 1, most = 1_000_000)
     private int topicPartitions = 10_000;
@@ -67,7 +70,8 @@ public final class Growth {
             // 0: all nodes are replicas of one shard
             int ofShard = replicas == 0 ? nodes : Math.min(replicas, nodes);
             GrowthFigures figures = GrowthSimulation
-                    .run(new GrowthPlan(nodes, ofShard, topicPartitions, logEntries, flushMs, cycleMs, seconds));
+                    .run(new GrowthPlan(nodes, ofShard, topicPartitions, logEntries, flushMs, cycleMs, seconds,
+                            isRouted));
             System.err.println("simulated: " + figures.json());
             simulated.row(figures.cells());
             json.add(figures.json());

@@ -16,15 +16,16 @@ import java.util.List;
  * @param busy requests while it ingested
  * @param idleZnodes before the first block
  * @param busyZnodes after the last
+ * @param commitBytes of the largest commit
  */
 record GrowthFigures(int nodes, int replicas, int topicPartitions, int logEntries, int seconds, long blocks,
-        Requests start, Requests idle, Requests busy, long idleZnodes, long busyZnodes) {
+        Requests start, Requests idle, Requests busy, long idleZnodes, long busyZnodes, long commitBytes) {
     static TextTable table() {
         return TextTable.markdown(List.of("nodes", "replicas", "topic partitions", "log entries", "blocks/s",
                 "reads a block",
                 "listings a block", "names a block", "writes a block", "operations/s", "of these idle", "names/s",
                 "of these idle", "writes/s",
-                "znodes", "znodes a block", "operations to start a node"));
+                "znodes", "znodes a block", "operations to start a node", "commit bytes"));
     }
 
     /** For one block, what would have been asked for anyway left out. */
@@ -57,7 +58,7 @@ record GrowthFigures(int nodes, int replicas, int topicPartitions, int logEntrie
                 Numbers.whole(idle.operations() / (double) seconds), Numbers.whole(busy.names() / (double) seconds),
                 Numbers.whole(idle.names() / (double) seconds), Numbers.whole(busy.writes() / (double) seconds),
                 Numbers.whole(idleZnodes), Numbers.decimal(znodesABlock()),
-                Numbers.whole(start.operations() / (double) nodes));
+                Numbers.whole(start.operations() / (double) nodes), Numbers.whole(commitBytes));
     }
 
     String json() {
@@ -77,6 +78,7 @@ record GrowthFigures(int nodes, int replicas, int topicPartitions, int logEntrie
                 .number("idle_names_per_second", idle.names() / (double) seconds)
                 .number("znodes", idleZnodes)
                 .number("znodes_a_block", znodesABlock())
+                .number("commit_bytes", commitBytes)
                 .toString();
     }
 }

@@ -10,9 +10,14 @@ package io.millrace.jmh.growth;
  * @param flushMs each node commits a block as often
  * @param cycleMs no replica looks at its log more often
  * @param seconds simulated
+ * @param isRouted whether each block has rows for every shard, as through a Distributed table
  */
 record GrowthPlan(int nodes, int replicas, int topicPartitions, int logEntries, int flushMs, int cycleMs,
-        int seconds) {
+        int seconds, boolean isRouted) {
+    GrowthPlan(int nodes, int replicas, int topicPartitions, int logEntries, int flushMs, int cycleMs, int seconds) {
+        this(nodes, replicas, topicPartitions, logEntries, flushMs, cycleMs, seconds, false);
+    }
+
     GrowthPlan {
         if (nodes < 1 || replicas < 1 || replicas > nodes || topicPartitions < 1 || logEntries < 0 || flushMs < cycleMs
                 || cycleMs < 1

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** A cluster in which nothing fails, in virtual time, on the calling thread. Deterministic. */
 final class GrowthSimulation {
@@ -49,20 +50,30 @@ final class GrowthSimulation {
         settle();
         Requests busy = requests().minus(before);
         long known = nodes.stream().mapToLong(SimulatedNode::knownParts).sum();
-        long committed = blocks + (long) plan.logEntries() * plan.shards();
+        long committed = blocks * (plan.isRouted() ? plan.shards() : 1) + (long) plan.logEntries() * plan.shards();
         if (known != committed * plan.replicas() && plan.nodes() % plan.replicas() == 0) {
             throw new IllegalStateException("blocks=" + blocks + " replicas=" + plan.replicas() + " known=" + known);
         }
         return new GrowthFigures(plan.nodes(), plan.replicas(), plan.topicPartitions(), plan.logEntries(),
                 plan.seconds(),
                 blocks, started,
-                idle, busy, idleZnodes, service.znodeCount());
+                idle, busy, idleZnodes, service.znodeCount(),
+                nodes.stream().mapToLong(SimulatedNode::commitBytes).max().orElse(0));
+    }
+
+    /** One replica of each other shard; they take turns. */
+    private List<SimulatedNode> holdersFor(int writer) {
+        return IntStream.range(0, plan.isRouted() ? plan.shards() : 0)
+                .filter(shard -> shard != writer / plan.replicas())
+                .mapToObj(shard -> nodes
+                        .get(Math.min(nodes.size() - 1, shard * plan.replicas() + (int) (blocks % plan.replicas()))))
+                .toList();
     }
 
     private void fillLogs() {
         for (int i = 0; i < nodes.size(); i += plan.replicas()) {
             for (int j = 0; j < plan.logEntries(); j++) {
-                nodes.get(i).commitBlock(1);
+                nodes.get(i).commitBlock(1, List.of());
             }
         }
     }
@@ -80,7 +91,7 @@ final class GrowthSimulation {
                 SimulatedNode node = nodes.get(i);
                 // each node has its own moment in every interval
                 if (isIngesting && node.ownsAny() && isMoment(ms, plan.flushMs(), i)) {
-                    node.commitBlock();
+                    node.commitBlock(holdersFor(i));
                     blocks++;
                 }
                 if (isMoment(ms, SECOND_MS, i)) {

@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * What one node asks of ZooKeeper, with the code of {@code coordination} that a node runs, in the order in which a node does: starting, taking
@@ -94,6 +95,7 @@ final class SimulatedNode {
     private long publishedAtNs = Long.MIN_VALUE / 2;
     private long tokens;
     private long knownParts;
+    private long commitBytes;
 
     /** Starts it, and enters it as a replica of its shard's table. */
     SimulatedNode(int number, String shard, MemoryZooKeeper service, Ticker ticker) {
@@ -143,6 +145,11 @@ final class SimulatedNode {
         return knownParts;
     }
 
+    /** The size of its largest commit. */
+    long commitBytes() {
+        return commitBytes;
+    }
+
     void take(int topicPartition) {
         LedgerKey key = new LedgerKey("group", TOPIC, topicPartition);
         owned.put(key, ledgers.takeOwnership(key, name, TOPIC_ID, 0));
@@ -153,12 +160,12 @@ final class SimulatedNode {
     }
 
     /** One block of its topic partitions, or of the next of them where they are many. */
-    void commitBlock() {
-        commitBlock(LEDGERS_OF_A_BLOCK);
+    void commitBlock(List<SimulatedNode> holders) {
+        commitBlock(LEDGERS_OF_A_BLOCK, holders);
     }
 
-    /** One block of so many of its topic partitions at most. */
-    void commitBlock(int mostLedgers) {
+    /** One block of so many of its topic partitions at most. Each holder has prepared a part of it for its own shard. */
+    void commitBlock(int mostLedgers, List<SimulatedNode> holders) {
         String token = name + "-" + tokens++;
         List<LedgerAdvance> advances = new ArrayList<>();
         List<SourceRange> ranges = new ArrayList<>();
@@ -173,16 +180,24 @@ final class SimulatedNode {
             ranges.add(new SourceRange(TOPIC_ID, TOPIC, key.topicPartition(), held.value().nextOffset(),
                     state.nextOffset()));
         });
-        PartFact part = PartFact.inserted(new PartId(name.hashCode(), tokens), "all", rows * advancing.size(), 4 << 20,
-                new ContentChecksum(1, tokens), "0123456789abcdef0123456789abcdef", 1, ranges);
-        LogEntry.PartsAdded entry = new LogEntry.PartsAdded(token, name, "view", 1, Optional.empty(), List.of(part));
-        CommitOutcome outcome = committer.commit(new BlockCommit(token, advances,
-                List.of(new TargetCommit(table, entry))));
+        List<TargetCommit> targets = Stream.concat(Stream.of(this), holders.stream())
+                .map(each -> each.prepare(token, rows * advancing.size() / (1 + holders.size()), ranges))
+                .toList();
+        CommitOutcome outcome = committer.commit(new BlockCommit(token, advances, targets,
+                () -> holders.stream().map(holder -> holder.fence.pledge().check()).toList()));
+        commitBytes = Math.max(commitBytes, znodes.lastWriteBytes());
         if (!(outcome instanceof CommitOutcome.Committed committed)) {
             throw new IllegalStateException("nothing disturbs this cluster, and yet " + outcome);
         }
         next.forEach((key, state) -> owned.put(key,
                 new Versioned<>(state, Objects.requireNonNull(committed.ledgerVersions().get(key)))));
+    }
+
+    private TargetCommit prepare(String token, long rowCount, List<SourceRange> ranges) {
+        PartFact part = PartFact.inserted(new PartId(name.hashCode(), tokens++), "all", rowCount, 4 << 20,
+                new ContentChecksum(1, tokens), "0123456789abcdef0123456789abcdef", 1, ranges);
+        return new TargetCommit(table,
+                new LogEntry.PartsAdded(token, name, "view", 1, Optional.empty(), List.of(part)));
     }
 
     /** Those whose turn is the longest ago; they go to the end. */

@@ -24,6 +24,15 @@ final class GrowthTest {
     }
 
     @Test
+    void aRoutedBlockIsOneCommitThatGrowsWithTheShards() {
+        GrowthFigures two = GrowthSimulation.run(new GrowthPlan(6, 3, 24, 0, 5000, 25, 5, true));
+        GrowthFigures ten = GrowthSimulation.run(new GrowthPlan(30, 3, 120, 0, 5000, 25, 5, true));
+
+        assertThat(ten.znodesABlock()).isEqualTo(10);
+        assertThat(ten.commitBytes()).isBetween(2 * two.commitBytes(), 5 * two.commitBytes());
+    }
+
+    @Test
     void aBlockIsOneWriteAndEachReplicaPublishesOnce() {
         assertThat(shardsOfThree(3).writesABlock()).isLessThanOrEqualTo(1 + 3);
     }
