@@ -138,7 +138,7 @@ final class Auditor {
     }
 
     /** Of {@code /log/<incarnation>-<generation>/log-<number>}. */
-    private static int generation(String rest) {
+    static int generation(String rest) {
         int end = rest.indexOf('/', 5);
         return Integer.parseInt(rest, rest.lastIndexOf('-', end) + 1, end, 10);
     }

@@ -22,6 +22,7 @@ public final class Batch {
     private final List<World.Outcome> failures = new ArrayList<>();
     private final FaultCounts counts = new FaultCounts();
     private final boolean endsAtFirst;
+    private boolean isShardsOnly;
     private long runs;
     private long events;
     private long messages;
@@ -36,6 +37,11 @@ public final class Batch {
         this.isTimeUp = isTimeUp;
         this.endsAtFirst = endsAtFirst;
         this.out = out;
+    }
+
+    /** Passes over the seeds whose worlds have no shards. Call it before {@link #run}. */
+    void onlyShards() {
+        isShardsOnly = true;
     }
 
     /** Runs seeds on threads of their own until all are done. */
@@ -55,7 +61,9 @@ public final class Batch {
             if (seed >= endSeed || isTimeUp.getAsBoolean() || isEnough()) {
                 return;
             }
-            took(new World(seed, size, false).run());
+            if (!isShardsOnly || Plan.of(seed, size).has(FaultKind.SHARDS)) {
+                took(new World(seed, size, false).run());
+            }
         }
     }
 
@@ -113,7 +121,7 @@ public final class Batch {
     /** Faults and failpoints that a batch of this size must have met, and did not. */
     synchronized List<String> missed() {
         List<String> missed = new ArrayList<>();
-        if (runs >= RUNS_FOR_ALL_FAULTS) {
+        if (runs >= RUNS_FOR_ALL_FAULTS && !isShardsOnly) {
             counts.never().forEach(kind -> missed.add("fault " + kind + " never happened"));
             KnownFailpoints.names()
                     .stream()

@@ -103,6 +103,7 @@ final class Calm {
             }
         }
         open.addAll(world.mergeWork().unfinished());
+        open.addAll(world.shardWork().unfinished());
         KafkaSide kafka = world.kafka();
         if (!kafka.isTopicThere()) {
             open.add("the topic is away");
@@ -152,6 +153,7 @@ final class Calm {
             requireInserts(world.auditor().table(target.path().path()));
             requireHashes(target);
         }
+        world.shardWork().requireAllRows();
         requireTree();
         if (isRestarted) {
             if (!now.equals(before)) {
@@ -256,8 +258,9 @@ final class Calm {
         for (TableModel model : world.auditor().tables()) {
             entries += model.entryCount();
         }
-        int bound = 60 + 20 * world.nodes().size() + world.plan().partitions() + 2 * entries
-                + 2 * world.oracle().inserts().size();
+        ShardModel sharded = world.shardWork().model();
+        long bound = 60 + 20L * world.nodes().size() + world.plan().partitions() + 2L * entries
+                + 2L * world.oracle().inserts().size() + sharded.entryCount() + 25L * sharded.logs().size();
         if (world.zooKeeper().znodeCount() > bound) {
             throw new Violation(Kind.UNBOUNDED,
                     world.zooKeeper().znodeCount() + " znodes, at most " + bound + " are expected");

@@ -1,6 +1,7 @@
 package io.millrace.clustertests.simulation;
 
 import io.millrace.coordination.table.LogHead;
+import io.millrace.coordination.table.TablePath;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -222,10 +223,12 @@ final class FaultDriver {
     }
 
     private void skip(FaultKind kind, int count) {
-        Tables.Target target = Tables.TARGETS.get(dice.next31() % Tables.TARGETS.size());
-        world.zooKeeper().read(target.path().log()).ifPresent(znode -> {
-            LogHead head = LogHead.decode(znode.text(), target.path().log());
-            String directory = head.directory(target.path());
+        List<TablePath> logs = new ArrayList<>(Tables.TARGETS.stream().map(Tables.Target::path).toList());
+        logs.addAll(world.shardWork().model().logs());
+        TablePath table = logs.get(dice.next31() % logs.size());
+        world.zooKeeper().read(table.log()).ifPresent(znode -> {
+            LogHead head = LogHead.decode(znode.text(), table.log());
+            String directory = head.directory(table);
             if (kind == FaultKind.LOG_ROLL && !halved.add(directory)) {
                 return; // once per generation, or the counter runs over
             }

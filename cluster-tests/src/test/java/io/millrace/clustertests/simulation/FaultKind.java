@@ -58,5 +58,7 @@ enum FaultKind {
     /** Inserts have a quorum; all but one of so many disks are lost at once. */
     QUORUM, QUORUM_WIPED,
     /** Rows expire, and the rule for that changes. */
-    TTL
+    TTL,
+    /** The nodes form shards, and an insert commits to several. Rows move between them. */
+    SHARDS, MOVE
 }

@@ -61,6 +61,10 @@ final class Network {
         }
     }
 
+    boolean isCut(String one, String other) {
+        return cut.contains(link(one, other));
+    }
+
     private static String link(String one, String other) {
         return one.compareTo(other) < 0 ? one + "-" + other : other + "-" + one;
     }
@@ -137,7 +141,7 @@ final class Network {
             fibers.delay(dice.between(50, 2_000) * MS);
         }
         fibers.delay(dice.between(50_000, 1_500_000));
-        boolean isHalfOpen = cut.contains(link(from, to)) || world.strikes(FaultKind.NET_HALF_OPEN, dice);
+        boolean isHalfOpen = isCut(from, to) || world.strikes(FaultKind.NET_HALF_OPEN, dice);
         if (isHalfOpen || listener.process().pausedUntilNs() > fibers.nowNs() + STALL_TIMEOUT_NS) {
             fibers.delay(STALL_TIMEOUT_NS);
             throw new IOException("nothing came from " + to + " for " + STALL_TIMEOUT_NS / MS + " ms");

@@ -31,6 +31,7 @@ import io.millrace.ingest.settings.PositionSettings;
 import io.millrace.ingest.settings.ReadSettings;
 import io.millrace.ingest.source.Departure;
 import io.millrace.storage.background.Merges;
+import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.quorum.Quorum;
 import io.millrace.storage.quorum.QuorumInsert;
 import io.millrace.storage.replica.BlockInserter;
@@ -63,6 +64,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +95,7 @@ final class NodeProcess {
     private @Nullable BlockInserter inserter;
     private @Nullable Committer committer;
     private @Nullable KafkaTableConsumer consumer;
+    private @Nullable ShardProcess sharded;
     private int requests;
     private boolean isReady;
     private boolean isStopping;
@@ -154,6 +157,10 @@ final class NodeProcess {
 
     TableReplica table(Tables.Target target) {
         return Objects.requireNonNull(tables.get(target.path().path()));
+    }
+
+    ShardProcess sharded() {
+        return Objects.requireNonNull(sharded);
     }
 
     KafkaTableConsumer consumer() {
@@ -223,6 +230,9 @@ final class NodeProcess {
         merges = world.mergeWork().startOn(this, context);
         kept.push(merges());
         kept.push(world.recoveryWork().startOn(this, context));
+        if (world.shardWork().isOn()) {
+            startSharded();
+        }
         KafkaTableConsumer made2 = newConsumer(ledgers, instance);
         consumer = made2;
         made2.start();
@@ -235,6 +245,18 @@ final class NodeProcess {
         }
         isReady = true;
         world.trace(process, "is ready");
+    }
+
+    private void startSharded() {
+        String shard = world.shardWork().shardOf(node);
+        Map<UUID, TableReplica> opened = new HashMap<>();
+        for (ShardedTable table : ShardedTable.values()) {
+            opened.put(table.id(), untilDone(() -> replicas().open(
+                    new ReplicaSpec(table.id(), table.path(shard), node.name(), Tables.SPLIT.layout(), "simulated"))));
+        }
+        NodeCalls calls = world.calls().start(node.name(), process, threads);
+        kept.push(calls);
+        sharded = new ShardProcess(world.shardWork(), shard, Objects.requireNonNull(inserter), calls, merges(), opened);
     }
 
     /** What a replica has said that it has applied must be on its disk whatever happened. */
@@ -409,6 +431,7 @@ final class NodeProcess {
         process.kill();
         link.killed();
         world.network().died(process);
+        world.calls().died(process);
         world.kafka().died(process);
     }
 

@@ -19,6 +19,7 @@ public final class Simulate {
     private int threads = 2;
     private boolean isTraced;
     private boolean isRecorded;
+    private boolean isShardsOnly;
     private volatile boolean isInterrupted;
     private Plan.Size size = Plan.Size.ORDINARY;
     private final List<String> mutants = new ArrayList<>();
@@ -34,6 +35,7 @@ public final class Simulate {
             switch (args[i]) {
                 case "--record" -> isRecorded = true;
                 case "--small" -> size = Plan.Size.SMALL;
+                case "--shards" -> isShardsOnly = true;
                 case "--trace" -> isTraced = true;
                 case "--mutants" -> Mutant.all().forEach(mutant -> mutants.add(mutant.name()));
                 case "--seeds", "--from", "--threads", "--mutant", "--minutes" -> {
@@ -85,6 +87,9 @@ public final class Simulate {
         long endNs = startedNs + TimeUnit.MINUTES.toNanos(minutes);
         Batch batch = new Batch(from, minutes > 0 ? Long.MAX_VALUE - from : seeds, size,
                 () -> isInterrupted || minutes > 0 && System.nanoTime() - endNs > 0, false, System.out::println);
+        if (isShardsOnly) {
+            batch.onlyShards();
+        }
         CountDownLatch recorded = new CountDownLatch(1);
         Thread interrupted = Thread.ofPlatform().unstarted(() -> endEarly(recorded));
         Runtime.getRuntime().addShutdownHook(interrupted);
@@ -96,7 +101,8 @@ public final class Simulate {
         System.out.println(batch.summary());
         if (isRecorded) {
             RecordFile.ofSourceTree()
-                    .add(RecordFile.SIMULATION + (size == Plan.Size.SMALL ? ", small" : ""), batch.runs(),
+                    .add(RecordFile.SIMULATION + (isShardsOnly ? " with shards" : "")
+                            + (size == Plan.Size.SMALL ? ", small" : ""), batch.runs(),
                             batch.counts().total(), batch.rows(), batch.failures().size());
         }
         recorded.countDown();

@@ -39,6 +39,8 @@ final class World {
     private final QuorumWork quorumWork;
     private final TtlWork ttlWork;
     private final RecoveryWork recoveryWork;
+    private final ShardWork shardWork;
+    private final SimulatedCalls calls;
     private final @Nullable StringBuilder trace;
     private Phase phase = Phase.CHAOS;
     private @Nullable Violation violation;
@@ -60,14 +62,17 @@ final class World {
         this.zooKeeper = new MemoryZooKeeper(serviceClock());
         this.kafka = new KafkaSide(this);
         this.auditor = new Auditor(oracle, kafka, Tables.PATHS, plan.hashWindow());
+        this.shardWork = new ShardWork(this);
         zooKeeper.addListener((txn, session, ops, paths) -> {
             if (trace != null) {
                 trace("zookeeper " + txn + ": " + Trace.of(ops, paths));
             }
             fibers.mix(txn << 8 ^ paths.size());
             judge(() -> auditor.applied(ops, paths));
+            judge(() -> shardWork.model().applied(ops, paths));
         });
         this.network = new Network(this);
+        this.calls = new SimulatedCalls(this);
         this.ambush = new Ambush(this);
         this.mergeWork = new MergeWork(this);
         this.quorumWork = new QuorumWork(this);
@@ -89,12 +94,11 @@ final class World {
             mergeWork.start();
             ttlWork.start();
             recoveryWork.start();
+            shardWork.start();
             fibers.afterEachEvent(
                     () -> judge(() -> {
-                        {
-                            nodes.forEach(node -> node.reader().look());
-                            quorumWork.look();
-                        } ;
+                        nodes.forEach(node -> node.reader().look());
+                        quorumWork.look();
                         recoveryWork.look();
                     }));
             new FaultDriver(this).start();
@@ -242,6 +246,14 @@ final class World {
 
     RecoveryWork recoveryWork() {
         return recoveryWork;
+    }
+
+    ShardWork shardWork() {
+        return shardWork;
+    }
+
+    SimulatedCalls calls() {
+        return calls;
     }
 
     MergeWork mergeWork() {
