@@ -131,7 +131,9 @@ final class Mover implements AutoCloseable {
             awaitOrders();
             catchUp();
             boolean isLittleLeft = bytesLeft() <= context.limits().littleBytes() && plan.left().size() <= FEW_PARTS;
-            if ((isLittleLeft || round >= CALM_ROUNDS) && finish(receivers, commit)) {
+            // Rows that come in many table partitions make many copies in each round.
+            boolean isCrowded = plan.copies().size() + 2 * plan.left().size() > context.limits().maxCopies();
+            if ((isLittleLeft || isCrowded || round >= CALM_ROUNDS) && finish(receivers, commit)) {
                 List<PartFact> copies = plan.copies().stream().map(PartRecord::fact).toList();
                 apply(receivers);
                 return copies;

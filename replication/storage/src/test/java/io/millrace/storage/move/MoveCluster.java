@@ -78,7 +78,7 @@ final class MoveCluster implements AutoCloseable {
     static final UUID TABLE = new UUID(7, 7);
     static final String KEY = "k";
     static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final MoveLimits LIMITS = new MoveLimits(Duration.ofSeconds(2), Duration.ofMillis(500), 4 << 20, 60);
+    private static final MoveLimits LIMITS = new MoveLimits(Duration.ofSeconds(2), Duration.ofMillis(500), 0, 60);
 
     final MemoryZooKeeper zooKeeper = new MemoryZooKeeper(InstantSource.system());
     final MemoryCalls calls = new MemoryCalls();
@@ -317,7 +317,7 @@ final class MoveCluster implements AutoCloseable {
             assertThat(rows).allMatch(row -> !placement.hasKey() || placement.shardOf(row.slot()).equals(shard));
             all.addAll(rows);
         }
-        assertThat(all).containsExactlyInAnyOrderElementsOf(recipe.finalRows(model));
+        assertThat(new KeyValueRecipe(false).finalRows(all)).isEqualTo(recipe.finalRows(model));
         assertThat(faults).isEmpty();
     }
 

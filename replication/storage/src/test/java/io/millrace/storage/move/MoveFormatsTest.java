@@ -1,5 +1,7 @@
 package io.millrace.storage.move;
 
+import java.util.Collections;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,6 +65,15 @@ final class MoveFormatsTest {
         String text = LogEntryCodec.encode(entry);
         GoldenFile.check("move-deletion-1.txt", text.getBytes(StandardCharsets.UTF_8));
         assertThat(LogEntryCodec.decode(text, "")).isEqualTo(entry);
+    }
+
+    @Test
+    void theMostCopiesLeaveAFifthOfATransactionFree() {
+        PartFact large = PartFact.inserted(new PartId(1, 2), "20260101-12", 999_999_999, 99_999_999_999L,
+                new ContentChecksum(6, 7), "f".repeat(32), 10, List.of());
+        LogEntry entry = new LogEntry.PartsAdded("move-1", "r1", "", 0, Optional.empty(),
+                Collections.nCopies(MoveLimits.DEFAULT.maxCopies(), large));
+        assertThat(LogEntryCodec.encode(entry).length()).isLessThan((1 << 20) / 5 * 4);
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.millrace.storage.move;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import io.millrace.coordination.shard.Placement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -182,12 +185,48 @@ final class ShardMovesTest {
     }
 
     @Test
+    void theCommitOfAMoverThatTheTargetHasGivenUpFails() {
+        once(MoveFailpoints.BEFORE_COMMIT, () -> {
+            cluster.calls.breakCalls("a1");
+            MoveCluster.await(() -> cluster.of("b").stream().allMatch(node -> node.table.storage().prepared().isEmpty()));
+        });
+        assertThatThrownBy(() -> mover.move(slotZero())).isInstanceOf(RetriableException.class);
+        assertThat(cluster.placement().moves()).isZero();
+        cluster.verifyNothingIsLeft();
+    }
+
+    @Test
+    void theMoveEndsAlthoughEachOfItsStepsLetsMoreRowsIn() {
+        cluster.insert(LongStream.range(0, 30_000).map(key -> key * 24).toArray()); // several granules
+        AtomicInteger limitedCount = new AtomicInteger();
+        cluster.failpoints = point -> {
+            if (point.equals(MoveFailpoints.AFTER_COPY) && !cluster.placement().isFrozen()) {
+                reached.add(point);
+                cluster.insert(0, 8, 16);
+            }
+        };
+        mover.move(slotZero(), bytes -> limitedCount.addAndGet(Long.signum(bytes)));
+        assertThat(copyCount()).as("later copies are not held to the rate").isGreaterThan(limitedCount.get());
+        cluster.verifyNothingIsLeft();
+    }
+
+    @Test
+    void straysGoToTheShardThatHasTheirSlots() {
+        MovedRows strays = slotZero();
+        Placement unenforced = cluster.placement().withSlots(((MovedRows.OfSlots) strays).slots(), "b").withEnforced(false);
+        mover.znodes.multi(List.of(Placements.write(MoveCluster.TABLE, unenforced, 0)));
+        assertThat(mover.move(strays)).hasSize(1);
+        assertThat(cluster.placement()).isEqualTo(unenforced.withMoves(1));
+        cluster.verifyNothingIsLeft();
+    }
+
+    @Test
     void aHolderThatRestartsAfterTheCommitHasTheRows() {
         cluster.kill("b2");
-        once(MoveFailpoints.BEFORE_COMMIT, () -> cluster.node("b1").znodes.muteWatches(true));
-        Failpoints first = cluster.failpoints;
         cluster.failpoints = point -> {
-            first.reach(point);
+            if (point.equals(MoveFailpoints.BEFORE_COMMIT)) {
+                cluster.node("b1").znodes.muteWatches(true);
+            }
             if (point.equals(MoveFailpoints.AFTER_COMMIT)) {
                 cluster.start("b1", cluster.kill("b1"));
             }
