@@ -1,5 +1,7 @@
 package io.millrace.storage.move;
 
+import org.jspecify.annotations.Nullable;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.Pledge;
 import io.millrace.coordination.log.PartId;
@@ -34,6 +36,8 @@ final class Receivers implements AutoCloseable {
     private final Runnable checkpoint;
     private final PeerCall holder;
     private final Map<String, PeerCall> others = new TreeMap<>();
+    /** Why one of the others was last lost, or could not be called. */
+    private @Nullable RuntimeException lastLoss;
 
     /** @param checkpoint runs while an answer is awaited */
     Receivers(MoveContext context, MoveRoute route, MoveMessage.Open opening, Runnable checkpoint) {
@@ -55,26 +59,38 @@ final class Receivers implements AutoCloseable {
     /** Step 1. Returns the holder's answer. */
     MoveMessage.Agreed open() {
         holder.send(opening.encode());
-        MoveMessage.Agreed agreed = answer(holder, MoveMessage.Agreed.class);
-        callNewOnes(opening.neededBytes());
+        MoveMessage.Agreed agreed = answerOfHolder().as(MoveMessage.Agreed.class);
+        uncalled().forEach(node -> add(node, opening.neededBytes()));
+        if (lastLoss != null) {
+            throw notReceiving(lastLoss);
+        }
         return agreed;
     }
 
-    /** Returns whether there were any. */
-    private boolean callNewOnes(long neededBytes) {
-        List<NodeInfo> added = route.receivers()
+    private List<NodeInfo> uncalled() {
+        return route.receivers()
                 .get()
                 .stream()
                 .filter(node -> !node.name().equals(holder.peer()) && !others.containsKey(node.name()))
                 .toList();
-        for (NodeInfo node : added) {
-            PeerCall call = call(node);
-            others.put(node.name(), call);
-            call.send(new MoveMessage.Open(opening.table(), opening.token(), opening.schemaVersion(), neededBytes)
-                    .encode());
-            answer(call, MoveMessage.Agreed.class);
+    }
+
+    private void add(NodeInfo node, long neededBytes) {
+        PeerCall call;
+        try {
+            call = call(node);
+        } catch (PeerLostException e) {
+            lastLoss = e;
+            return;
         }
-        return !added.isEmpty();
+        others.put(node.name(), call);
+        tell(call, new MoveMessage.Open(opening.table(), opening.token(), opening.schemaVersion(), neededBytes));
+        answerOf(call).ifPresent(answer -> answer.as(MoveMessage.Agreed.class));
+    }
+
+    private RetriableException notReceiving(RuntimeException cause) {
+        return new RetriableException(
+                "a live replica of shard " + route.toShard() + " does not take the rows: " + cause.getMessage(), cause);
     }
 
     void begin(String partition, long neededBytes) {
@@ -92,7 +108,7 @@ final class Receivers implements AutoCloseable {
     /** Ends the copy. The other receivers fetch it while the mover goes on. */
     PartRecord end() {
         holder.send(new MoveMessage.End().encode());
-        PartRecord copy = answer(holder, MoveMessage.Written.class).copy();
+        PartRecord copy = answerOfHolder().as(MoveMessage.Written.class).copy();
         tellOthers(new MoveMessage.Fetch(holder.peer(), copy));
         return copy;
     }
@@ -102,18 +118,34 @@ final class Receivers implements AutoCloseable {
         tellOthers(new MoveMessage.Drop(copy));
     }
 
-    /** Step 4. Waits until every live replica of the target has these copies. */
+    /** Step 4. Waits until every live replica of the target has these copies. One that has died looks alive for a while. */
     List<Pledge> hold(List<PartRecord> copies) {
         MoveMessage hold = new MoveMessage.Hold(holder.peer(), copies);
-        List<Pledge> pledges = new ArrayList<>();
-        do {
-            pledges.clear();
+        Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofSeconds(1));
+        Deadline deadline = null;
+        lastLoss = null;
+        while (true) {
             holder.send(hold.encode());
             tellOthers(hold);
-            forOthers(call -> pledges.add(answer(call, MoveMessage.Pledged.class).pledge()));
-            pledges.add(answer(holder, MoveMessage.Pledged.class).pledge());
-        } while (callNewOnes(copies.stream().mapToLong(copy -> copy.fact().sizeBytes()).sum()));
-        return pledges;
+            List<Pledge> pledges = Stream
+                    .concat(List.copyOf(others.values()).stream().flatMap(call -> answerOf(call).stream()),
+                            Stream.of(answerOfHolder()))
+                    .map(answer -> answer.as(MoveMessage.Pledged.class).pledge())
+                    .toList();
+            List<NodeInfo> uncalled = uncalled();
+            if (uncalled.isEmpty()) {
+                return pledges;
+            }
+            if (lastLoss != null) {
+                deadline = deadline == null ? context.patience() : deadline;
+                if (!retry.pause(deadline)) {
+                    throw notReceiving(lastLoss);
+                }
+            }
+            checkpoint.run();
+            long neededBytes = copies.stream().mapToLong(copy -> copy.fact().sizeBytes()).sum();
+            uncalled.forEach(node -> add(node, neededBytes));
+        }
     }
 
     /** Step 6. A receiver that does not answer finds the entries in its log. */
@@ -130,31 +162,50 @@ final class Receivers implements AutoCloseable {
     }
 
     private void tellOthers(MoveMessage message) {
-        forOthers(call -> call.send(message.encode()));
+        List.copyOf(others.values()).forEach(call -> tell(call, message));
     }
 
-    private void forOthers(Consumer<PeerCall> action) {
-        for (PeerCall call : List.copyOf(others.values())) {
-            try {
-                action.accept(call);
-            } catch (PeerLostException e) {
-                LOG.info("Node {} has left {}, and is called again if it is alive: {}", call.peer(), opening.token(),
-                        e.getMessage());
-                others.remove(call.peer());
-                call.close();
-            }
+    private void tell(PeerCall other, MoveMessage message) {
+        try {
+            other.send(message.encode());
+        } catch (PeerLostException | RetriableException e) {
+            lose(other, e);
         }
     }
 
     /** A large copy takes any time to write or fetch. The call ends if the receiver dies. */
-    private <T extends MoveMessage> T answer(PeerCall call, Class<T> expected) {
+    private MoveMessage answerOfHolder() {
         while (true) {
-            Optional<byte[]> message = call.poll(context.deadline(POLL));
+            Optional<byte[]> message = holder.poll(context.deadline(POLL));
             if (message.isPresent()) {
-                return MoveMessage.decode(message.get()).as(expected);
+                return MoveMessage.decode(message.get());
             }
             checkpoint.run();
         }
+    }
+
+    /** Empty if the receiver is lost. */
+    private Optional<MoveMessage> answerOf(PeerCall other) {
+        while (others.containsKey(other.peer())) {
+            try {
+                Optional<byte[]> message = other.poll(context.deadline(POLL));
+                if (message.isPresent()) {
+                    return message.map(MoveMessage::decode);
+                }
+            } catch (PeerLostException | RetriableException e) {
+                lose(other, e);
+            }
+            checkpoint.run();
+        }
+        return Optional.empty();
+    }
+
+    private void lose(PeerCall other, RuntimeException cause) {
+        LOG.info("Node {} has left {}, and is called again if it is alive: {}", other.peer(), opening.token(),
+                cause.getMessage());
+        lastLoss = cause;
+        others.remove(other.peer());
+        other.close();
     }
 
     @Override

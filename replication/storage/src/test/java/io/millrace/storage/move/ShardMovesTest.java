@@ -244,6 +244,20 @@ final class ShardMovesTest {
     }
 
     @Test
+    void theMoveWaitsForAReplicaThatLooksAliveButCannotBeReached() {
+        once(MoveFailpoints.AFTER_OPEN, () -> cluster.calls.cutOff("b2"));
+        AtomicInteger looks = new AtomicInteger();
+        mover.move(slotZero(), _ -> {
+            if (copyCount() > 0 && looks.incrementAndGet() == 3) {
+                assertThat(cluster.node("b2").table.storage().prepared()).isEmpty();
+                cluster.calls.reconnect("b2");
+            }
+        });
+        assertThat(looks).hasValueGreaterThanOrEqualTo(3);
+        cluster.verifyNothingIsLeft();
+    }
+
+    @Test
     void aTargetWithoutRoomRefusesBeforeAnythingIsCopied() {
         once("", () -> {});
         cluster.node("b2").context.store().room().keepFree(Long.MAX_VALUE);
