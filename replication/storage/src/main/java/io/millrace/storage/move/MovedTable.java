@@ -6,7 +6,10 @@ import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import java.time.Duration;
 import java.util.function.Function;
 
 /**
@@ -21,6 +24,18 @@ public record MovedTable(String name, TableReplica replica, TableMerges merges, 
 
     int schemaVersion() {
         return recipe.layout().schemaVersion();
+    }
+
+    /** Applies all that was committed before this call. Returns the applied log index. */
+    long sync(Duration timeout) {
+        try {
+            return merges.sync(timeout);
+        } catch (UserException e) {
+            if (e.code() == ErrorCode.ABORTED) { // the node may be stopping, and another replica can take its place
+                throw new RetriableException("replica " + replica.replica() + " of table " + name + " was closed", e);
+            }
+            throw e;
+        }
     }
 
     /** Call it after a look at the parts, because a closed table looks empty. */

@@ -156,7 +156,7 @@ final class Mover implements AutoCloseable {
 
     /** Returns the applied index. */
     private long catchUp() {
-        long appliedIndex = table.merges().sync(context.limits().patience());
+        long appliedIndex = table.sync(context.limits().patience());
         plan.update();
         return appliedIndex;
     }
@@ -303,7 +303,7 @@ final class Mover implements AutoCloseable {
         try {
             context.reach(MoveFailpoints.AFTER_COMMIT);
             receivers.apply();
-            table.merges().sync(context.limits().patience());
+            table.sync(context.limits().patience());
             context.reach(MoveFailpoints.AFTER_APPLY);
         } catch (RetriableException | UserException e) {
             LOG.info("The move of table {} is committed, but may not be applied here yet: {}", table.name(),

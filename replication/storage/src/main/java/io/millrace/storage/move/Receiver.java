@@ -76,7 +76,7 @@ final class Receiver {
 
     // step 1
     private void agree(MoveMessage.Open open) {
-        table.merges().sync(context.limits().patience()); // waits for a replica that has just started
+        table.sync(context.limits().patience()); // waits for a replica that has just started
         if (open.schemaVersion() != table.schemaVersion()) {
             throw new RetriableException("table " + table.name() + " has schema version " + table.schemaVersion()
                     + " on node " + node.fence().node() + ", and " + open.schemaVersion() + " on node " + call.peer());
@@ -110,7 +110,7 @@ final class Receiver {
             } else {
                 message.as(MoveMessage.Apply.class);
                 context.reach(MoveFailpoints.RECEIVER_BEFORE_APPLY);
-                table.merges().sync(context.limits().patience()); // step 6
+                table.sync(context.limits().patience()); // step 6
                 call.send(new MoveMessage.End().encode());
                 return;
             }

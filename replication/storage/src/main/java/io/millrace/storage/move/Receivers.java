@@ -1,25 +1,23 @@
 package io.millrace.storage.move;
 
-import org.jspecify.annotations.Nullable;
-import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.Pledge;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerLostException;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

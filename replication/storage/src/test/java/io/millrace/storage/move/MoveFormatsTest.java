@@ -1,7 +1,5 @@
 package io.millrace.storage.move;
 
-import java.util.Collections;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +20,9 @@ import io.millrace.storage.store.PartState;
 import io.millrace.values.column.ByteColumn;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

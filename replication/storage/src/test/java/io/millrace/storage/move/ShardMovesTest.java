@@ -1,16 +1,13 @@
 package io.millrace.storage.move;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.LongStream;
-import io.millrace.coordination.shard.Placement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.failpoint.DeclaredFailpoints;
-import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.memory.MultiFault;
+import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.storage.background.MergeFailpoints;
 import io.millrace.storage.memory.MemoryDisk;
@@ -25,6 +22,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -188,7 +187,8 @@ final class ShardMovesTest {
     void theCommitOfAMoverThatTheTargetHasGivenUpFails() {
         once(MoveFailpoints.BEFORE_COMMIT, () -> {
             cluster.calls.breakCalls("a1");
-            MoveCluster.await(() -> cluster.of("b").stream().allMatch(node -> node.table.storage().prepared().isEmpty()));
+            MoveCluster
+                    .await(() -> cluster.of("b").stream().allMatch(node -> node.table.storage().prepared().isEmpty()));
         });
         assertThatThrownBy(() -> mover.move(slotZero())).isInstanceOf(RetriableException.class);
         assertThat(cluster.placement().moves()).isZero();
@@ -213,7 +213,9 @@ final class ShardMovesTest {
     @Test
     void straysGoToTheShardThatHasTheirSlots() {
         MovedRows strays = slotZero();
-        Placement unenforced = cluster.placement().withSlots(((MovedRows.OfSlots) strays).slots(), "b").withEnforced(false);
+        Placement unenforced = cluster.placement()
+                .withSlots(((MovedRows.OfSlots) strays).slots(), "b")
+                .withEnforced(false);
         mover.znodes.multi(List.of(Placements.write(MoveCluster.TABLE, unenforced, 0)));
         assertThat(mover.move(strays)).hasSize(1);
         assertThat(cluster.placement()).isEqualTo(unenforced.withMoves(1));
