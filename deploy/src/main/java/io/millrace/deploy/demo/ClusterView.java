@@ -23,10 +23,24 @@ final class ClusterView {
 
     /** Rows of {@code github} on each node. */
     List<Long> rowCounts() throws IOException, InterruptedException {
+        return counts("KafkaEngine.github");
+    }
+
+    /** Rows of all shards, as each node counts them. */
+    List<Long> totals() throws IOException, InterruptedException {
+        return counts("KafkaEngine." + Tutorial.ALL_SHARDS);
+    }
+
+    /** How many nodes have joined their shards, as each node sees it. */
+    List<Long> memberCounts() throws IOException, InterruptedException {
+        return counts("system.clusters");
+    }
+
+    private List<Long> counts(String table) throws IOException, InterruptedException {
         List<Long> counts = new ArrayList<>();
         for (Node node : nodes) {
             counts.add(Long.parseLong(
-                    sql.rows(node.http(), "SELECT count() FROM KafkaEngine.github", TIMEOUT).getFirst().getFirst()));
+                    sql.rows(node.http(), "SELECT count() FROM " + table, TIMEOUT).getFirst().getFirst()));
         }
         return counts;
     }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The steps of the demo on a cluster that somebody else closes. Owned by the thread that runs it. */
 final class Demo {
@@ -22,6 +23,8 @@ final class Demo {
     private static final int POLL_MS = 200;
 
     private final DemoOptions options;
+    private final DemoShards shards;
+    private final boolean isSharded;
     private final LocalCluster cluster;
     private final Screen screen;
     private final SqlOverHttp sql;
@@ -30,6 +33,8 @@ final class Demo {
 
     Demo(DemoOptions options, LocalCluster cluster, Screen screen, SqlOverHttp sql) {
         this.options = options;
+        this.shards = options.shards();
+        this.isSharded = shards.shardCount() > 1;
         this.cluster = cluster;
         this.screen = screen;
         this.sql = sql;
@@ -44,8 +49,9 @@ final class Demo {
      * @throws CommandException saying which step failed and why, if one did
      */
     void run() throws IOException, InterruptedException {
-        screen.heading("Starting ZooKeeper, Kafka and " + options.nodeCount
-                + (options.nodeCount == 1 ? " node" : " nodes"));
+        screen.heading("Starting ZooKeeper, Kafka and " + shards.nodeCount()
+                + (shards.nodeCount() == 1 ? " node" : " nodes")
+                + (isSharded ? " in " + shards.shardCount() + " shards" : ""));
         cluster.startServices(screen::done); // step 1
         cluster.startNodes(screen::done);
         produce(); // step 2
@@ -77,7 +83,12 @@ final class Demo {
     private void createTables() throws IOException, InterruptedException {
         LocalNode first = cluster.nodes().getFirst();
         screen.heading("Creating the tutorial's tables, on " + first.name() + " alone");
-        for (Tutorial.Statement statement : Tutorial.with(cluster.bootstrap()).statements()) {
+        Tutorial tutorial = Tutorial.with(cluster.bootstrap());
+        if (isSharded) {
+            awaitShards();
+            tutorial = tutorial.sharded();
+        }
+        for (Tutorial.Statement statement : tutorial.statements()) {
             long startNs = System.nanoTime();
             try {
                 sql.run(first.http(), statement.database(), statement.sql(), STATEMENT_TIMEOUT);
@@ -90,10 +101,22 @@ final class Demo {
         }
     }
 
-    /** Waits until all nodes have all rows; the result is the time each took, in seconds. */
+    /** A shard that joins after the first row gets its keys only by a rebalance. */
+    private void awaitShards() throws IOException, InterruptedException {
+        while (Collections.min(view.memberCounts()) < shards.nodeCount()) {
+            demandAllAlive();
+            if (System.nanoTime() > deadlineNs) {
+                throw new CommandException(
+                        "not all nodes have joined their shards; they see " + view.memberCounts() + " nodes");
+            }
+            Thread.sleep(POLL_MS);
+        }
+    }
+
+    /** Waits until all nodes have all rows of their shards; the result is the time each took, in seconds. */
     private List<Double> awaitRows(long startNs) throws IOException, InterruptedException {
         screen.heading("Ingesting");
-        List<Double> seconds = new ArrayList<>(Collections.nCopies(options.nodeCount, 0.0));
+        List<Double> seconds = new ArrayList<>(Collections.nCopies(shards.nodeCount(), 0.0));
         while (true) {
             demandAllAlive();
             List<Long> counts = countsOrExplain();
@@ -103,22 +126,26 @@ final class Demo {
             StringBuilder plain = new StringBuilder();
             for (int i = 0; i < counts.size(); i++) {
                 long count = counts.get(i);
-                if (count < options.eventCount) {
+                if (shards.totalWith(i, counts) < options.eventCount) {
                     all = false;
                     seconds.set(i, 0.0);
                 } else if (seconds.get(i) == 0.0) {
                     seconds.set(i, (nowNs - startNs) / 1e9);
                 }
                 double elapsed = seconds.get(i) == 0.0 ? (nowNs - startNs) / 1e9 : seconds.get(i);
-                String name = cluster.nodes().get(i).name();
-                lines.add(String.format(Locale.ROOT, "  %s %s %11s rows %9s rows/s", name,
-                        screen.bar(count, options.eventCount),
-                        Screen.number(count), rate(count, (long) (elapsed * 1e9))));
+                LocalNode node = cluster.nodes().get(i);
+                String name = node.name() + (isSharded ? " (shard " + node.shard() + ")" : "");
+                lines.add(progress(name, count, (long) (elapsed * 1e9)));
                 plain.append(i == 0 ? "" : ", ").append(name).append(' ').append(Screen.number(count));
+            }
+            if (isSharded) {
+                lines.add(progress("all shards      ", shards.total(counts), nowNs - startNs));
+                plain.append(", all shards ").append(Screen.number(shards.total(counts)));
             }
             screen.live(lines, plain + " rows", nowNs);
             if (all) {
-                screen.done("every node has " + Screen.number(options.eventCount) + " rows or more after "
+                screen.done((isSharded ? "the shards together have " : "every node has ")
+                        + Screen.number(options.eventCount) + " rows or more after "
                         + String.format(Locale.ROOT, "%.1f s", Collections.max(seconds)));
                 return seconds;
             }
@@ -127,6 +154,11 @@ final class Demo {
             }
             Thread.sleep(POLL_MS);
         }
+    }
+
+    private String progress(String name, long count, long elapsedNs) {
+        return String.format(Locale.ROOT, "  %s %s %11s rows %9s rows/s", name, screen.bar(count, options.eventCount),
+                Screen.number(count), rate(count, elapsedNs));
     }
 
     private List<Long> countsOrExplain() throws IOException, InterruptedException {
@@ -169,14 +201,19 @@ final class Demo {
         while (true) {
             demandAllAlive();
             List<NodeState> states = view.states();
-            List<String> faults = new ArrayList<>(
-                    NodeState.faults(states, options.eventCount, options.partitionCount));
+            List<String> faults = new ArrayList<>();
+            if (isSharded) {
+                faults.addAll(shards.faults(states, view.totals(), options.eventCount));
+                faults.addAll(NodeState.partitionFaults(states, options.partitionCount));
+            } else {
+                faults.addAll(NodeState.faults(states, options.eventCount, options.partitionCount));
+            }
             faults.addAll(NodeState.countFaults(states, options.eventCount));
             if (faults.isEmpty()) {
                 return states;
             }
             // more rows than events will not go away
-            boolean hopeless = states.stream().anyMatch(state -> state.rowCount() > options.eventCount);
+            boolean hopeless = shards.total(states.stream().map(NodeState::rowCount).toList()) > options.eventCount;
             if (hopeless || System.nanoTime() > deadlineNs) {
                 throw new CommandException(
                         "the result is wrong:\n  " + String.join("\n  ", faults) + "\nthe end of node1's log:\n"
@@ -200,19 +237,29 @@ final class Demo {
     private void show(List<NodeState> states, List<Double> seconds) {
         screen.heading("Result");
         TextTable table = TextTable
-                .ruled(List.of("node", ">rows", ">read here", ">topic partitions", ">parts", ">rows/s", "URL"));
+                .ruled(withShard("shard", "node", ">rows", ">read here", ">topic partitions", ">parts", ">rows/s",
+                        "URL"));
         for (int i = 0; i < states.size(); i++) {
             NodeState state = states.get(i);
             String owned = state.partitions().isEmpty() ? "none"
                     : state.partitions().toString().replaceAll("[\\[\\] ]", "");
             table.row(
-                    List.of(state.name(), Screen.number(state.rowCount()), Screen.number(state.consumedCount()), owned,
+                    withShard(cluster.nodes().get(i).shard(), state.name(), Screen.number(state.rowCount()),
+                            Screen.number(state.consumedCount()), owned,
                             Screen.number(state.partCount()), rate(state.rowCount(), (long) (seconds.get(i) * 1e9)),
                             cluster.nodes().get(i).http().toString()));
         }
         table.lines().forEach(screen::line);
         screen.line("");
-        screen.done("every event once on every node, the same sums on all; each topic partition owned by one consumer");
+        screen.done((isSharded
+                ? Screen.number(options.eventCount) + " rows in " + Tutorial.ALL_SHARDS
+                        + " on every node: every event in one shard, the same sums on its replicas"
+                : "every event once on every node, the same sums on all")
+                + "; each topic partition owned by one consumer");
+    }
+
+    private List<String> withShard(String shard, String... cells) {
+        return Stream.concat(isSharded ? Stream.of(shard) : Stream.empty(), Stream.of(cells)).toList();
     }
 
     private static String rate(long count, long ns) {

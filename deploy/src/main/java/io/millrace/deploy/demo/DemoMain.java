@@ -26,6 +26,7 @@ public final class DemoMain {
     }
 
     private static int run(DemoOptions options) throws IOException, InterruptedException {
+        DemoShards shards = options.shards();
         Path keep = options.emptyDirectory();
         TemporaryDirectory temporary = keep == null
                 ? TemporaryDirectory.create(Path.of(System.getProperty("java.io.tmpdir")))
@@ -34,7 +35,8 @@ public final class DemoMain {
         Screen screen = Screen.ofSystem();
         AtomicBoolean done = new AtomicBoolean();
         LocalCluster cluster = LocalCluster.in(directory)
-                .nodes(options.nodeCount)
+                .nodes(shards.nodeCount())
+                .shards(shards.shardCount())
                 .preferredHttpPort(FIRST_HTTP_PORT)
                 .preferredTcpPort(FIRST_TCP_PORT)
                 .preferredBrokerPort(BROKER_PORT)
@@ -75,11 +77,14 @@ public final class DemoMain {
         List<LocalNode> nodes = cluster.nodes();
         String first = nodes.getFirst().http().toString();
         LocalNode last = nodes.getLast();
+        String table = "KafkaEngine." + (options.shards().shardCount() == 1 ? "github" : Tutorial.ALL_SHARDS);
         screen.heading("Try it, on any node");
         screen.line("  curl " + first
-                + "/ -d 'SELECT event_type, count() AS c FROM KafkaEngine.github GROUP BY event_type ORDER BY c DESC FORMAT PrettyCompact'");
+                + "/ -d 'SELECT event_type, count() AS c FROM " + table
+                + " GROUP BY event_type ORDER BY c DESC FORMAT PrettyCompact'");
         screen.line("  ./millrace sql --port " + last.httpPort()
-                + " 'SELECT repo_name, count() AS events FROM KafkaEngine.github GROUP BY repo_name ORDER BY events DESC LIMIT 10'");
+                + " 'SELECT repo_name, count() AS events FROM " + table
+                + " GROUP BY repo_name ORDER BY events DESC LIMIT 10'");
         screen.line("  curl " + last.http()
                 + "/ -d 'SELECT assignments.partition_id, assignments.current_offset, num_messages_read FROM system.kafka_consumers FORMAT Vertical'");
         screen.line("");

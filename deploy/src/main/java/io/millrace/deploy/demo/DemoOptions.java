@@ -20,19 +20,30 @@ import picocli.CommandLine.Option;
         partitions spread over the nodes, every event arrives exactly once, and every
         node ends with a replica of all rows. Then it checks all that and prints what to try;
         Ctrl-C ends everything and leaves nothing behind.
+        With --shards, the view writes through a Distributed table, and each node has
+        the rows of its shard.
         """, footer = """
 
         Examples
           ./millrace demo
+          ./millrace demo --shards 2 --replicas 2
           ./millrace demo --exit --nodes 5 --events 2m --partitions 12""")
 public final class DemoOptions {
+    private static final int MAX_NODES = 9;
+    private static final int USUAL_NODES = 3;
     private static final int DEADLINE_SECONDS = 120;
     /** What even a slow machine ingests. */
     private static final int EVENTS_PER_SECOND = 4_000;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "nodes of the cluster, 1 to 9")
-    @Within(least = 1, most = 9)
-    int nodeCount = 3;
+    @Option(names = "--nodes", paramLabel = "N", description = "nodes of the cluster, 1 to 9 (3)")
+    @Within(least = 1, most = MAX_NODES)
+    private @Nullable Integer nodeCount;
+    @Option(names = "--shards", paramLabel = "N", description = "shards that the nodes form")
+    @Within(least = 1, most = MAX_NODES)
+    private int shardCount = 1;
+    @Option(names = "--replicas", paramLabel = "N", description = "nodes of each shard, in place of --nodes")
+    @Within(least = 1, most = MAX_NODES)
+    private @Nullable Integer replicaCount;
     @Option(names = "--events", paramLabel = "N", description = "events to ingest; 2m means two million")
     @Within(least = 1, most = 1_000_000_000)
     long eventCount = 200_000;
@@ -50,6 +61,22 @@ public final class DemoOptions {
     @Option(names = "--deadline", paramLabel = "S", description = "give up after that many seconds (120, more for many events)")
     @Within(least = 1, most = 86_400)
     private @Nullable Duration deadline;
+
+    /** Several shards have one node each, unless more are asked for. */
+    DemoShards shards() {
+        int replicas = replicaCount != null ? replicaCount
+                : nodeCount != null ? Math.max(1, nodeCount / shardCount) : shardCount == 1 ? USUAL_NODES : 1;
+        DemoShards shards = new DemoShards(shardCount, replicas);
+        if (nodeCount != null && nodeCount != shards.nodeCount()) {
+            throw new UsageException("--nodes " + nodeCount + " does not fit " + shardCount + " shards of " + replicas
+                    + " replicas; give only --shards and --replicas");
+        }
+        if (shards.nodeCount() > MAX_NODES) {
+            throw new UsageException(
+                    shardCount + " shards of " + replicas + " replicas are more than " + MAX_NODES + " nodes");
+        }
+        return shards;
+    }
 
     /** For everything. */
     Duration deadline() {

@@ -2,6 +2,7 @@ package io.millrace.deploy.demo;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What one node says about the tutorial's tables.
@@ -51,12 +52,21 @@ record NodeState(String name, long rowCount, long consumedCount, List<Integer> p
             if (node.rowCount != events) {
                 faults.add(node.name + " has " + Screen.number(node.rowCount) + " rows, not " + Screen.number(events));
             }
-            if (!node.digest.equals(nodes.getFirst().digest)) {
-                faults.add(node.name + " and " + nodes.getFirst().name + " have different rows: " + node.digest
-                        + " against "
-                        + nodes.getFirst().digest);
-            }
+            node.differenceFrom(nodes.getFirst()).ifPresent(faults::add);
         }
+        faults.addAll(partitionFaults(nodes, partitions));
+        return faults;
+    }
+
+    Optional<String> differenceFrom(NodeState replica) {
+        return digest.equals(replica.digest) ? Optional.empty()
+                : Optional.of(name + " and " + replica.name + " have different rows: " + digest + " against "
+                        + replica.digest);
+    }
+
+    /** Empty if each topic partition has one owner, and they are spread evenly. */
+    static List<String> partitionFaults(List<NodeState> nodes, int partitions) {
+        List<String> faults = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
             int wanted = partition;
             List<String> owners = nodes.stream()

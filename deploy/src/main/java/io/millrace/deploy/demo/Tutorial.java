@@ -3,11 +3,14 @@ package io.millrace.deploy.demo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
 /** The tutorial's statements: kept as it prints them, with the broker's address in place of its own. */
 public record Tutorial(List<Statement> statements) {
+    /** The Distributed table over {@code github}, on several shards. */
+    static final String ALL_SHARDS = "github_all";
     private static final String TUTORIALS_BROKER = "kafka_host:9092";
 
     /**
@@ -28,6 +31,18 @@ public record Tutorial(List<Statement> statements) {
                                 text("3_github_queue.sql", bootstrap)),
                         new Statement("CREATE MATERIALIZED VIEW github_mv TO github", SqlOverHttp.DATABASE,
                                 text("4_github_mv.sql", bootstrap))));
+    }
+
+    /** The same, with a Distributed table between the view and {@code github}. */
+    Tutorial sharded() {
+        List<Statement> all = new ArrayList<>(statements);
+        Statement view = all.removeLast();
+        all.add(new Statement("CREATE TABLE " + ALL_SHARDS + " … ENGINE = Distributed", view.database(),
+                "CREATE TABLE " + ALL_SHARDS + " AS github ENGINE = Distributed(default, " + view.database()
+                        + ", github, cityHash64(repo_name))"));
+        all.add(new Statement(view.title().replace("TO github", "TO " + ALL_SHARDS), view.database(),
+                view.sql().replace("TO github", "TO " + ALL_SHARDS)));
+        return new Tutorial(all);
     }
 
     private static String text(String name, String bootstrap) throws IOException {

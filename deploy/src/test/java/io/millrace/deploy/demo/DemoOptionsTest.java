@@ -22,9 +22,23 @@ class DemoOptionsTest {
 
     @Test
     void withoutOptionsItIsTheTutorialOnThreeNodes() throws IOException {
-        assertThat(options()).extracting("nodeCount", "eventCount", "partitionCount", "seed", "keep", "exit")
-                .containsExactly(3, 200_000L, 5, 1L, null, false);
+        assertThat(options()).extracting("eventCount", "partitionCount", "seed", "keep", "exit")
+                .containsExactly(200_000L, 5, 1L, null, false);
+        assertThat(options().shards()).isEqualTo(new DemoShards(1, 3));
         assertThat(options().deadline()).isEqualTo(Duration.ofSeconds(170));
+    }
+
+    @Test
+    void nodesAreShardsTimesReplicas() throws IOException {
+        assertThat(options("--shards", "2", "--replicas", "2").shards()).isEqualTo(new DemoShards(2, 2));
+        assertThat(options("--shards", "3").shards()).isEqualTo(new DemoShards(3, 1));
+        assertThat(options("--shards", "2", "--nodes", "6").shards()).isEqualTo(new DemoShards(2, 3));
+        assertThat(options("--nodes", "5").shards()).isEqualTo(new DemoShards(1, 5));
+        assertThatThrownBy(() -> options("--shards", "2", "--nodes", "3").shards())
+                .hasMessageContaining("does not fit");
+        assertThatThrownBy(() -> options("--shards", "4", "--replicas", "3").shards())
+                .hasMessageContaining("more than 9");
+        assertThatThrownBy(() -> options("--replicas", "0")).hasMessageContaining("--replicas");
     }
 
     @Test
