@@ -148,6 +148,7 @@ spec:
         app.kubernetes.io/name: millrace
         app.kubernetes.io/instance: millrace
         app.kubernetes.io/version: "0.1.0"
+        millrace.io/shard: "1"
       annotations:
         # a changed configuration restarts the nodes, one by one
         checksum/config: 3317af4465b886ddd6c1aac70f0518357b31ec1f2f0b00ef28fefdd4c5ff60bc
@@ -172,6 +173,7 @@ spec:
             matchLabels:
               app.kubernetes.io/name: millrace
               app.kubernetes.io/instance: millrace
+              millrace.io/shard: "1"
         -
           maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -180,6 +182,7 @@ spec:
             matchLabels:
               app.kubernetes.io/name: millrace
               app.kubernetes.io/instance: millrace
+              millrace.io/shard: "1"
       containers:
         - name: millrace
           image: "millrace:0.1.0"

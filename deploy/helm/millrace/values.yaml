@@ -1,5 +1,9 @@
-# Each node is a pod with a volume. Every node has all rows: more nodes share the work of reading Kafka and answering queries.
+# The nodes of each shard. A node is a pod with a volume, and has all rows of its shard.
 replicas: 3
+
+# Each shard is a StatefulSet, and has a part of the rows. More shards leave the running pods alone. Before you lower the number, empty the
+# last shards: see docs/operate/deploy.md.
+shards: 1
 
 image:
   # The image in your registry. See docs/operate/deploy.md for how to build it.
@@ -42,7 +46,7 @@ certificates:
 
 storage:
   size: 100Gi
-  # The cluster's default if empty. Rows are on every node, so local disks are enough, and faster than network disks.
+  # The cluster's default if empty. Rows are on every node of a shard, so local disks are enough, and faster than network disks.
   className: ""
   # ReadWriteOncePod keeps other pods from mounting the volume, if the driver supports it.
   accessMode: ReadWriteOnce
@@ -72,7 +76,7 @@ networkPolicy:
   # Who may send SQL and read /metrics: peers as in a NetworkPolicy, such as Prometheus in its own namespace. Empty: all pods of this namespace.
   clients: []
 
-# The nodes spread over zones and machines where possible.
+# The nodes of each shard spread over zones and machines where possible.
 topologySpreadConstraints:
   - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway}
   - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway}

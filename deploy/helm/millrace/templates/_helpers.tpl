@@ -13,6 +13,15 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
+{{- /* An upgrade with --reuse-values may lack the value. */ -}}
+{{- define "millrace.shards" -}}
+{{ .Values.shards | default 1 }}
+{{- end }}
+
+{{- define "millrace.nodes" -}}
+{{ mul (include "millrace.shards" .) .Values.replicas }}
+{{- end }}
+
 {{- define "millrace.secret" -}}
 {{ .Values.secret.existing | default (include "millrace.name" .) }}
 {{- end }}

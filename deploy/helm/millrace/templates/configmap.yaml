@@ -1,5 +1,5 @@
-{{- if and (gt (int .Values.replicas) 1) (not .Values.zookeeper.nodes) (not .Values.config.zookeeper) }}
-{{- fail "Several nodes need one ZooKeeper: set zookeeper.nodes, such as --set 'zookeeper.nodes[0].host=zookeeper.default', or replicas=1 for a node with a ZooKeeper inside" }}
+{{- if and (gt (int (include "millrace.nodes" .)) 1) (not .Values.zookeeper.nodes) (not .Values.config.zookeeper) }}
+{{- fail "Several nodes need one ZooKeeper: set zookeeper.nodes, such as --set 'zookeeper.nodes[0].host=zookeeper.default', or replicas=1 for a single node with a ZooKeeper inside" }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap

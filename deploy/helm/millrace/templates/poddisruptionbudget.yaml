@@ -1,4 +1,4 @@
-{{- if gt (int .Values.replicas) 1 }}
+{{- if gt (int (include "millrace.nodes" .)) 1 }}
 # Drained machines give up one node at a time; the next when that one is ready elsewhere.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,8 +1,19 @@
 {{- $name := include "millrace.name" . }}
+{{- range $shard := untilStep 1 (int (add1 (include "millrace.shards" .))) 1 }}
+{{- with $ }}
+{{- /* The first shard has the name, selector and macro of a release without shards, so that such a release can grow. */}}
+{{- $isLater := gt $shard 1 }}
+{{- $macro := printf "%02d" $shard }}
+{{- if $isLater }}
+{{- if eq $macro (toString (dig "macros" "shard" "" .Values.config)) }}
+{{- fail (printf "config.macros.shard names the first shard, and must not be %s, which the chart gives to shard %d" $macro $shard) }}
+{{- end }}
+---
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}
+  name: {{ $name }}{{ if $isLater }}-shard{{ $shard }}{{ end }}
   labels:
     {{- include "millrace.labels" . | nindent 4 }}
 spec:
@@ -19,10 +30,14 @@ spec:
   selector:
     matchLabels:
       {{- include "millrace.selector" . | nindent 6 }}
+      {{- if $isLater }}
+      millrace.io/shard: "{{ $shard }}"
+      {{- end }}
   template:
     metadata:
       labels:
         {{- include "millrace.labels" . | nindent 8 }}
+        millrace.io/shard: "{{ $shard }}"
         {{- with .Values.podLabels }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -59,6 +74,7 @@ spec:
           labelSelector:
             matchLabels:
               {{- include "millrace.selector" $ | nindent 14 }}
+              millrace.io/shard: "{{ $shard }}"
           {{- end }}
         {{- end }}
       {{- end }}
@@ -97,6 +113,10 @@ spec:
             {{- end }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
+            {{- end }}
+            {{- if $isLater }}
+            - name: MILLRACE_CONFIG_MACROS__SHARD
+              value: {{ $macro | quote }}
             {{- end }}
           ports:
             {{- if include "millrace.plain" . }}
@@ -174,3 +194,5 @@ spec:
         resources:
           requests:
             storage: {{ .Values.storage.size }}
+{{- end }}
+{{- end }}

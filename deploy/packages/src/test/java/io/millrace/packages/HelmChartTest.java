@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +47,7 @@ final class HelmChartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"zookeeper.nodes[0].host=zookeeper", "replicas=1",
+        "zookeeper.nodes[0].host=zookeeper;shards=2",
         "replicas=1;certificates.secret=tls", "replicas=1;certificates.secret=tls;certificates.required=false",
         "replicas=1;networkPolicy.enabled=false;storage.className=fast;javaOptions=-Xlog:gc;priorityClassName=high"
                 + ";image.pullSecrets[0].name=registry;nodeSelector.disk=ssd;podLabels.team=data;podAnnotations.a=b"
@@ -74,6 +77,36 @@ final class HelmChartTest {
     void severalNodesWithoutZooKeeperAreRefused() {
         assertThatThrownBy(() -> Chart.render("secret.existing=millrace"))
                 .hasMessageContaining("set zookeeper.nodes");
+    }
+
+    @Test
+    void moreShardsAddStatefulSetsAndChangeNothingElse() {
+        List<Map<String, Object>> before = withShards(1);
+        for (int shards = 2; shards <= 3; shards++) {
+            List<Map<String, Object>> added = new ArrayList<>(withShards(shards));
+            assertThat(added).containsAll(before);
+            added.removeAll(before);
+            assertThat(added).singleElement()
+                    .asString()
+                    .contains("kind=StatefulSet", "name=millrace-shard" + shards + ",",
+                            "{name=MILLRACE_CONFIG_MACROS__SHARD, value=0" + shards + "}");
+            before = withShards(shards);
+        }
+    }
+
+    @Test
+    void shardsNeedOneZooKeeperAndNamesOfTheirOwn() {
+        assertThatThrownBy(() -> Chart.render("secret.existing=millrace", "replicas=1", "shards=2"))
+                .hasMessageContaining("set zookeeper.nodes");
+        assertThatThrownBy(
+                () -> Chart.render("secret.existing=millrace", "zookeeper.nodes[0].host=zookeeper", "shards=2",
+                        "config.macros.shard=02"))
+                .hasMessageContaining("must not be 02");
+    }
+
+    private static List<Map<String, Object>> withShards(int count) {
+        return Chart.objects(
+                Chart.render("secret.existing=millrace", "zookeeper.nodes[0].host=zookeeper", "shards=" + count));
     }
 
     @Test
