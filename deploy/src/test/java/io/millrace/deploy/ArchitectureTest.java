@@ -79,7 +79,7 @@ final class ArchitectureTest {
                     "execution explain"),
             new MavenModule("node/database", "coordination values storage formats ingest sql",
                     "resource namedcollection", "meter session catalog", "deadletter activity", "ddl system", "table",
-                    "statement gauge", "refresh"),
+                    "statement gauge", "refresh rebalance"),
             new MavenModule("node/api", "coordination values", "configfile http rpc terminal"),
             new MavenModule("node/client", "coordination values sql api", "login", "admin sql"),
             new MavenModule("node/server", "coordination values storage formats ingest sql database api", "config",

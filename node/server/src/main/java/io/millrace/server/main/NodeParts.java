@@ -7,6 +7,7 @@ import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.rebalance.Rebalancer;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.statement.StatementRunner;
 import io.millrace.database.statement.alter.AlterParts;
@@ -81,10 +82,13 @@ final class NodeParts {
             if (cluster.onDisk.tables().findAny().isPresent()) {
                 enterShard(cluster, tables); // it may have rows
             }
-            register(cluster, storage, openAdminPort(tables));
+            Rebalancer rebalancer = new Rebalancer(tables.live, tables.catalog::catalog, tables.resources,
+                    start.meters());
+            register(cluster, storage, openAdminPort(rebalancer, tables));
             start.failpoints().reach(StartFailpoints.AFTER_REGISTRATION);
             TableParts.Opened opened = tables.open(); // step 5
             start.failpoints().reach(StartFailpoints.AFTER_TABLES);
+            start.keep(rebalancer).follow();
             StatementRunner statements = statements(storage, tables, opened);
             AllNodes.serve(storage.calls(), statements, ticker);
             runInitial(initial, cluster, tables, statements);
@@ -108,10 +112,10 @@ final class NodeParts {
         });
     }
 
-    private int openAdminPort(TableParts tables) {
+    private int openAdminPort(Rebalancer rebalancer, TableParts tables) {
         AdminServer admin = start.keep(AdminServer.start(config.listenHost(), config.rpcPort(),
                 new RunningNodeAdmin(tables.running, tables.live.services().kafka().ledgers(), ticker),
-                doors.authentication(), start.certificates().rpc(config), doors.armed()));
+                doors.authentication(), start.certificates().rpc(config), doors.armed(), Optional.of(rebalancer)));
         admin.followReadiness(() -> start.readiness().missing().isEmpty());
         return admin.port();
     }

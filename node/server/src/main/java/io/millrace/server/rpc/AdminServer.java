@@ -8,6 +8,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.rpc.CurrentSslContext;
 import io.millrace.api.rpc.proto.AdminGrpc;
+import io.millrace.database.rebalance.Rebalancer;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.login.Authentication;
 import java.io.IOException;
@@ -56,6 +57,12 @@ public final class AdminServer implements AutoCloseable {
         return start(host, port, source, authentication, Optional.empty(), failpoints);
     }
 
+    /** Binds and serves without the rebalance. */
+    public static AdminServer start(String host, int port, AdminSource source, Authentication authentication,
+            Optional<CurrentSslContext> tls, Optional<ArmedFailpoints> failpoints) {
+        return start(host, port, source, authentication, tls, failpoints, Optional.empty());
+    }
+
     /**
      * Binds and serves.
      *
@@ -67,7 +74,7 @@ public final class AdminServer implements AutoCloseable {
      * @throws ConfigException the port cannot be bound; the message says what to do
      */
     public static AdminServer start(String host, int port, AdminSource source, Authentication authentication,
-            Optional<CurrentSslContext> tls, Optional<ArmedFailpoints> failpoints) {
+            Optional<CurrentSslContext> tls, Optional<ArmedFailpoints> failpoints, Optional<Rebalancer> rebalancer) {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
             throw new ConfigException("The admin RPC cannot listen on '" + host
@@ -86,6 +93,7 @@ public final class AdminServer implements AutoCloseable {
                 .addService(ProtoReflectionServiceV1.newInstance());
         tls.ifPresent(builder::sslContext);
         failpoints.ifPresent(armed -> builder.addService(new FailpointService(armed, source.nodeName())));
+        rebalancer.ifPresent(it -> builder.addService(new RebalanceService(it, source.nodeName())));
         Server server = builder.build();
         try {
             server.start();

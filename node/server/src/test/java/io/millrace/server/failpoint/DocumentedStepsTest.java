@@ -85,6 +85,8 @@ final class DocumentedStepsTest {
     /** Packages with numbered steps that are not interrupted step by step, with the reason. */
     private static final Map<String, String> WHOLE = Map.ofEntries(
             Map.entry("coordination/ephemeral", "a round is a look and one write, and no decision rests on it"),
+            Map.entry("node/rebalance", "each round plans anew from what is there, and its moves have the failpoints"),
+            Map.entry("replication/call", "a conversation in memory; each service has its own steps"),
             Map.entry("coordination/rescue", "it only reads, and its outcome is not stored"),
             Map.entry("kafka-ingest/budget", "it only counts memory"),
             Map.entry("coordination/ledger", "its writes are consume.1 and commit.3"),

@@ -22,6 +22,7 @@ import io.millrace.api.rpc.proto.AdminGrpc.AdminBlockingStub;
 import io.millrace.api.rpc.proto.FailpointControlGrpc;
 import io.millrace.api.rpc.proto.ListMembersRequest;
 import io.millrace.api.rpc.proto.PauseConsumptionRequest;
+import io.millrace.api.rpc.proto.RebalancerGrpc;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.server.config.Networks;
@@ -112,13 +113,15 @@ final class CallerCheckTest {
     /** A new call that changes something and is named List… would be open to readonly users. */
     @Test
     void knowsWhichCallsChangeSomething() {
-        List<String> changes = Stream.of(AdminGrpc.getServiceDescriptor(), FailpointControlGrpc.getServiceDescriptor(),
-                ProtoReflectionServiceV1.newInstance().bindService().getServiceDescriptor())
+        List<String> changes = Stream
+                .of(AdminGrpc.getServiceDescriptor(), FailpointControlGrpc.getServiceDescriptor(),
+                        RebalancerGrpc.getServiceDescriptor(),
+                        ProtoReflectionServiceV1.newInstance().bindService().getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .filter(method -> !CallerCheck.isForLooking(method))
                 .map(MethodDescriptor::getBareMethodName)
                 .toList();
         assertThat(changes).containsExactlyInAnyOrder("PauseConsumption", "ResumeConsumption", "SeekConsumption",
-                "ArmFailpoint", "DisarmFailpoint");
+                "StartRebalance", "StopRebalance", "ArmFailpoint", "DisarmFailpoint");
     }
 }

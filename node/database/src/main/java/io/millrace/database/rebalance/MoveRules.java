@@ -1,0 +1,303 @@
+package io.millrace.database.rebalance;
+
+import io.millrace.coordination.shard.Placement;
+import io.millrace.database.catalog.BackingTable;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.EngineArguments;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.distributed.KeyedTables;
+import io.millrace.database.table.distributed.ShardPaths;
+import io.millrace.database.table.distributed.ShardingKey;
+import io.millrace.database.table.mergetree.MergeTreeDefinition;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SecretText;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.QueryContext;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What the catalog says about moving each table: by which key, and what forbids it. Pure; owned by one thread. */
+final class MoveRules {
+    private final Catalog catalog;
+    private final Macros macros;
+    private final Supplier<QueryContext> contexts;
+    private final KeyedTables graph;
+    /** The materialized views that write to a table without passing a Distributed table. */
+    private final Map<UUID, List<TableEntry>> directViews = new HashMap<>();
+    private final Set<UUID> refreshed = new HashSet<>();
+    /** For a table that a view reads in its own shard, that view. */
+    private final Map<UUID, TableEntry> joinedBy = new HashMap<>();
+    private final Map<UUID, List<TableEntry>> distributedOver = new HashMap<>();
+
+    MoveRules(Catalog catalog, Macros macros, Supplier<QueryContext> contexts) {
+        this.catalog = catalog;
+        this.macros = macros;
+        this.contexts = contexts;
+        this.graph = new KeyedTables(catalog);
+        catalog.tables().filter(table -> !table.isDetached()).forEach(this::note);
+    }
+
+    private void note(TableEntry table) {
+        if (table.kind() == TableKind.DISTRIBUTED) {
+            ShardingKey.tableBehind(catalog, table)
+                    .ifPresent(behind -> distributedOver.computeIfAbsent(behind.uuid(), _ -> new ArrayList<>())
+                            .add(table));
+        } else if (table.kind() == TableKind.MATERIALIZED_VIEW) {
+            Optional<TableEntry> target = writtenBy(table);
+            if (table.refresh().filter(refresh -> !refresh.isAppend()).isPresent()) {
+                target.ifPresent(it -> refreshed.add(it.uuid()));
+            } else {
+                target.ifPresent(it -> directViews.computeIfAbsent(it.uuid(), _ -> new ArrayList<>()).add(table));
+                joinedFrom(table).forEach(joined -> joinedBy.putIfAbsent(joined.uuid(), table));
+            }
+        }
+    }
+
+    private Optional<TableEntry> writtenBy(TableEntry view) {
+        Set<UUID> seen = new HashSet<>();
+        Optional<TableEntry> table = Optional.of(view);
+        while (table.isPresent() && seen.add(table.get().uuid())
+                && (table.get().kind() == TableKind.MATERIALIZED_VIEW || table.get().kind() == TableKind.BUFFER)) {
+            TableEntry passing = table.get();
+            table = passing.target()
+                    .or(passing::innerTable)
+                    .or(() -> TableArguments.destination(passing))
+                    .flatMap(catalog::entry);
+        }
+        return table;
+    }
+
+    /** Which tables a Merge table reads is known only to a query, so it stands for all of its database. */
+    private Stream<TableEntry> joinedFrom(TableEntry table) {
+        return graph.readFrom(table)
+                .stream()
+                .flatMap(read -> read.kind() != TableKind.MERGE ? Stream.of(read)
+                        : catalog.tables().filter(each -> each.database().equals(read.database())))
+                .filter(read -> !isCommon(read));
+    }
+
+    /** Whether all shards hold the same rows of it. */
+    boolean isCommon(TableEntry table) {
+        return ShardPaths.isOneLog(table);
+    }
+
+    /** Whether each refresh replaces its rows, in every shard. */
+    boolean isRefreshed(TableEntry table) {
+        return refreshed.contains(table.uuid());
+    }
+
+    /**
+     * The key that a table without a placement is to be placed by. A plain table that views fill directly gets none: its Distributed
+     * table is only read, and whole parts are cheaper to move.
+     */
+    Optional<ShardingKey> newKeyOf(TableEntry table) {
+        boolean isOnlyRead = !KeyedTables.isKeyed(table) && directViews.containsKey(table.uuid());
+        return isOnlyRead ? Optional.empty() : keysOf(table).stream().filter(ShardingKey::isDeterministic).findFirst();
+    }
+
+    private List<ShardingKey> keysOf(TableEntry table) {
+        return distributedOver.containsKey(table.uuid()) ? ShardingKey.namedFor(catalog, table, contexts) : List.of();
+    }
+
+    /** @param placement the one with a key that it has or would get */
+    Optional<RefusedTable> obstacle(TableEntry table, Optional<Placement> placement) {
+        return kindObstacle(table).or(() -> keyObstacle(table, placement))
+                .or(() -> viewObstacle(table))
+                .or(() -> joinObstacle(table, placement.isPresent()));
+    }
+
+    private static Optional<RefusedTable> kindObstacle(TableEntry table) {
+        return table.kind() == TableKind.MERGE_TREE || table.kind() == TableKind.NULL ? Optional.empty()
+                : refusal(table,
+                        "Rows of the engine " + table.engineName()
+                                + " cannot move. Copy what you need to another shard,"
+                                + " then empty the table on each node of the shard that is to go",
+                        List.of("TRUNCATE TABLE " + sql(table)));
+    }
+
+    private Optional<RefusedTable> keyObstacle(TableEntry table, Optional<Placement> placement) {
+        boolean isKeyed = KeyedTables.isKeyed(table);
+        if (placement.isEmpty()) {
+            return !isKeyed ? Optional.empty()
+                    : refusal(table,
+                            "All rows of a key must stay together, and no Distributed table over it names a deterministic"
+                                    + " sharding key",
+                            Stream.concat(Stream.of(createDistributed(table, suggestedKey(table))),
+                                    repointed(table, directViews.getOrDefault(table.uuid(), List.of())).stream())
+                                    .toList());
+        }
+        String key = placement.get().key();
+        List<ShardingKey> named = keysOf(table).stream().filter(each -> isKeyed || each.isDeterministic()).toList();
+        List<String> others = named.stream().map(ShardingKey::text).filter(text -> !text.equals(key)).toList();
+        if (!others.isEmpty()) {
+            return refusal(table, "It has different sharding keys: " + key + " and " + String.join(" and ", others)
+                    + ". Give all Distributed tables over it the same one",
+                    distributedOver.getOrDefault(table.uuid(), List.of())
+                            .stream()
+                            .filter(each -> keyOf(each).filter(it -> others.contains(it.text())).isPresent())
+                            .map(each -> "CREATE OR REPLACE TABLE " + sql(each) + distributedAs(table, key))
+                            .toList());
+        }
+        if (named.isEmpty()) {
+            return refusal(table,
+                    "Its rows are placed by " + key + ", and no Distributed table names that key any more",
+                    List.of(createDistributed(table, key)));
+        }
+        if (isKeyed && !follows(named.getFirst().expression(), sortingKey(table))) {
+            return refusal(table,
+                    "Its sharding key " + key + " uses columns outside the sorting key, so rows that replace each other"
+                            + " could be separated. Name a key that is computed from the sorting key",
+                    distributedOver.getOrDefault(table.uuid(), List.of())
+                            .stream()
+                            .map(each -> "CREATE OR REPLACE TABLE " + sql(each)
+                                    + distributedAs(table, suggestedKey(table)))
+                            .toList());
+        }
+        return Optional.empty();
+    }
+
+    /** Whether rows with equal values of the sorting key have equal values of the expression. */
+    private static boolean follows(Expression expression, List<Expression> sortingKey) {
+        return sortingKey.contains(expression) || switch (expression) {
+            case Literal _ -> true;
+            case Expression.FunctionCall call -> call.arguments().stream().allMatch(each -> follows(each, sortingKey));
+            case Expression.TupleExpression tuple ->
+                tuple.elements().stream().allMatch(each -> follows(each, sortingKey));
+            case Expression.ArrayExpression array ->
+                array.elements().stream().allMatch(each -> follows(each, sortingKey));
+            case Expression.Cast cast -> follows(cast.value(), sortingKey);
+            default -> false;
+        };
+    }
+
+    /** A direct view puts a key's new rows where their source rows are, whatever has become of its old ones. */
+    private Optional<RefusedTable> viewObstacle(TableEntry table) {
+        List<TableEntry> reached = graph.reachedFrom(table);
+        for (TableEntry keyed : graph.keyedFrom(table)) {
+            List<TableEntry> views = directViews.getOrDefault(keyed.uuid(), List.of())
+                    .stream()
+                    .filter(view -> keyed.equals(table) || reached.contains(view))
+                    .toList();
+            if (!views.isEmpty() && !isCommon(keyed)) {
+                List<String> statements = new ArrayList<>(repointed(keyed, views));
+                if (!statements.isEmpty() && writableOver(keyed).isEmpty()) {
+                    statements.addFirst(createDistributed(keyed, suggestedKey(keyed)));
+                }
+                return refusal(table, (views.size() == 1 ? "The view " : "The views ")
+                        + views.stream().map(view -> view.name().toString()).collect(Collectors.joining(", "))
+                        + " would put new rows of " + keyed.name()
+                        + " on another shard than the rows that they replace."
+                        + " Let views write to a Distributed table over it"
+                        + (views.stream().anyMatch(view -> view.innerTable().isPresent())
+                                ? ". Copy the rows of a view with its own engine to a table first"
+                                : ""),
+                        statements);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<RefusedTable> joinObstacle(TableEntry table, boolean hasSlots) {
+        String advice = " in its own shard, and would miss rows. Let the view read a Distributed table or a dictionary instead";
+        TableEntry view = joinedBy.get(table.uuid());
+        if (view != null) {
+            return refusal(table, "The view " + view.name() + ", or one behind it, reads it" + advice, List.of());
+        }
+        return !hasSlots ? Optional.empty()
+                : joinedFrom(table).findFirst()
+                        .flatMap(joined -> refusal(table, "A view of it reads " + joined.name() + advice, List.of()));
+    }
+
+    /** A stray arrives as the newest row of its key, which it may not be. Only a version column tells. */
+    Optional<RefusedTable> strayObstacle(TableEntry table) {
+        EngineArguments engine = EngineArguments.of(table.engine().orElseThrow());
+        boolean isOrderKnown = switch (engine.variant()) {
+            case PLAIN, SUMMING, AGGREGATING, VERSIONED_COLLAPSING -> true;
+            case REPLACING -> !engine.ofVariant().isEmpty();
+            case FIRST_ROW, COLLAPSING, COALESCING -> false;
+        };
+        String copy = SqlText.name(QualifiedName.of(table.database(), table.name().name() + "_copy"));
+        return isOrderKnown ? Optional.empty()
+                : refusal(table,
+                        "Some rows are on other shards than its sharding key says, and without a version column nothing tells"
+                                + " which row of a key is the newest. Stop its writers and insert the rows again. Add an ORDER BY that puts"
+                                + " the newest last",
+                        writableOver(table).stream()
+                                .flatMap(all -> Stream.of(
+                                        "CREATE TABLE " + copy
+                                                + " ENGINE = MergeTree ORDER BY tuple() AS SELECT * FROM " + sql(all)
+                                                + " FINAL",
+                                        "TRUNCATE TABLE " + sql(table) + " ON CLUSTER default",
+                                        "INSERT INTO " + sql(all) + " SELECT * FROM " + copy, "DROP TABLE " + copy))
+                                .toList());
+    }
+
+    /** Not a view with its own engine: to replace it would drop its rows. */
+    private List<String> repointed(TableEntry keyed, List<TableEntry> views) {
+        String target = SqlText.name(writableOver(keyed).map(TableEntry::name).orElseGet(() -> freeName(keyed)));
+        return views.stream()
+                .filter(view -> view.innerTable().isEmpty() && view.refresh().isEmpty())
+                .map(view -> SecretText
+                        .hide("CREATE OR REPLACE MATERIALIZED VIEW " + sql(view) + " TO " + target + " AS "
+                                + SqlText.format(view.query().orElseThrow())))
+                .toList();
+    }
+
+    private Optional<TableEntry> writableOver(TableEntry table) {
+        return distributedOver.getOrDefault(table.uuid(), List.of())
+                .stream()
+                .filter(each -> keyOf(each).filter(ShardingKey::isDeterministic).isPresent())
+                .findFirst();
+    }
+
+    private Optional<ShardingKey> keyOf(TableEntry distributed) {
+        return ShardingKey.of(catalog, distributed, contexts);
+    }
+
+    private QualifiedName freeName(TableEntry table) {
+        QualifiedName name = QualifiedName.of(table.database(), table.name().name() + "_all");
+        for (int number = 2; catalog.entry(name).isPresent(); number++) {
+            name = QualifiedName.of(table.database(), table.name().name() + "_all" + number);
+        }
+        return name;
+    }
+
+    private String createDistributed(TableEntry table, String key) {
+        return "CREATE TABLE " + SqlText.name(freeName(table)) + distributedAs(table, key);
+    }
+
+    private static String distributedAs(TableEntry table, String key) {
+        return " AS " + sql(table) + " ENGINE = Distributed(default, " + SqlText.string(table.database()) + ", "
+                + SqlText.string(table.name().name()) + ", " + key + ")";
+    }
+
+    private String suggestedKey(TableEntry table) {
+        return sortingKey(table).stream().map(SqlText::format).collect(Collectors.joining(", ", "cityHash64(", ")"));
+    }
+
+    private List<Expression> sortingKey(TableEntry table) {
+        return MergeTreeDefinition.of(BackingTable.entryOf(table), macros).sortingKey();
+    }
+
+    private static String sql(TableEntry table) {
+        return SqlText.name(table.name());
+    }
+
+    private static Optional<RefusedTable> refusal(TableEntry table, String reason, List<String> statements) {
+        return Optional.of(new RefusedTable(table.name().toString(), reason, statements));
+    }
+}
