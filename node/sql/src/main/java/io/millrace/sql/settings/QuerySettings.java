@@ -451,6 +451,10 @@ public final class QuerySettings {
     public static final SettingKey<Boolean> DATABASE_ATOMIC_WAIT_FOR_DROP_AND_DETACH_SYNCHRONOUSLY = bool(
             "database_atomic_wait_for_drop_and_detach_synchronously", false,
             "Every DROP deletes the data at once, as with SYNC.");
+    public static final SettingKey<String> DISTRIBUTED_DDL_OUTPUT_MODE = oneOf("distributed_ddl_output_mode", "throw",
+            List.of("throw", "none", "null_status_on_timeout", "never_throw", "throw_only_active", "none_only_active",
+                    "null_status_on_timeout_only_active"),
+            "What a statement answers that ON CLUSTER sends to several shards or nodes. DDL answers no rows.");
     public static final SettingKey<Long> DISTRIBUTED_DDL_TASK_TIMEOUT = signed("distributed_ddl_task_timeout", 180,
             "Seconds that DDL waits for the other nodes.");
     public static final SettingKey<Boolean> ENABLE_LIGHTWEIGHT_DELETE = bool("enable_lightweight_delete", true,

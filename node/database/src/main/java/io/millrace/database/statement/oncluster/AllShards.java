@@ -89,7 +89,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
                 catalog, isMaintenance ? tables.getFirst().uuid().toString() : "", context);
         if (report.judge(context) && ShardChanges.isMutation(statement) && !report.notes().isEmpty()
                 && context.settings().get(QuerySettings.MUTATIONS_SYNC) == 2
-                && HostReport.outputMode(context).equals("throw")) {
+                && context.settings().get(QuerySettings.DISTRIBUTED_DDL_OUTPUT_MODE).equals("throw")) {
             throw new UserException(ErrorCode.UNFINISHED, "The mutation is done in all live shards. " + report.notes());
         }
         tables.forEach(this::showHere);

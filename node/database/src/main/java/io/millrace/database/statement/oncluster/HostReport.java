@@ -7,7 +7,7 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.system.TextRows;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
-import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
@@ -79,13 +79,9 @@ record HostReport(List<Line> lines) {
         return lines.stream().filter(line -> line.result().isEmpty()).map(Line::note).collect(Collectors.joining(". "));
     }
 
-    static String outputMode(QueryContext context) {
-        return context.settings().text(KnownSettings.get().find("distributed_ddl_output_mode"));
-    }
-
     /** Throws what the output mode wants thrown. Returns whether it wants rows. */
     boolean judge(QueryContext context) {
-        String mode = outputMode(context);
+        String mode = context.settings().get(QuerySettings.DISTRIBUTED_DDL_OUTPUT_MODE);
         if (mode.startsWith("null_status_on_timeout")) {
             requireNoFailure();
         } else if (!mode.equals("never_throw")) {
