@@ -41,6 +41,7 @@ public final class Ephemerals implements AutoCloseable {
     private final Threads threads;
     private final Bell wakeUps;
     private volatile boolean isClosed;
+    private volatile boolean isResigned;
     private @Nullable Task thread;
 
     /** @param interval between rounds when nothing happens */
@@ -70,7 +71,27 @@ public final class Ephemerals implements AutoCloseable {
      * @param mayReplace whether a value found there, of another session, may be replaced by ours
      */
     public Hold hold(String path, String text, Predicate<String> mayReplace) {
-        Kept hold = new Kept(path, text, mayReplace);
+        return keep(new Kept(path, text, mayReplace, false));
+    }
+
+    /** As {@link #hold}, but left to others while this process has {@linkplain #resign resigned}. */
+    public Hold holdUnlessResigned(String path, String text, Predicate<String> mayReplace) {
+        return keep(new Kept(path, text, mayReplace, true));
+    }
+
+    /** Gives up, or contends again for, all that is held unless resigned. Makes a first attempt before it returns. */
+    public void resign(boolean resigned) {
+        isResigned = resigned;
+        round(kept.values().stream().filter(each -> each.isResignable).toList());
+    }
+
+    /** Whether this process leaves work that any node can do to the others. */
+    public boolean isResigned() {
+        return isResigned;
+    }
+
+    private Hold keep(Kept hold) {
+        String path = hold.path;
         if (isClosed || kept.putIfAbsent(path, hold) != null) {
             throw new IllegalStateException("closed, or already kept by this process: " + path);
         }
@@ -145,12 +166,14 @@ public final class Ephemerals implements AutoCloseable {
         private final String path;
         private final Predicate<String> mayReplace;
         private final String text;
+        private final boolean isResignable;
         private volatile HoldState state = HoldState.PENDING;
         private volatile String blockedBy = "";
         private volatile @Nullable Watch watch;
         private volatile boolean isDoubted;
 
-        Kept(String path, String text, Predicate<String> mayReplace) {
+        Kept(String path, String text, Predicate<String> mayReplace, boolean isResignable) {
+            this.isResignable = isResignable;
             this.path = path;
             this.text = text;
             this.mayReplace = mayReplace;
@@ -165,7 +188,9 @@ public final class Ephemerals implements AutoCloseable {
             String blocker = "";
             try {
                 Optional<Znode> found = znodes.read(path); // step 1
-                if (found.isEmpty()) { // step 2
+                if (isResignable && isResigned) {
+                    deleteIfOurs(found);
+                } else if (found.isEmpty()) { // step 2
                     znodes.multi(List.of(create()));
                     next = HoldState.HELD;
                 } else {
@@ -193,6 +218,12 @@ public final class Ephemerals implements AutoCloseable {
                 return HoldState.HELD;
             }
             return HoldState.BLOCKED; // step 5
+        }
+
+        private void deleteIfOurs(Optional<Znode> found) {
+            if (found.isPresent() && found.get().ephemeralOwner() == znodes.sessionId()) {
+                znodes.multi(List.of(new ZnodeOp.Delete(path, found.get().version())));
+            }
         }
 
         private ZnodeOp create() {
@@ -254,10 +285,7 @@ public final class Ephemerals implements AutoCloseable {
             }
             leaving.put(path, this);
             try {
-                Optional<Znode> found = znodes.read(path);
-                if (found.isPresent() && found.get().ephemeralOwner() == znodes.sessionId()) {
-                    znodes.multi(List.of(new ZnodeOp.Delete(path, found.get().version())));
-                }
+                deleteIfOurs(znodes.read(path));
                 leaving.remove(path, this);
             } catch (ZnodeConflictException | UnknownOutcomeException | RetriableException e) {
                 LOG.debug("ephemeral {} is released and may still be there: {}", path, e.getMessage());

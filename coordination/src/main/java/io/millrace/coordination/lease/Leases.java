@@ -23,14 +23,23 @@ public final class Leases {
 
     /**
      * Tries to get the lease, and goes on trying, until the hold is closed. The lease is had while its state is
-     * {@code HELD}.
+     * {@code HELD}. A node that has {@linkplain Ephemerals#resign resigned} leaves it to others.
      *
      * @param owner the node's name; a lease left by an earlier run of the same node is taken over at once
      */
     public Hold contend(String name, String owner) {
         znodes.ensurePath(ROOT);
-        return ephemerals.hold(path(name), FORMAT.encode(new Fields().with("owner", owner)),
-                found -> owner(found, name).equals(owner));
+        return ephemerals.holdUnlessResigned(path(name), encode(owner), found -> owner(found, name).equals(owner));
+    }
+
+    /** Holds a name that only this node uses, to tell others something. It is kept also when the node resigns. */
+    public Hold announce(String name, String owner) {
+        znodes.ensurePath(ROOT);
+        return ephemerals.hold(path(name), encode(owner), _ -> true);
+    }
+
+    private static String encode(String owner) {
+        return FORMAT.encode(new Fields().with("owner", owner));
     }
 
     /** Who has the lease now, as far as this session sees. */

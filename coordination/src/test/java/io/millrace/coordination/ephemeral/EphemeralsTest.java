@@ -38,6 +38,21 @@ class EphemeralsTest {
     }
 
     @Test
+    void aProcessThatHasResignedGivesUpOnlyWhatOthersMayHaveAndTakesItBack() {
+        Hold lease = ephemerals.holdUnlessResigned("/lease", "mine", _ -> false);
+        Hold member = ephemerals.hold("/member", "mine", _ -> false);
+        znodes.failNextMulti(MultiFault.LOST_BEFORE_APPLY);
+        ephemerals.resign(true);
+        assertThat(lease.state()).isEqualTo(HoldState.PENDING);
+        ephemerals.round();
+        assertThat(service.read("/lease")).isEmpty();
+        assertThat(member.state()).isEqualTo(HoldState.HELD);
+
+        ephemerals.resign(false);
+        assertThat(lease.state()).isEqualTo(HoldState.HELD);
+    }
+
+    @Test
     void whatIsReleasedAndKeptAnewStays() {
         Hold hold = ephemerals.hold("/e", "mine", _ -> false);
         znodes.failNextMulti(MultiFault.LOST_BEFORE_APPLY);

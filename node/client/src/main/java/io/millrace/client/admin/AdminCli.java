@@ -201,6 +201,7 @@ public final class AdminCli {
                     default -> client.failpoints(ListFailpointsRequest.getDefaultInstance());
                 }), tables::failpoints);
             }
+            case DRAIN -> new DrainCommand(options, nodes, out, err).run(pause);
             case PAUSE -> {
                 ConsumptionChange change = new ConsumptionChange(options, nodes, out);
                 yield show(change.pause(), change::describePaused);

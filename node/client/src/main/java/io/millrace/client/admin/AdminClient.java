@@ -13,6 +13,9 @@ import io.millrace.api.rpc.proto.AdminGrpc;
 import io.millrace.api.rpc.proto.AdminGrpc.AdminBlockingStub;
 import io.millrace.api.rpc.proto.ArmFailpointRequest;
 import io.millrace.api.rpc.proto.DisarmFailpointRequest;
+import io.millrace.api.rpc.proto.DrainStatus;
+import io.millrace.api.rpc.proto.DrainerGrpc;
+import io.millrace.api.rpc.proto.DrainerGrpc.DrainerBlockingStub;
 import io.millrace.api.rpc.proto.FailpointControlGrpc;
 import io.millrace.api.rpc.proto.FailpointControlGrpc.FailpointControlBlockingStub;
 import io.millrace.api.rpc.proto.ListConsumersRequest;
@@ -150,6 +153,11 @@ public final class AdminClient implements AutoCloseable {
 
     public RebalanceStatus stopRebalance() {
         return callRebalancer(stub -> stub.stopRebalance(StopRebalanceRequest.getDefaultInstance()));
+    }
+
+    DrainStatus drain(Function<DrainerBlockingStub, DrainStatus> body) {
+        return callOptional("cannot be drained; stop it as it is", () -> body.apply(DrainerGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)));
     }
 
     private <T> T callRebalancer(Function<RebalancerBlockingStub, T> body) {

@@ -45,6 +45,7 @@ final class AdminHelp {
               parts TABLE                              the parts of a table on this node
               queue [TABLE]                            parts that are still to be fetched
               rebalance [start|stop|status]            spread rows over the shards, or empty a shard
+              drain [--undo]                           hand a node's work to the others before it is stopped
               failpoint list|arm|disarm                for tests: halt, hold or fail a node at an exact place
 
             A node answers for itself; --all asks every member and puts the node before each line.
@@ -169,6 +170,19 @@ final class AdminHelp {
                       millrace admin rebalance start --rate 20M
                       millrace admin rebalance start --remove 03
                       millrace admin rebalance status --json | jq -r .state
+                    """;
+            case DRAIN -> """
+                    Hands the work of the asked node to the others, and says when it is safe to stop it. The node turns unready,
+                    its consumers commit and leave their groups, it gives up its leases, statements end, and another replica
+                    copies the parts that only this one has. It stays drained until --undo or its restart.
+                      --undo                 put the node back to work
+                      --timeout SECONDS      how long to wait in all (300); the drain itself goes on
+                      --data-directory DIR   drain the node of this machine that runs on DIR; needs no address or password
+
+                    Exit status 3: the time was up. 4: drained, but its shard has no other replica at work.
+
+                      millrace admin drain --host node2 && ssh node2 systemctl stop millrace
+                      millrace admin drain --undo --host node2
                     """;
             case FAILPOINT -> """
                     For tests of the distribution: halts, holds or fails a node at an exact place of a protocol. Only for nodes whose

@@ -9,6 +9,7 @@ import io.millrace.client.login.PasswordSource;
 import io.millrace.client.login.TlsOptions;
 import io.millrace.values.calendar.GivenTime;
 import io.millrace.values.error.UserException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -73,6 +75,12 @@ public final class AdminOptions {
     private List<String> rebalancedTables = new ArrayList<>();
     @Option(names = "--detach", hidden = true)
     private boolean isDetached;
+    // The help of drain explains these.
+    @Option(names = "--undo", hidden = true)
+    boolean isUndo;
+    @Option(names = "--data-directory", paramLabel = "DIR", hidden = true)
+    private @Nullable String dataDirectory;
+    private Duration drainTimeout = Duration.ofMinutes(5);
     String host = "127.0.0.1";
     private List<String> words = List.of();
 
@@ -108,6 +116,7 @@ public final class AdminOptions {
         }
         options.words = given.unmatched();
         options.check();
+        options.checkDrain(given);
         return options;
     }
 
@@ -229,6 +238,35 @@ public final class AdminOptions {
         }
         if (!database.isEmpty() && rebalancedTables.isEmpty()) {
             throw new UsageException("rebalance takes --database only for the names of --table");
+        }
+    }
+
+    Duration drainTimeout() {
+        return drainTimeout;
+    }
+
+    Optional<Path> dataDirectory() {
+        return Optional.ofNullable(dataDirectory).map(Path::of);
+    }
+
+    private void checkDrain(ParseResult given) {
+        if (command() != Command.DRAIN) {
+            if (isUndo || dataDirectory != null) {
+                throw new UsageException("--undo and --data-directory are for drain only");
+            }
+            return;
+        }
+        if (isAll || !database.isEmpty()) {
+            throw new UsageException("drain is for one whole node, and takes neither --all nor --database");
+        }
+        if (dataDirectory != null
+                && Stream.of("--host", "--port", "--user", "--password", "--password-file", "--secure")
+                        .anyMatch(given::hasMatchedOption)) {
+            throw new UsageException(
+                    "--data-directory takes the place of the options for the address, the user and TLS");
+        }
+        if (given.hasMatchedOption("--timeout")) {
+            drainTimeout = timeout;
         }
     }
 

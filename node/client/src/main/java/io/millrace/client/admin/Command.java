@@ -17,6 +17,7 @@ enum Command {
     PARTS("TABLE", 1, 1),
     QUEUE("[TABLE]", 0, 1),
     REBALANCE("[start | stop | status]", 0, 1),
+    DRAIN("[--undo]", 0, 0),
     FAILPOINT("list | arm RULE | disarm NAME", 1, 2);
 
     private final String arguments;
@@ -53,7 +54,7 @@ enum Command {
 
     /** Whether it changes something, and so is done once. */
     boolean isChange() {
-        return this == PAUSE || this == RESUME || this == SEEK;
+        return this == PAUSE || this == RESUME || this == SEEK || this == DRAIN;
     }
 
     boolean takes(int argumentCount) {

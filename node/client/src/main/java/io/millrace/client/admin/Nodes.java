@@ -71,6 +71,11 @@ final class Nodes implements AutoCloseable {
         return new Round<>(answers, failures);
     }
 
+    /** The node on the command line. */
+    AdminClient first() {
+        return first;
+    }
+
     /** Asks the node on the command line alone. */
     <T extends Message> Round<T> askFirst(Function<AdminClient, T> question) {
         return new Round<>(List.of(question.apply(first)), List.of());

@@ -212,6 +212,9 @@ final class RefreshTask {
             return view.schedule().isBlocked(state) ? LONGEST_WAIT
                     : Duration.ofMillis(Math.min(view.schedule().dueMs(state) - nowMs, LONGEST_WAIT.toMillis()));
         }
+        if (!hasRequest() && shared.node().ephemerals().isResigned()) {
+            return SHORT_WAIT;
+        }
         if (!rest.isPassed() || !shared.places().tryAcquire()) {
             return SHORT_WAIT;
         }

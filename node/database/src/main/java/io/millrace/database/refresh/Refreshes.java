@@ -91,6 +91,11 @@ public final class Refreshes implements AutoCloseable {
                 .toList();
     }
 
+    /** The views that are being refreshed on this node. */
+    public List<String> busyViews() {
+        return all().stream().filter(RefreshTask::isBusy).map(task -> task.entry().name().toString()).sorted().toList();
+    }
+
     public RefreshCommands commands() {
         return new RefreshCommands(shared, this::all);
     }

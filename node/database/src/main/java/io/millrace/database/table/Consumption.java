@@ -60,6 +60,8 @@ public final class Consumption implements AutoCloseable {
     private final Supplier<Catalog> planned;
     private volatile KeyedTables keyed = new KeyedTables(Catalog.EMPTY);
     private volatile BooleanSupplier hasCaughtUp = () -> true;
+    private volatile boolean isDraining;
+    private volatile boolean isDrained;
 
     /** Tables that a SYSTEM statement has stopped, perhaps before they had a view. Guarded by this. */
     private final Set<UUID> halted = new HashSet<>();
@@ -77,9 +79,25 @@ public final class Consumption implements AutoCloseable {
         hasCaughtUp = isCaughtUp;
     }
 
+    /** Takes effect with the next {@link #follow}: all consumers commit and leave their groups, or start again. */
+    public void drain(boolean draining) {
+        isDraining = draining;
+    }
+
+    public boolean isDrained() {
+        return isDrained;
+    }
+
     /** Starts and stops consumers so that they fit the catalog. */
     void follow(Catalog next, Map<UUID, TableEngine> tables) {
         catalog = next;
+        if (isDraining) {
+            running.forEach((table, r) -> replaced.put(table, r.consumer())); // their pauses hold for those that follow
+            stopAll(Departure.LEAVE);
+            isDrained = true;
+            return;
+        }
+        isDrained = false;
         Set<QualifiedName> read = new HashSet<>();
         if (!services.storage().rescue().isOn()) {
             next.tables().filter(t -> !t.isDetached()).forEach(t -> ViewSources.of(t).ifPresent(read::add));
@@ -251,6 +269,10 @@ public final class Consumption implements AutoCloseable {
     /** The consumers of a table. @throws UserException BAD_ARGUMENTS (36) when it is not consumed here */
     public KafkaTableConsumer require(TableEntry entry) {
         services.storage().rescue().requireOff();
+        if (isDraining) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "This node is drained and has no consumers; 'millrace admin drain --undo' starts them");
+        }
         return Optional.ofNullable(running.get(entry.uuid()))
                 .map(Running::consumer)
                 .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS, "Table " + entry.name()
@@ -260,10 +282,13 @@ public final class Consumption implements AutoCloseable {
 
     @Override
     public void close() {
+        stopAll(Departure.RETURN); // the node comes back under the same names: the group keeps its place
+    }
+
+    private void stopAll(Departure departure) {
         List<Thread> stops = new ArrayList<>();
         for (Running r : running.values()) {
-            // The node comes back under the same names: the group keeps its place.
-            stops.add(Thread.ofVirtual().start(() -> r.consumer().stop(STOP_TIMEOUT, Departure.RETURN)));
+            stops.add(Thread.ofVirtual().start(() -> r.consumer().stop(STOP_TIMEOUT, departure)));
         }
         running.clear();
         for (Thread stop : stops) {

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -48,6 +49,7 @@ public final class Readiness implements NodeHealth {
     private volatile @Nullable Known known;
     private volatile boolean wasReady;
     private volatile boolean isStopping;
+    private volatile OptionalLong drainedAtNs = OptionalLong.empty();
     private volatile Optional<String> rescue = Optional.empty();
     private volatile Supplier<Optional<String>> writeStop = Optional::empty;
     /** Whether the table that was waited for last has an error of its own. Of the thread that learns. */
@@ -82,6 +84,18 @@ public final class Readiness implements NodeHealth {
     /** For good. The message says what was found, and the way out. */
     public void inRescueMode(String message) {
         rescue = Optional.of(message);
+    }
+
+    /** Like {@link #stopping}, but it can be taken back. */
+    void drain(boolean isDrained) {
+        drainedAtNs = isDrained ? OptionalLong.of(ticker.nanoTime()) : OptionalLong.empty();
+    }
+
+    /** How much of this time for load balancers to turn away a drain has not used up. */
+    public Duration restOf(Duration handover) {
+        OptionalLong since = drainedAtNs;
+        return since.isEmpty() ? handover
+                : Duration.ofNanos(Math.max(0, handover.toNanos() - (ticker.nanoTime() - since.getAsLong())));
     }
 
     /** From now on clients are to go to other nodes. */
@@ -172,6 +186,9 @@ public final class Readiness implements NodeHealth {
         if (isStopping) {
             return List.of("Not ready: the node is stopping");
         }
+        if (drainedAtNs.isPresent()) {
+            return List.of("Not ready: the node is drained; 'millrace admin drain --undo' takes that back");
+        }
         Known now = known;
         if (now == null) {
             return List.of("Not ready: " + waitingFor);
@@ -241,7 +258,7 @@ public final class Readiness implements NodeHealth {
         return missing;
     }
 
-    private static String name(Catalog catalog, UUID table) {
+    static String name(Catalog catalog, UUID table) {
         return table(catalog, table).map(entry -> entry.name().toString()).orElse("table " + table);
     }
 

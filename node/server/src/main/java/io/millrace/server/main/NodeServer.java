@@ -194,7 +194,7 @@ final class NodeServer implements AutoCloseable {
 
     /** Before {@link #close}, if the node could go on: tells load balancers, and serves while they turn away. */
     void handOver() {
-        Duration handover = inForce.get().availability().handover();
+        Duration handover = readiness.restOf(inForce.get().availability().handover());
         readiness.stopping();
         if (handover.isZero()) {
             return;

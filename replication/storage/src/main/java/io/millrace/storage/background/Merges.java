@@ -5,6 +5,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.TableStorage;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import java.time.Duration;
@@ -24,9 +25,12 @@ public final class Merges implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Merges.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Duration HELD_BACK = Duration.ofSeconds(1);
+
     private final MergeContext context;
     private final Map<UUID, TableMerges> tables = new ConcurrentHashMap<>();
     private final List<Task> threads = new ArrayList<>();
+    private volatile boolean isHeldBack;
 
     /** @param memory where background merges take their memory from */
     public Merges(ReplicaContext replicas, MergeLimits limits, MemoryBudget memory) {
@@ -69,6 +73,11 @@ public final class Merges implements AutoCloseable {
         return new Allowance(context.memory(), context.limits().totalBytes(), 0, false);
     }
 
+    /** While it is held back, no background merge starts. Mutations go on, since statements wait for them. */
+    public void holdBack(boolean heldBack) {
+        isHeldBack = heldBack;
+    }
+
     public MergeHistory history() {
         return context.history();
     }
@@ -77,7 +86,9 @@ public final class Merges implements AutoCloseable {
         try {
             for (MergeAgenda.Visit visit = context.agenda().take(); visit != null; visit = context.agenda().take()) {
                 TableMerges table = tables.get(visit.tableId());
-                if (table != null) {
+                if (table != null && isHeldBack && !visit.partition().equals(TableStorage.MUTATIONS)) {
+                    context.agenda().plan(visit, HELD_BACK);
+                } else if (table != null) {
                     table.visit(visit.partition());
                 }
             }

@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -182,6 +184,15 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
     /** How many calls are being served. */
     public synchronized int servedCount() {
         return served.size();
+    }
+
+    /** The same for some services. */
+    public int servedCount(Set<String> names) {
+        return names.stream()
+                .map(services::get)
+                .filter(Objects::nonNull)
+                .mapToInt(service -> MAX_CALLS - service.places().availablePermits())
+                .sum();
     }
 
     /** Refuses new calls, breaks those that are being served, and waits for their handlers. */

@@ -1,0 +1,52 @@
+package io.millrace.api.rpc;
+
+import io.millrace.api.http.Credentials;
+import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.ValueFormat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+/**
+ * How whoever can read a running node's data directory drains it, whatever its ports, users and certificates are. The secret is new for
+ * each start, and allows nothing else.
+ */
+public record DrainAccess(String host, int port, boolean isSecure, String secret) {
+    private static final ValueFormat FORMAT = new ValueFormat("drain-access", 1);
+
+    public static Path fileIn(Path dataDirectory) {
+        return dataDirectory.resolve("drain_access");
+    }
+
+    public static Credentials credentials(String secret) {
+        return new Credentials("drain", secret);
+    }
+
+    public void write(Path dataDirectory) throws IOException {
+        Path made = Files.createTempFile(dataDirectory, "drain_access", ".new"); // only its owner can read such a file
+        try {
+            Files.writeString(made,
+                    FORMAT.encode(new Fields().with("host", host)
+                            .with("port", port)
+                            .with("secure", isSecure)
+                            .with("secret", secret)));
+            Files.move(made, fileIn(dataDirectory), StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(made);
+        }
+    }
+
+    /** @throws io.millrace.coordination.failure.CorruptionException it is not such a file */
+    public static DrainAccess read(Path dataDirectory) throws IOException {
+        Path file = fileIn(dataDirectory);
+        Fields fields = FORMAT.decode(Files.readString(file), file.toString());
+        return new DrainAccess(fields.string("host"), fields.intValue("port"), fields.booleanValue("secure"),
+                fields.string("secret"));
+    }
+
+    @Override
+    public String toString() {
+        return "DrainAccess[" + host + ":" + port + "]";
+    }
+}

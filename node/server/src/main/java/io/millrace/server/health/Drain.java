@@ -1,0 +1,172 @@
+package io.millrace.server.health;
+
+import io.millrace.api.rpc.proto.DrainState;
+import io.millrace.api.rpc.proto.DrainStatus;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.refresh.Refreshes;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.asyncinsert.AsyncInserts;
+import io.millrace.server.rpc.DrainControl;
+import io.millrace.storage.background.Merges;
+import io.millrace.storage.call.NodeCalls;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hands this node's work to the others before it is stopped. Nothing is durable: a restart ends the drain. For any thread; the steps run on
+ * the thread {@code drain}, which exists only while the node is drained.
+ */
+public final class Drain implements DrainControl, AutoCloseable {
+    /** The calls that any replica of the shard can serve. */
+    static final Set<String> REPLACEABLE = Set.of("fragment", "hold");
+    private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
+    private static final Duration BUSY_PAUSE = Duration.ofMillis(100);
+    private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    private final String nodeName;
+    private final Bell changes = Threads.PLATFORM.newBell();
+    private volatile @Nullable DrainSteps steps;
+    // Guarded by this.
+    private @Nullable Work work;
+    private @Nullable Task thread;
+    private boolean isWanted;
+    private boolean isClosed;
+    private DrainStatus.Builder status = inState(DrainState.DRAIN_STATE_NONE);
+
+    /**
+     * What a node does.
+     *
+     * @param handover        for how long it serves after it has turned unready
+     * @param followConsumers makes the thread {@code ddl} start and stop consumers
+     */
+    public record Work(Readiness readiness, Supplier<Duration> handover, Supplier<Catalog> catalog, LiveTables tables,
+            Runnable followConsumers, Merges merges, NodeCalls calls, Refreshes refreshes,
+            Supplier<Set<String>> statementIds, AsyncInserts asyncInserts) {}
+
+    public Drain(String nodeName) {
+        this.nodeName = nodeName;
+    }
+
+    /** The tables are open. */
+    public synchronized void opened(Work opened) {
+        work = opened;
+        opened.calls().addGate(this::refuse);
+    }
+
+    /** It throws, since a closed gate would make the caller wait instead of going to another replica. */
+    private Optional<String> refuse(String service) {
+        DrainSteps now = steps;
+        if (now != null && now.isReplaced() && REPLACEABLE.contains(service)) {
+            throw new RetriableException("node " + nodeName + " is drained");
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public synchronized void start() {
+        Work opened = work;
+        if (opened == null || isClosed) {
+            throw new UserException(ErrorCode.ABORTED,
+                    "Node " + nodeName + " is starting or stopping, and has no work to hand over");
+        }
+        isWanted = true;
+        // What an earlier look has found may be older than the caller's last insert.
+        changes.ring();
+        status = inState(DrainState.DRAIN_STATE_RUNNING);
+        if (thread == null) {
+            thread = Threads.PLATFORM.start("drain", () -> run(opened));
+        }
+    }
+
+    @Override
+    public synchronized void undo() {
+        isWanted = false;
+        changes.ring();
+        if (thread != null) {
+            status = inState(DrainState.DRAIN_STATE_RUNNING);
+        }
+    }
+
+    @Override
+    public synchronized DrainStatus status() {
+        return status.setNode(nodeName).build();
+    }
+
+    private void run(Work opened) {
+        try {
+            for (long seen = changes.rings();; seen = changes.rings()) {
+                DrainStatus.Builder found = step(opened);
+                if (!publish(found, seen)) {
+                    return;
+                }
+                changes.awaitBeyond(seen, found.getState() == DrainState.DRAIN_STATE_RUNNING ? BUSY_PAUSE : IDLE_PAUSE);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private DrainStatus.Builder step(Work opened) {
+        DrainSteps now = steps;
+        if (isWanted()) {
+            if (now == null) {
+                LOG.info("Draining");
+                now = new DrainSteps(opened);
+                steps = now;
+            }
+            return now.look();
+        }
+        if (now != null) {
+            steps = null;
+            now.undo();
+            LOG.info("The drain is undone");
+        }
+        return inState(DrainState.DRAIN_STATE_NONE);
+    }
+
+    private synchronized boolean isWanted() {
+        return isWanted;
+    }
+
+    /** Returns whether the thread goes on. */
+    private synchronized boolean publish(DrainStatus.Builder found, long seen) {
+        if (changes.rings() == seen) {
+            status = found;
+            if (found.getState() == DrainState.DRAIN_STATE_NONE) {
+                thread = null;
+                return false;
+            }
+        }
+        return !isClosed;
+    }
+
+    private static DrainStatus.Builder inState(DrainState state) {
+        return DrainStatus.newBuilder().setState(state);
+    }
+
+    /** The node stops, so nothing is undone. */
+    @Override
+    public void close() throws InterruptedException {
+        Task running;
+        synchronized (this) {
+            isClosed = true;
+            running = thread;
+        }
+        changes.ring();
+        if (running != null && !running.join(STOP_TIMEOUT)) {
+            LOG.info("The drain still waits for another server; it will end in the background");
+        }
+    }
+}
