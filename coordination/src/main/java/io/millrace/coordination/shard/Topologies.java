@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -153,11 +154,12 @@ public final class Topologies {
      * Declares a shard emptied, for a caller that has moved all its rows and slots away. Its name is free again when its last node is
      * dropped. Harmless to repeat.
      *
+     * @param conditions checks that go into the same transaction
      * @throws ConflictException  there is no such shard, or it is the last active one
      * @throws RetriableException perhaps not done
      */
-    public void remove(String shard) {
-        changeTerms(shard, terms -> new Terms(terms.weight(), ShardState.LEAVING, true));
+    public void remove(String shard, ZnodeOp... conditions) {
+        changeTerms(shard, terms -> new Terms(terms.weight(), ShardState.LEAVING, true), conditions);
     }
 
     /**
@@ -169,7 +171,7 @@ public final class Topologies {
         change(roster -> roster);
     }
 
-    private void changeTerms(String shard, UnaryOperator<Terms> change) {
+    private void changeTerms(String shard, UnaryOperator<Terms> change, ZnodeOp... conditions) {
         change(roster -> {
             if (!roster.shards().containsKey(shard)) {
                 throw new ConflictException("there is no shard " + shard);
@@ -179,10 +181,10 @@ public final class Topologies {
                 throw new ConflictException("shard " + shard + " is the last one that takes new rows");
             }
             return next;
-        });
+        }, conditions);
     }
 
-    private void change(UnaryOperator<ShardRoster> change) {
+    private void change(UnaryOperator<ShardRoster> change, ZnodeOp... conditions) {
         for (int attempt = 0; attempt < WRITE_ATTEMPTS; attempt++) {
             Look look = freshLook();
             ShardRoster next = change.apply(look.roster());
@@ -193,11 +195,12 @@ public final class Topologies {
                 if (look.stored().isEmpty()) {
                     znodes.ensurePath(ShardRoster.PARENT);
                 }
-                znodes.multi(List.of(look.stored()
+                ZnodeOp write = look.stored()
                         .<ZnodeOp> map(stored -> new ZnodeOp.SetData(ShardRoster.PATH, next.encode(), stored.version()))
                         .orElseGet(
                                 () -> new ZnodeOp.Create(ShardRoster.PATH, next.encode(),
-                                        ZnodeOp.CreateMode.PERSISTENT))));
+                                        ZnodeOp.CreateMode.PERSISTENT));
+                znodes.multi(Stream.concat(Stream.of(write), Stream.of(conditions)).toList());
                 rosterChanged();
                 return;
             } catch (ZnodeConflictException | UnknownOutcomeException e) {

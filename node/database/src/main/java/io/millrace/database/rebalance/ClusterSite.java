@@ -9,6 +9,7 @@ import io.millrace.coordination.shard.ShardNode;
 import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
@@ -204,9 +205,9 @@ final class ClusterSite implements RebalanceSite {
     }
 
     @Override
-    public RemovedShard remove(String name) {
+    public RemovedShard remove(String name, ZnodeOp condition) {
         Shard shard = shard(name);
-        storage.topologies().remove(name);
+        storage.topologies().remove(name, condition);
         return new RemovedShard(name, shard.nodes().stream().map(ShardNode::name).toList());
     }
 }

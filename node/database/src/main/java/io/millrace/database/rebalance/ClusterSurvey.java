@@ -174,6 +174,11 @@ final class ClusterSurvey {
         if (placement.isPresent()) {
             Map<String, Map<Integer, Long>> rowsBySlot = new HashMap<>();
             if (!placement.get().isEnforced() && obstacle.isEmpty()) {
+                if (shares.values().stream().anyMatch(TableShare::isMutating)) {
+                    // To count reads the whole table, and the placement cannot be enforced before the end anyway.
+                    return unknown(table,
+                            table.name() + " has an unfinished mutation; see system.mutations in each shard", false);
+                }
                 countSlots(calls, shards, table.uuid(), placement.get(), watch)
                         .forEach((shard, counts) -> rowsBySlot.put(shard, counts.rowsBySlot()));
             }

@@ -38,6 +38,14 @@ final class JobZnode {
         return lastSeen;
     }
 
+    /** Fails once the job is written again. Empty if that job is not running. */
+    Optional<ZnodeOp> checkOfRunning(String id) {
+        return znodes.read(RebalanceJob.PATH).filter(znode -> {
+            RebalanceJob job = RebalanceJob.decode(znode.text());
+            return job.id().equals(id) && job.isRunning();
+        }).map(znode -> new ZnodeOp.Check(RebalanceJob.PATH, znode.version()));
+    }
+
     Watch watch(Runnable onChange) {
         return znodes.watch(RebalanceJob.PATH, onChange);
     }

@@ -182,8 +182,8 @@ final class RebalanceRun {
             sealed.add(shard);
             return;
         }
-        tell(State.RUNNING, List.of());
-        removed.add(site.remove(shard));
+        // After a stop the user may keep the shard, and it has rows again by the time that a slow runner gets here.
+        removed.add(site.remove(shard, znode.checkOfRunning(job.id()).orElseThrow(Dismissed::new)));
         LOG.info("Shard {} is empty, and is removed from the cluster", shard);
         tell(State.RUNNING, List.of());
     }

@@ -1,6 +1,7 @@
 package io.millrace.database.rebalance;
 
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.rebalance.RebalanceJob.RemovedShard;
 import io.millrace.database.table.move.MoveWatch;
 import io.millrace.values.error.UserException;
@@ -21,5 +22,6 @@ interface RebalanceSite {
     /** Afterwards no commit that began while the shard was active can add rows to it. */
     void seal(String shard, MoveWatch watch);
 
-    RemovedShard remove(String shard);
+    /** @param condition goes into the same transaction */
+    RemovedShard remove(String shard, ZnodeOp condition);
 }

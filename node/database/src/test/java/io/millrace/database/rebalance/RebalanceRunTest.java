@@ -6,6 +6,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.shard.Placement;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.rebalance.RebalanceJob.Progress;
 import io.millrace.database.rebalance.RebalanceJob.RemovedShard;
 import io.millrace.database.rebalance.RebalanceJob.State;
@@ -76,7 +77,7 @@ final class RebalanceRunTest {
         }
 
         @Override
-        public RemovedShard remove(String shard) {
+        public RemovedShard remove(String shard, ZnodeOp condition) {
             shards.removeIf(each -> each.name().equals(shard));
             return new RemovedShard(shard, List.of("n" + shard));
         }
@@ -167,6 +168,14 @@ final class RebalanceRunTest {
         assertThat(job.state()).isEqualTo(State.DONE);
         assertThat(job.progress().removed()).containsExactly(new RemovedShard("2", List.of("n2")));
         assertThat(bytes.get("a")).isEqualTo(Map.of("1", 1050L, "2", 0L));
+    }
+
+    @Test
+    void aStoppedJobRemovesNoShard() {
+        shards.set(1, RebalancePlannerTest.shard("2", 1, true));
+        beforeSeal = () -> znode.update(job -> job.map(it -> it.with(State.STOPPED, it.progress())));
+        assertThat(run(0).state()).isEqualTo(State.STOPPED);
+        assertThat(shards).hasSize(2);
     }
 
     @Test
