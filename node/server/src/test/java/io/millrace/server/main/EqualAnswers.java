@@ -66,6 +66,19 @@ final class EqualAnswers {
         queryCount++;
     }
 
+    /** The tables of two databases have the same rows, in any order. */
+    void checkAgainst(RandomQueries.Query query, String trustedDatabase, String database)
+            throws IOException, InterruptedException {
+        List<String> expected = comparable(query, rows(query, "database=" + trustedDatabase));
+        String usual = with(usualSettings(query), "database=" + database);
+        compare(query, usual, expected);
+        switch (queryCount++ % 4) {
+            case 0 -> compare(query, with(usual, "query_plan_enable_optimizations=0"), expected);
+            case 1 -> compare(query, with(usual, spillingAll(query)), expected);
+            default -> {}
+        }
+    }
+
     private String usualSettings(RandomQueries.Query query) {
         return query.isLarge() || queryCount % 3 == 0 ? "" : IN_PIECES;
     }
@@ -87,11 +100,9 @@ final class EqualAnswers {
     /** All steps at once, and each kind alone until it has been seen to spill. */
     private void spill(RandomQueries.Query query, String usual, List<String> expected)
             throws IOException, InterruptedException {
-        long bytes = query.isLarge() ? 500_000 : queryCount % 2 == 0 ? 1 : 10_000;
-        compare(query, with(usual, SPILLS.stream().map(step -> spilling(step, bytes)).collect(Collectors.joining("&"))),
-                expected);
+        compare(query, with(usual, spillingAll(query)), expected);
         for (String step : SPILLS) {
-            String withoutDisk = with(usual, spilling(step, bytes) + "&max_temporary_data_on_disk_size_for_query=1");
+            String withoutDisk = with(usual, spilling(step, query) + "&max_temporary_data_on_disk_size_for_query=1");
             if (unseen.contains(step)
                     && node.ask(withoutDisk, query.text() + " FORMAT Null").contains("temporary files")) {
                 unseen.remove(step);
@@ -99,7 +110,12 @@ final class EqualAnswers {
         }
     }
 
-    private static String spilling(String step, long bytes) {
+    private String spillingAll(RandomQueries.Query query) {
+        return SPILLS.stream().map(step -> spilling(step, query)).collect(Collectors.joining("&"));
+    }
+
+    private String spilling(String step, RandomQueries.Query query) {
+        long bytes = query.isLarge() ? 500_000 : queryCount % 2 == 0 ? 1 : 10_000;
         return "max_bytes_before_external_" + step + "=" + bytes;
     }
 

@@ -3,6 +3,7 @@ package io.millrace.sql.rule;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.fragment.Portability;
+import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.ExchangeNode;
@@ -19,7 +20,6 @@ import io.millrace.sql.plan.UnaryNode;
 import io.millrace.sql.settings.QuerySettings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Moves steps from above the scan of a spread table to its shards, from the bottom up. A step that needs the rows of all shards leaves
@@ -49,11 +49,14 @@ final class ShardCut {
         boolean pushesLimit = rewrite.context().settings().get(QuerySettings.DISTRIBUTED_PUSH_DOWN_LIMIT) != 0;
         return switch (step) {
             case FilterNode node -> filtered(node, below, rewrite.expressions());
-            case ProjectNode node -> portability.allows(node) ? moved(node, below)
-                    : node.withInput(narrowed(below, node, rewrite.expressions()));
+            case ProjectNode node when portability.allows(node) -> moved(node, below);
+            case ProjectNode node -> {
+                SentValues sent = new SentValues(node, portability, rewrite.expressions());
+                List<Bound> outputs = sent.over(node.expressions());
+                yield new ProjectNode(sent.from(below), outputs, node.layout());
+            }
             case ArrayJoinNode node when portability.allows(node) -> moved(node, below);
-            case AggregateNode node -> new PartialGroups(node, portability, rewrite).over(below)
-                    .orElseGet(() -> node.withInput(narrowed(below, node, rewrite.expressions())));
+            case AggregateNode node -> grouped(node, below, rewrite);
             case SortNode node -> sorted(node, below, pushesLimit ? node.limit() : Long.MAX_VALUE);
             case LimitNode node when pushesLimit && node.reach() < Long.MAX_VALUE ->
                 node.withInput(below.withFragment(new LimitNode(below.fragment(), node.reach(), 0)));
@@ -83,15 +86,18 @@ final class ShardCut {
                         expressions.and(staying));
     }
 
-    /** Columns that only the steps on the shards have needed are not sent. */
-    private static ExchangeNode narrowed(ExchangeNode below, PlanNode reader, ExpressionFactory expressions) {
-        List<Bound.Slot> slots = List.copyOf(Slots.readBy(reader.expressions()));
-        if (slots.size() == below.layout().size()) {
-            return below;
-        }
-        return below.withFragment(slots.isEmpty()
-                ? Slots.computing(below.fragment(), Map.of(expressions.newSlot(Slots.ONE.type(), "row"), Slots.ONE))
-                : Slots.picking(below.fragment(), slots));
+    private PlanNode grouped(AggregateNode node, ExchangeNode below, Rewrite rewrite) {
+        SentValues sent = new SentValues(node, portability, rewrite.expressions());
+        List<Bound> keys = sent.over(node.keys());
+        List<AggregateCall> calls = node.calls()
+                .stream()
+                .map(call -> new AggregateCall(call.function(), sent.over(call.arguments()), call.slot()))
+                .toList();
+        ExchangeNode values = sent.from(below);
+        AggregateNode overValues = new AggregateNode(values, keys, calls, node.layout(), node.oneGroup(),
+                node.enoughGroups());
+        return (portability.allows(node) ? new PartialGroups(node, portability, rewrite).over(below)
+                : new PartialGroups(overValues, portability, rewrite).over(values)).orElse(overValues);
     }
 
     private static PlanNode sorted(SortNode sort, ExchangeNode below, long limit) {

@@ -30,6 +30,7 @@ final class MemoryShards implements TableResolver {
     final List<MemoryTables> shards = List.of(new MemoryTables(), new MemoryTables(), new MemoryTables());
     final List<byte[]> fragments = new ArrayList<>();
     long sentRowCount;
+    List<Column> lastBatch;
     private final Map<String, TableSource> spread = new HashMap<>();
 
     /** Each shard gets a third of the rows, in their order. */
@@ -110,6 +111,7 @@ final class MemoryShards implements TableResolver {
                 try (Fragments.Batches batches = Fragments.run(fragment, i + 1, context, shards.get(i))) {
                     for (List<Column> batch = batches.next(); batch != null; batch = batches.next()) {
                         streams.getLast().add(ColumnBytes.decode(ColumnBytes.encode(batch)));
+                        lastBatch = batch;
                         sentRowCount += batch.getLast().rowCount();
                     }
                 }

@@ -66,7 +66,14 @@ class SpreadQueriesTest {
         assertThat(sentFor("SELECT max(r) FROM (SELECT rowNumberInAllBlocks() AS r FROM $t WHERE k = 0)"))
                 .isEqualTo(75);
         assertThat(sentFor("SELECT arrayReduce('sum', [k % 2]) AS odd, count() FROM $t GROUP BY odd ORDER BY odd"))
-                .isEqualTo(12);
+                .isEqualTo(6);
+        sentFor("SELECT if(arrayReduce('sum', [k]) > 0, intDiv(6, k), 0), arrayMap(x -> arrayReduce('max', [x + 1, k]), [n]) FROM $t");
+    }
+
+    @Test
+    void shardsComputeTheArgumentsOfWhatTheAskerAggregates() {
+        sentFor("SELECT varPop(length(concat(s, toString(id)))) FROM $t WHERE k = 1");
+        assertThat(shards.lastBatch).as("the header and the lengths").hasSize(2).last().isInstanceOf(LongColumn.class);
     }
 
     @Test
