@@ -124,6 +124,13 @@ public final class TableLog {
         return OptionalLong.empty();
     }
 
+    /** Whether no entry is above this index, by two requests and without a listing. It may say no although there is none. */
+    public boolean hasNothingAbove(long index) {
+        LogHead head = requireHead();
+        int created = counts(head, head.generation()).createdEver();
+        return created == 0 ? head.generation() == 0 : index >= LogIndexes.of(head.generation(), created - 1);
+    }
+
     /** Everything below this index has been, or is being, deleted. */
     public long firstKeptIndex() {
         return znodes.read(table.truncated())

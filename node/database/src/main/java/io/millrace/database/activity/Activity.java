@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -64,6 +65,11 @@ public final class Activity {
         return running.size();
     }
 
+    /** Of all users. */
+    public Set<String> runningIds() {
+        return Set.copyOf(running.keySet());
+    }
+
     /** Of any user. */
     public Optional<RunningQuery> find(String queryId) {
         return Optional.ofNullable(running.get(queryId));
@@ -91,11 +97,13 @@ public final class Activity {
         return viewer.equals(owner) || seesAll.test(viewer);
     }
 
-    /** @param maxRunning 0 for no limit */
+    /** @param maxRunning of statements that clients sent to this node; 0 for no limit */
     synchronized void add(RunningQuery query, long maxRunning) {
-        if (maxRunning > 0 && running.size() >= maxRunning) {
+        long count = maxRunning == 0 ? 0
+                : running.values().stream().filter(each -> each.facts().partOf().isEmpty()).count();
+        if (maxRunning > 0 && count >= maxRunning) {
             throw new UserException(ErrorCode.TOO_MANY_SIMULTANEOUS_QUERIES,
-                    "Too many simultaneous queries for all users. Current: " + running.size() + ", maximum: "
+                    "Too many simultaneous queries for all users. Current: " + count + ", maximum: "
                             + maxRunning + " (see " + QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS + ")");
         }
         if (running.putIfAbsent(query.facts().id(), query) != null) {

@@ -28,6 +28,10 @@ public final class LoggedText {
                 start.isPresent() || sqlBytes > MAX_BYTES);
     }
 
+    static LoggedText of(InitialQuery query) {
+        return new LoggedText(query.text(), query.hasSecret());
+    }
+
     public String text() {
         return text;
     }

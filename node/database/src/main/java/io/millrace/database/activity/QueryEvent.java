@@ -12,10 +12,12 @@ import java.util.List;
  * @param errorCode 0 without an error
  */
 public record QueryEvent(Stage stage, Instant time, QueryFacts query, QueryProgress progress,
-        QueryUsage.Spilled spilled, List<QualifiedName> tables, List<String> projections, int errorCode, String error) {
+        QueryUsage.Spilled spilled, List<QualifiedName> tables, List<String> projections, List<String> notices,
+        int errorCode, String error) {
     public QueryEvent {
         tables = List.copyOf(tables);
         projections = List.copyOf(projections);
+        notices = List.copyOf(notices);
     }
 
     /** Named as in the setting {@code log_queries_min_type}. */
@@ -36,6 +38,7 @@ public record QueryEvent(Stage stage, Instant time, QueryFacts query, QueryProgr
 
     /** An upper estimate of its memory. */
     long sizeBytes() {
-        return query.sizeBytes() + 160L * (1 + tables.size() + projections.size()) + 2L * error.length();
+        return query.sizeBytes() + 160L * (1 + tables.size() + projections.size()) + 2L * error.length()
+                + notices.stream().mapToLong(notice -> 2L * notice.length()).sum();
     }
 }

@@ -5,14 +5,20 @@ import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Statement;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * What is known of a statement when it starts. It holds no secret.
  *
  * @param kind as ClickHouse's {@code query_kind}; empty if the text could not be parsed
+ * @param partOf the query of which it is a fragment
  */
 public record QueryFacts(String id, String user, ClientFacts client, String database, Instant startedAt,
-        LoggedText text, String kind, SettingValues settings) {
+        LoggedText text, String kind, SettingValues settings, Optional<InitialQuery> partOf) {
+    /** What the client sent: the statement itself, unless it is a fragment. */
+    public InitialQuery initial() {
+        return partOf.orElseGet(() -> new InitialQuery(id, client.address(), startedAt, text.text(), text.hasSecret()));
+    }
 
     /** An upper estimate of its memory. */
     long sizeBytes() {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class TrackedQuery {
     private byte[] sent = new byte[0];
     private @Nullable ParsedStatement parsed;
     private Activity.@Nullable RunningQuery running;
+    private Optional<InitialQuery> initial = Optional.empty();
     private boolean hasStarted;
 
     TrackedQuery(Activity activity, QueryRequest request) {
@@ -56,6 +58,11 @@ public final class TrackedQuery {
         parsed = statement;
     }
 
+    /** It is a fragment of this query, and is shown with its text. */
+    public void partOf(InitialQuery query) {
+        initial = Optional.of(query);
+    }
+
     /** Replaces the settings that the log will show. Call this before {@link #begin}. */
     public void settings(SettingValues values) {
         settings = values;
@@ -69,9 +76,10 @@ public final class TrackedQuery {
                     .filter(older -> older.facts().user().equals(request.principal().user()))
                     .ifPresent(older -> replace(older, query));
         }
-        // KILL is how an operator makes room.
+        // KILL is how an operator makes room. A fragment's query was let in already, and must not wait for itself.
         boolean isKill = parsed != null && parsed.statement() instanceof Statement.Kill;
-        activity.add(query, isKill ? 0 : settings.get(QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS));
+        activity.add(query,
+                isKill || initial.isPresent() ? 0 : settings.get(QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS));
         running = query;
     }
 
@@ -90,7 +98,7 @@ public final class TrackedQuery {
         if (!hasStarted && running != null) {
             hasStarted = true;
             append(new QueryEvent(QueryEvent.Stage.QUERY_START, startedAt, running.facts(), QueryProgress.NONE,
-                    QueryUsage.Spilled.NONE, running.context().usage().tables(), List.of(), 0, ""));
+                    QueryUsage.Spilled.NONE, running.context().usage().tables(), List.of(), List.of(), 0, ""));
         }
     }
 
@@ -122,7 +130,7 @@ public final class TrackedQuery {
             @Nullable Throwable failure) {
         if (failure == null) {
             append(new QueryEvent(QueryEvent.Stage.QUERY_FINISH, Instant.now(), facts, progress, usage.spilled(),
-                    usage.tables(), usage.projections(), 0, ""));
+                    usage.tables(), usage.projections(), usage.notices(), 0, ""));
             return;
         }
         UserException error = UserErrors.of(failure);
@@ -132,7 +140,7 @@ public final class TrackedQuery {
         activity.count(error.code(), message, facts);
         append(new QueryEvent(
                 hasStarted ? QueryEvent.Stage.EXCEPTION_WHILE_PROCESSING : QueryEvent.Stage.EXCEPTION_BEFORE_START,
-                Instant.now(), facts, progress, usage.spilled(), usage.tables(), usage.projections(),
+                Instant.now(), facts, progress, usage.spilled(), usage.tables(), usage.projections(), usage.notices(),
                 error.code().number(), new UserException(error.code(), message).describe()));
     }
 
@@ -153,10 +161,12 @@ public final class TrackedQuery {
         int dataOffset = parsed == null
                 ? InlineData.offset(Arrays.copyOf(sent, Math.min(sent.length, LoggedText.MAX_BYTES)))
                 : parsed.dataOffset();
-        LoggedText text = LoggedText.of(sent, dataOffset < 0 ? sent.length : dataOffset,
-                settings.get(QuerySettings.LOG_QUERIES_CUT_TO_LENGTH));
+        LoggedText text = initial.isPresent() ? LoggedText.of(initial.get())
+                : LoggedText.of(sent, dataOffset < 0 ? sent.length : dataOffset,
+                        settings.get(QuerySettings.LOG_QUERIES_CUT_TO_LENGTH));
         return new QueryFacts(request.queryId(), request.principal().user(), request.session().client(),
                 request.session().database(), startedAt, text,
-                parsed == null ? "" : QueryFacts.kindOf(parsed.statement()), settings.withoutSecrets());
+                initial.isPresent() ? "Select" : parsed == null ? "" : QueryFacts.kindOf(parsed.statement()),
+                settings.withoutSecrets(), initial);
     }
 }

@@ -58,7 +58,7 @@ final class PreviousRelease {
     /** By the name of their system table. */
     private static final Map<String, Set<String>> NEW_COLUMNS = Map.of(
             "kafka_outboxes", Set.of("restamped_messages", "last_restamped"),
-            "parts", Set.of("projections"), "query_log", Set.of("projections"),
+            "parts", Set.of("projections"), "query_log", Set.of("projections", "notices"),
             "kafka_consumers", Set.of("num_dates_changed"), "kafka_ledger", Set.of("shard"));
     private static final Pattern EDITION = Pattern.compile("(?m)^\\s*edition\\s*=\\s*[\"']");
     private static final Pattern MAPPED = Pattern.compile("_(key|timestamp|tombstone|headers.*)");
@@ -120,7 +120,8 @@ final class PreviousRelease {
                     && SyntaxTrees.any(tree, Query.class::isInstance) ->
                 Stream.of(name.joined() + " without brackets");
             case FromItem.Function from when from.database() == null ->
-                Stream.concat(unlisted("table function", from.call().name()), merge(from));
+                Stream.concat(unlisted("table function", from.call().name()),
+                        from.call().name().startsWith("cluster") ? cluster(from) : merge(from));
             case FromItem.Table from when "system".equals(from.name().database()) ->
                 systemTable(from.name().name(), tree);
             default -> Stream.empty();
@@ -185,6 +186,14 @@ final class PreviousRelease {
         boolean hasRegexp = from.call().name().equals("merge")
                 && from.call().arguments().stream().anyMatch(each -> TablePattern.regexpOf(each).isPresent());
         return from.isFinal() || hasRegexp ? Stream.of("merge with REGEXP or FINAL") : Stream.empty();
+    }
+
+    private static Stream<String> cluster(FromItem.Function from) {
+        List<Expression> arguments = from.call().arguments();
+        return from.isFinal() || arguments.size() < 2
+                || (arguments.get(1) instanceof Expression.FunctionCall inner && inner.name().equals("view"))
+                        ? Stream.of(from.call().name() + " with FINAL, with view, or without a table")
+                        : Stream.empty();
     }
 
     /** The previous release cannot read such a table. */

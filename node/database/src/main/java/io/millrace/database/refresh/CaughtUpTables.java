@@ -2,6 +2,7 @@ package io.millrace.database.refresh;
 
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
+import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import java.util.List;
@@ -22,13 +23,8 @@ record CaughtUpTables(LiveTables tables) implements TableResolver {
     }
 
     @Override
-    public void requireOneShard(String what) {
-        tables.requireOneShard(what);
-    }
-
-    @Override
-    public void requireOneNode(String what) {
-        tables.requireOneNode(what);
+    public ClusterTables cluster(String function) {
+        return tables.cluster(function);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.millrace.database.system;
 
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.AsyncInsertLog;
+import io.millrace.database.activity.InitialQuery;
 import io.millrace.database.activity.MeterHistory;
 import io.millrace.database.activity.QueryEvent;
 import io.millrace.database.activity.QueryFacts;
@@ -76,7 +77,8 @@ final class ActivityTables {
                 ClientFacts client = q.client();
                 QueryContext context = running.context();
                 Allowance allowance = context.allowance();
-                sink.row(true, q.user(), q.id(), client.address(), q.user(), q.id(), client.address(),
+                sink.row(q.partOf().isEmpty(), q.user(), q.id(), client.address(), q.user(), q.initial().id(),
+                        q.initial().address(),
                         client.door().number(), client.osUser(), client.hostName(), client.name(), client.userAgent(),
                         context.elapsedNs() / 1e9, allowance.isCancelled(), context.readRows(), context.readBytes(),
                         context.usage().expectedRows(),
@@ -116,6 +118,7 @@ final class ActivityTables {
                 projections Array(LowCardinality(String))
                 exception_code Int32
                 exception String
+                notices Array(String)
                 is_initial_query UInt8
                 user LowCardinality(String)
                 query_id String
@@ -124,6 +127,7 @@ final class ActivityTables {
                 initial_query_id String
                 initial_address IPv6
                 initial_query_start_time DateTime
+                initial_query_start_time_microseconds DateTime64(6)
                 interface UInt8
                 os_user LowCardinality(String)
                 client_hostname LowCardinality(String)
@@ -132,13 +136,13 @@ final class ActivityTables {
                 log_comment String
                 ProfileEvents Map(LowCardinality(String), UInt64)
                 Settings Map(LowCardinality(String), LowCardinality(String))
-                initial_query_start_time_microseconds DateTime64(6) ALIAS query_start_time_microseconds
                 """ + MAP_SIDES, (sink, scan) -> {
             for (QueryEvent e : activity.log(scan.context().currentUser())) {
                 scan.context().checkRunning();
                 QueryFacts q = e.query();
                 ClientFacts client = q.client();
                 QueryProgress p = e.progress();
+                InitialQuery initial = q.initial();
                 sink.row(node.nodeName(), e.stage().number(), day(e.time(), scan), e.time(), e.time(), q.startedAt(),
                         q.startedAt(), p.elapsedNs() / 1_000_000,
                         p.readRows(), p.readBytes(), p.writtenRows(), p.writtenBytes(), p.resultRows(), p.resultBytes(),
@@ -152,8 +156,9 @@ final class ActivityTables {
                                 .toList()),
                         RowSink.lazy(() -> e.tables().stream().map(SqlText::name).sorted().toList()),
                         RowSink.lazy(() -> e.projections().stream().sorted().toList()), e.errorCode(),
-                        e.error(), true, q.user(), q.id(), client.address(), q.user(), q.id(), client.address(),
-                        q.startedAt(), client.door().number(), client.osUser(), client.hostName(), client.name(),
+                        e.error(), e.notices(), q.partOf().isEmpty(), q.user(), q.id(), client.address(), q.user(),
+                        initial.id(), initial.address(), initial.startedAt(), initial.startedAt(),
+                        client.door().number(), client.osUser(), client.hostName(), client.name(),
                         client.userAgent(), q.settings().get(QuerySettings.LOG_COMMENT),
                         RowSink.lazy(
                                 () -> q.settings().get(QuerySettings.LOG_PROFILE_EVENTS) ? profileEvents(p, e.spilled())

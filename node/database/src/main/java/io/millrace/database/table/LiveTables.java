@@ -9,10 +9,12 @@ import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.database.table.distributed.ShardCheck;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.remote.ShardReads;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
@@ -38,6 +40,7 @@ public final class LiveTables implements TableResolver {
     private final InsertPlans inserts;
     private final Consumption consumption;
     private final ShardCheck shards;
+    private final ShardReads reads;
     private volatile Catalog catalog = Catalog.EMPTY;
     private volatile @Nullable SystemTables systemTables;
 
@@ -45,6 +48,7 @@ public final class LiveTables implements TableResolver {
         this.services = new TableServices(services.server().withDictionaries(this), services.storage(),
                 services.kafka());
         this.shards = new ShardCheck(services.storage(), () -> catalog);
+        this.reads = new ShardReads(services.storage(), this.services.server(), this, () -> catalog);
         this.inserts = new InsertPlans(this, this.services);
         this.consumption = new Consumption(this.services, inserts::planOf, this::catalog);
     }
@@ -137,9 +141,13 @@ public final class LiveTables implements TableResolver {
         shards.requireOne(what);
     }
 
+    public ShardReads reads() {
+        return reads;
+    }
+
     @Override
-    public void requireOneNode(String what) {
-        shards.requireOneNode(what);
+    public ClusterTables cluster(String function) {
+        return reads;
     }
 
     public Optional<TableSource> find(UUID table) {
@@ -153,7 +161,8 @@ public final class LiveTables implements TableResolver {
     @Override
     public Optional<TableSource> table(String database, String name) {
         QualifiedName full = QualifiedName.of(database, name);
-        return names().builtIn(full).or(() -> catalog.attached(full).map(entry -> liveOf(entry).rows()));
+        return names().builtIn(full)
+                .or(() -> catalog.attached(full).map(entry -> reads.table(full, liveOf(entry).rows())));
     }
 
     public VisibleNames names() {

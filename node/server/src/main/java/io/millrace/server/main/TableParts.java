@@ -42,6 +42,7 @@ import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ClusterNodes;
 import io.millrace.database.table.move.LiveMoves;
+import io.millrace.database.table.remote.FragmentService;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.config.NodeConfig;
@@ -135,6 +136,7 @@ final class TableParts {
             shards.wake();
         });
         activity = Activity.of(() -> start.inForce().get().database());
+        new FragmentService(live.reads(), resources, activity, () -> start.inForce().get().database()).serve();
         history = new MeterHistory(meters);
         live.systemTables(new SystemTables(running, meters,
                 new StorageFacts(start.store(), storage.merges().history(), cluster.inspector,

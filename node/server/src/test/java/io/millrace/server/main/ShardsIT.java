@@ -13,14 +13,12 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What reaches only one shard or node is refused, whether the others run or not. */
+/** Shards and nodes count whether they run or not. */
 final class ShardsIT {
-    private static final List<String> ON_ONE_SHARD = List.of("SELECT count() FROM cluster(default, default.t)",
-            "CREATE TABLE spread AS t ENGINE = Distributed(default, default, t)", "SELECT count() FROM spread");
+    private static final String ON_ALL_SHARDS = "SELECT count() FROM cluster(default, default.t)";
 
     @TempDir
     private Path dir;
@@ -59,15 +57,11 @@ final class ShardsIT {
                 }
             }
             try (TestNode a = start("a", "02", zooKeeper)) {
-                for (String statement : ON_ONE_SHARD.subList(0, ON_ONE_SHARD.size() - 1)) {
-                    assertThat(a.ask(statement)).as(statement).contains("Code: 48", "several shards", "b is stopped");
-                }
+                assertThat(a.ask(ON_ALL_SHARDS)).contains("Code: 279", "shard 01", "b is stopped");
                 assertThat(a.ask("SELECT shard_num FROM system.clusters")).isEqualTo("2");
                 assertThat(a.ask("SYSTEM DROP REPLICA 'typo'")).contains("Code: 251", "typo", "[b]");
                 a.run("SYSTEM DROP REPLICA 'b'");
-                for (String statement : ON_ONE_SHARD) {
-                    assertThat(a.ask(statement)).as(statement).isIn("", "0");
-                }
+                assertThat(a.ask(ON_ALL_SHARDS)).isEqualTo("0");
             }
         }
     }
@@ -100,12 +94,11 @@ final class ShardsIT {
                 b.run("INSERT INTO t VALUES (1)");
             }
             a.run("TRUNCATE TABLE t ON CLUSTER default");
-            assertThat(a.ask("SELECT * FROM clusterAllReplicas(default, default.t)")).contains("Code: 48",
+            assertThat(a.ask("SELECT * FROM clusterAllReplicas(default, default.t)")).contains("Code: 279",
                     "b is stopped");
             try (TestNode c = start("c", "02", zooKeeper)) {
                 c.run("INSERT INTO t VALUES (2)");
             }
-            assertThat(a.ask("SELECT * FROM remote('127.0.0.1', default.t)")).contains("Code: 48", "remote");
             assertThat(members(zooKeeper)).containsPattern("(?m) c +no .*shard=02");
         }
     }

@@ -60,10 +60,6 @@ final class SmallTablesIT {
             }
             try (TestNode otherShard = start("n3", "b", zooKeeper)) {
                 assertThat(otherShard.ask("SELECT v FROM m")).isEqualTo("3");
-                assertThat(otherShard.ask("CREATE TABLE d ENGINE = Distributed(c, default, j)"))
-                        .startsWith("Code: 48.")
-                        .contains("several shards");
-                assertThat(otherShard.ask("SELECT * FROM cluster(c, default.j)")).contains("several shards");
             }
         }
     }

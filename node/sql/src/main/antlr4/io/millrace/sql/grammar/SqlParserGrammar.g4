@@ -433,6 +433,7 @@ primary
     | SUBSTRING LPAREN expression FROM expression (FOR expression)? RPAREN # substring
     | TRIM LPAREN (BOTH | LEADING | TRAILING) expression FROM expression RPAREN # trim
     | EXISTS LPAREN selectUnion RPAREN # existsSubquery
+    | VIEW LPAREN selectUnion RPAREN # viewArgument
     | (identifier DOT)* COLUMNS LPAREN (STRING | expressionList) RPAREN columnTransformer* # columnsMatcher
     | functionCall over? # call
     | (identifier DOT)* STAR columnTransformer* # asterisk

@@ -15,6 +15,7 @@ import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
@@ -241,8 +242,8 @@ public final class CompiledView {
             }
 
             @Override
-            public void requireOneShard(String what) {
-                resolver.requireOneShard(what);
+            public ClusterTables cluster(String function) {
+                return resolver.cluster(function);
             }
 
             @Override

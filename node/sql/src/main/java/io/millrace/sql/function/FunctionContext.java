@@ -24,6 +24,11 @@ public interface FunctionContext {
 
     String queryId();
 
+    /** Of the query that the client sent, if this is a fragment of it. */
+    default String initialQueryId() {
+        return queryId();
+    }
+
     /** Seconds since the server started. */
     long uptimeSeconds();
 

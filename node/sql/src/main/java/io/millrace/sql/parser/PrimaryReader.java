@@ -32,6 +32,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.SubstringContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TemporalContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TrimContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TupleContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ViewArgumentContext;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.Aliased;
 import io.millrace.sql.syntax.Expression.ArrayExpression;
@@ -117,6 +118,8 @@ final class PrimaryReader {
             case TrimContext trim -> FunctionCall.of(
                     trim.BOTH() != null ? "trimBoth" : trim.LEADING() != null ? "trimLeft" : "trimRight",
                     expressions.read(trim.expression(1)), expressions.read(trim.expression(0)));
+            case ViewArgumentContext view ->
+                FunctionCall.of("view", new Subquery(tree.queries().union(view.selectUnion())));
             case ExistsSubqueryContext exists ->
                 FunctionCall.of("exists", new Subquery(tree.queries().union(exists.selectUnion())));
             default -> throw LiteralReader.unknown(context);

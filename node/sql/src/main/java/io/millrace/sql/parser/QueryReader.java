@@ -273,11 +273,12 @@ final class QueryReader {
 
     private FromItem source(TableItemContext context, @Nullable String alias) {
         boolean isFinal = context.FINAL() != null;
-        boolean isMerge = context.tablePrimary() instanceof FunctionTableContext function && function.namePart() == null
-                && function.functionCall().getStart().getText().equals("merge");
-        if (((isFinal && !isMerge) || context.sample() != null)
+        boolean takesFinal = context.tablePrimary() instanceof FunctionTableContext function
+                && function.namePart() == null
+                && function.functionCall().getStart().getText().matches("merge|cluster(AllReplicas)?|remote(Secure)?");
+        if (((isFinal && !takesFinal) || context.sample() != null)
                 && !(context.tablePrimary() instanceof NamedTableContext)) {
-            throw SyntaxErrors.notSupported((isFinal && !isMerge ? "FINAL" : "SAMPLE") + " of anything but a table");
+            throw SyntaxErrors.notSupported((isFinal && !takesFinal ? "FINAL" : "SAMPLE") + " of anything but a table");
         }
         return switch (context.tablePrimary()) {
             case NamedTableContext table -> new FromItem.Table(tree.name(table.qualifiedName()), alias, isFinal,

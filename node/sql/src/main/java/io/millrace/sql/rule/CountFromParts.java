@@ -27,6 +27,7 @@ final class CountFromParts implements Rule {
             return node;
         }
         return whole.scan().table().exactRowCount().<PlanNode> map(rows -> {
+            rewrite.context().usage().snapshotTaken(whole.scan().table().definition().uuid());
             Column count = ColumnShapes.ofLongs(NumberType.UINT64, new long[] {rows}, 1);
             return new ValuesNode(node.layout(),
                     List.of(new Batch(node.layout(), Collections.nCopies(node.layout().size(), count), 1)));

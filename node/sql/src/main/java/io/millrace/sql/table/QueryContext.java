@@ -141,6 +141,21 @@ public final class QueryContext implements FunctionContext {
         return made.showsRowsBeforeLimit;
     }
 
+    /** For a query whose client sees its {@linkplain #notice notices}, and whose result is not stored. */
+    public void allowPartialAnswer() {
+        made.mayBePartial = true;
+    }
+
+    /** Whether settings may leave out shards or accept stale replicas. */
+    public boolean mayBePartial() {
+        return made.mayBePartial;
+    }
+
+    /** How often the query was passed on from node to node; 0 where the client sent it. */
+    public int depth() {
+        return made.depth;
+    }
+
     /** Empty where nothing may be spilled. */
     public Optional<TemporaryFiles> temporaryFiles() {
         return Optional.ofNullable(made.temporaryFiles);
@@ -191,6 +206,11 @@ public final class QueryContext implements FunctionContext {
     }
 
     @Override
+    public String initialQueryId() {
+        return made.depth == 0 ? made.queryId : made.initialQueryId;
+    }
+
+    @Override
     public long uptimeSeconds() {
         return made.uptimeSeconds;
     }
@@ -221,6 +241,10 @@ public final class QueryContext implements FunctionContext {
     /** The text given for {@code {name:Type}}; empty when none was. */
     public Optional<String> parameter(String name) {
         return Optional.ofNullable(made.parameters.get(name));
+    }
+
+    public Map<String, String> parameters() {
+        return made.parameters;
     }
 
     /** Counts rows and bytes that a scan read. */
@@ -275,6 +299,9 @@ public final class QueryContext implements FunctionContext {
         private String currentDatabase = "default";
         private String hostName = "localhost";
         private String queryId = "";
+        private String initialQueryId = "";
+        private int depth;
+        private boolean mayBePartial;
         private long uptimeSeconds;
         private ProfileLimits profileLimits = ProfileLimits.NONE;
         private SettingValues settings = SettingValues.DEFAULTS;
@@ -326,6 +353,13 @@ public final class QueryContext implements FunctionContext {
 
         public Builder queryId(String value) {
             this.queryId = value;
+            return this;
+        }
+
+        /** For a fragment; see {@link QueryContext#depth}. */
+        public Builder passedOn(String initialId, int times) {
+            this.initialQueryId = initialId;
+            this.depth = times;
             return this;
         }
 

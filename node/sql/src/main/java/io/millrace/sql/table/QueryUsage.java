@@ -4,6 +4,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +25,7 @@ public final class QueryUsage {
     private volatile LongSupplier writtenRows = () -> 0;
     private volatile LongSupplier writtenBytes = () -> 0;
     private volatile Consumer<QualifiedName> beforeFirstUse = _ -> {};
+    private volatile Consumer<UUID> afterSnapshot = _ -> {};
 
     /** What a statement has written to temporary files. */
     public record Spilled(long fileCount, long sizeBytes) {
@@ -48,6 +50,16 @@ public final class QueryUsage {
     /** The action gets each table once, before the statement reads or writes it. */
     public void beforeFirstUse(Consumer<QualifiedName> action) {
         beforeFirstUse = action;
+    }
+
+    /** See {@link TableSource#snapshotCheck}. */
+    public void checkSnapshots(Consumer<UUID> check) {
+        afterSnapshot = check;
+    }
+
+    /** It is settled now which rows of this table a scan reads. */
+    public void snapshotTaken(UUID table) {
+        afterSnapshot.accept(table);
     }
 
     /** Both counters are read by other threads while the statement runs. */

@@ -39,9 +39,9 @@ public interface TableResolver {
         throw new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported here");
     }
 
-    /** @throws UserException NOT_IMPLEMENTED (48) unless this node is known to be the only live one */
-    default void requireOneNode(String what) {
-        throw new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported here");
+    /** @throws UserException NOT_IMPLEMENTED (48) where a table function may not read other nodes */
+    default ClusterTables cluster(String function) {
+        throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Table function " + function + " is not supported here");
     }
 
     /** @throws UserException NOT_IMPLEMENTED (48) where the tables that a query reads must not change */

@@ -5,6 +5,8 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
 
 /** A table as queries see it. Thread-safe. */
 public interface TableSource {
@@ -69,6 +71,14 @@ public interface TableSource {
     /** For a table that stands for others: the same, which opens them on behalf of this principal. */
     default TableSource openedFor(Principal principal) {
         return this;
+    }
+
+    /**
+     * For a table that reads this node as the whole cluster. It gets each table of which the query takes a snapshot, and fails if that
+     * no longer has all rows.
+     */
+    default Optional<Consumer<UUID>> snapshotCheck() {
+        return Optional.empty();
     }
 
     /** The query of a plain view, which is read in place of a scan. */

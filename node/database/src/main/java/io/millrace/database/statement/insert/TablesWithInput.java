@@ -1,5 +1,6 @@
 package io.millrace.database.statement.insert;
 
+import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
@@ -51,13 +52,8 @@ final class TablesWithInput implements TableResolver {
     }
 
     @Override
-    public void requireOneShard(String what) {
-        tables.requireOneShard(what);
-    }
-
-    @Override
-    public void requireOneNode(String what) {
-        tables.requireOneNode(what);
+    public ClusterTables cluster(String function) {
+        return tables.cluster(function);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.millrace.sql.table.TableResolver;
 public record SelectRows(TableResolver tables) implements StatementTask<Statement.SelectStatement> {
     @Override
     public QueryResult run(Statement.SelectStatement statement, StatementCall call) {
+        call.context().allowPartialAnswer();
         return call.rows(SelectExecutor.execute(statement.query(), call.context(), tables));
     }
 }

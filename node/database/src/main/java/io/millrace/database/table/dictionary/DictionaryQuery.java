@@ -14,6 +14,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
@@ -145,8 +146,8 @@ record DictionaryQuery(DictionaryDefinition meaning) implements DictionarySource
         }
 
         @Override
-        public void requireOneShard(String what) {
-            others.requireOneShard(what);
+        public ClusterTables cluster(String function) {
+            return others.cluster(function);
         }
 
         @Override

@@ -19,6 +19,7 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TablePattern;
 import io.millrace.sql.table.TableProjection;
+import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -31,16 +32,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Reads the destination of a Buffer or Distributed table under the columns of that table. Any thread.
  *
  * @param fillsMissing a column that the destination lacks reads as its default; otherwise that is an error
- * @param check runs before each read
+ * @param snapshotCheck see {@link TableSource#snapshotCheck}
  */
 public record ForwardedSource(TableDefinition definition, QualifiedName destination, TableOpener tables,
         boolean fillsMissing,
-        Runnable check) implements TableSource {
+        Optional<Consumer<UUID>> snapshotCheck) implements TableSource {
     /** The virtual column of a Distributed table. */
     public static final Field SHARD = new Field("_shard_num", NumberType.UINT32);
 
@@ -49,7 +52,22 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     @Override
     public TableSource openedFor(Principal principal) {
         return new ForwardedSource(definition, destination, new TableOpener(tables.resolver(), principal), fillsMissing,
-                check);
+                snapshotCheck);
+    }
+
+    public ForwardedSource checkedBy(Consumer<UUID> check) {
+        return new ForwardedSource(definition, destination, tables, fillsMissing, Optional.of(check));
+    }
+
+    /** The same, which finds its destination there. */
+    public ForwardedSource through(TableResolver resolver) {
+        return new ForwardedSource(definition, destination, new TableOpener(resolver, tables.principal()), fillsMissing,
+                snapshotCheck);
+    }
+
+    /** This node's rows of a later table on the way. */
+    public ForwardedSource straightTo(QualifiedName later, boolean fills) {
+        return new ForwardedSource(definition, later, tables, fills, Optional.empty());
     }
 
     @Override
@@ -158,11 +176,7 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     }
 
     private static Optional<QualifiedName> behind(TableSource table) {
-        if (table instanceof ForwardedSource forwarded) {
-            forwarded.check.run();
-            return Optional.of(forwarded.destination);
-        }
-        return table.target();
+        return table instanceof ForwardedSource forwarded ? Optional.of(forwarded.destination) : table.target();
     }
 
     private Query query(List<String> names, List<TableSource> chain, boolean isFinal) {

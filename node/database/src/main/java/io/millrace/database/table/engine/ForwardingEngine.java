@@ -64,7 +64,6 @@ record ForwardingEngine(TableEntry entry, ServerDefaults server, TableResolver r
             throw clause.error(ErrorCode.INFINITE_LOOP, "The table is its own destination");
         }
         Definitions.checkColumns(describe(), server);
-        requireOneShard();
     }
 
     private void checkBuffer(EngineClause clause) {
@@ -108,7 +107,7 @@ record ForwardingEngine(TableEntry entry, ServerDefaults server, TableResolver r
         return TableArguments.destination(entry)
                 .<TableSource> map(
                         name -> new ForwardedSource(describe(), name, new TableOpener(resolver, Principal.NODE),
-                                isBuffer(), this::requireOneShard))
+                                isBuffer(), Optional.empty()))
                 .orElseGet(() -> new NoRows(describe(), Optional.empty()));
     }
 

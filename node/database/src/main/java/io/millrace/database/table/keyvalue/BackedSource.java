@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,12 @@ public sealed class BackedSource implements TableSource {
     public static BackedSource of(TableDefinition definition, BackingTable backing, MergeTreeSource parts) {
         return backing.purpose().isPresent() ? new Indexed(definition, backing, parts)
                 : new BackedSource(definition, backing, parts);
+    }
+
+    /** The same over another form of its parts. A table for lookups goes on with the present ones, to keep its index. */
+    public BackedSource withParts(UnaryOperator<MergeTreeSource> other) {
+        MergeTreeSource replaced = other.apply(parts);
+        return this instanceof Indexed ? this : new BackedSource(definition, backing, replaced);
     }
 
     @Override

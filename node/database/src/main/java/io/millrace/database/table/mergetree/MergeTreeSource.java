@@ -62,7 +62,8 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         if (!replica.firstFill().isReadable()) {
             return Optional.empty();
         }
-        return PendingDeletes.mayExist(replica) ? Optional.empty() : Optional.of(replica.storage().rowCount());
+        return PendingDeletes.mayExist(replica) ? Optional.empty()
+                : Optional.of(only.map(PartSnapshot::rowCount).orElseGet(replica.storage()::rowCount));
     }
 
     @Override
@@ -160,12 +161,25 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         return new MergeTreeSource(meaning, definition, replica, added, keys, mutator, Optional.of(parts));
     }
 
+    /** The table as it is now, whenever and however it is read. The caller closes its {@link #only}. */
+    public MergeTreeSource fixed(QueryContext context) {
+        return limitedTo(snapshot(context));
+    }
+
     PartSnapshot snapshot(QueryContext context) {
         if (only.isPresent()) {
             return only.get().only(_ -> true);
         }
-        return context.settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) == 0 ? replica.storage().snapshot()
+        PartSnapshot snapshot = context.settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) == 0
+                ? replica.storage().snapshot()
                 : SequentialRead.snapshot(definition.fullName(), replica);
+        try {
+            context.usage().snapshotTaken(replica.tableId());
+            return snapshot;
+        } catch (RuntimeException e) {
+            snapshot.close();
+            throw e;
+        }
     }
 
     /** For the wanted columns, and those that older parts compute them from. */

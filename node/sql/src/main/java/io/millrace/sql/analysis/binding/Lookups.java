@@ -6,7 +6,6 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
-import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
@@ -27,7 +26,6 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -196,27 +194,5 @@ public final class Lookups {
         }
         throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                 "Names must be constant strings in " + QueryLine.of(call));
-    }
-
-    /** What {@code cluster(name, …)} reads on a cluster of one shard, and {@code clusterAllReplicas} on one node. */
-    public FromItem behindCluster(FromItem.Function function) {
-        Expression.FunctionCall call = function.call();
-        Signatures.count(call.name(), call.arguments(), 2, 4);
-        if (call.name().equals("cluster")) {
-            analyzer.resolver().requireOneShard("Table function cluster");
-        } else {
-            analyzer.resolver().requireOneNode("Table function " + call.name());
-        }
-        if (call.arguments().size() == 2 && call.arguments().getLast() instanceof Expression.FunctionCall inner
-                && BuiltInFunctions.registry().find(inner.name()) == null) {
-            return new FromItem.Function(inner, function.alias());
-        }
-        List<String> parts = new ArrayList<>();
-        for (int i = 1; i < call.arguments().size() && parts.size() < 2; i++) { // a sharding key may follow
-            Expression argument = call.arguments().get(i);
-            parts.addAll(argument instanceof Expression.Identifier name ? name.parts()
-                    : List.of(text(call, binder.bind(argument)).split("\\.", i == 1 ? 2 : 1)));
-        }
-        return new FromItem.Table(nameOf(parts), function.alias(), false, null);
     }
 }

@@ -20,6 +20,8 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.BuiltInTables;
+import io.millrace.sql.table.ClusterCall;
+import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TablePattern;
@@ -76,16 +78,30 @@ public final class FromAnalyzer {
             return view(f);
         }
         String name = f.call().name();
-        if (name.matches("remote(Secure)?") && !isView(f)) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Table function " + name
-                    + " is not supported: a node sends no query to another server. Send the query there");
-        }
         return switch (name) {
-            case "cluster", "clusterAllReplicas" -> analyze(new Lookups(binder).behindCluster(f));
+            case "cluster", "clusterAllReplicas" -> cluster(f);
+            case "remote", "remoteSecure" -> isView(f) ? function(f) : cluster(f);
             case "dictionary" -> analyze(new Lookups(binder).behindDictionary(f));
             case "merge" -> newMerge().ofFunction(f);
             default -> function(f);
         };
+    }
+
+    private FromClause cluster(FromItem.Function f) {
+        ClusterTables cluster = analyzer.resolver().cluster(f.call().name());
+        ClusterFunction function = new ClusterFunction(f, binder);
+        FromClause local = analyze(function.source());
+        if (cluster.isLocal(function.call())) {
+            if (function.call().reach() == ClusterCall.Reach.SHARDS && cluster.isOneShard()) {
+                analyzer.context().usage().checkSnapshots(cluster::requireUnmoved);
+            }
+            return scope.asksForShard() ? function.asFirstShard(local) : local;
+        }
+        boolean takesFinal = function.isOfMerge() || function.call().table().filter(this::takesFinal).isPresent();
+        TableDefinition definition = function.definitionLike(local);
+        return scan(cluster.open(function.call(), definition, takesFinal), "table_function", f.alias(),
+                qualifiers(f.alias(), definition.database(), definition.name()),
+                takesFinal && (f.isFinal() || analyzer.setting(QuerySettings.FINAL)), null);
     }
 
     /** A view with parameters is called like a function. */
@@ -139,6 +155,7 @@ public final class FromAnalyzer {
 
     private FromClause read(FromItem.Table t, TableSource source, List<List<String>> qualifiers) {
         TableSource stored = behindMaterializedViews(source);
+        stored.snapshotCheck().ifPresent(analyzer.context().usage()::checkSnapshots);
         Optional<TablePattern> merged = stored.mergedTables();
         if (merged.isPresent()) {
             return merge(t, stored.definition(), merged.get(), qualifiers);

@@ -10,6 +10,7 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.sql.table.TableSpread;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
@@ -76,6 +77,14 @@ public final class SelectScope {
             line = text;
         }
         return text;
+    }
+
+    /** Whether {@code _shard_num}, {@code shardNum} or {@code shardCount} stands anywhere in the query. */
+    public boolean asksForShard() {
+        return SyntaxTrees.any(select,
+                node -> (node instanceof Expression.Identifier name
+                        && name.parts().getLast().equals(TableSpread.SHARD_NUMBER))
+                        || (node instanceof Expression.FunctionCall call && call.name().matches("shard(Num|Count)")));
     }
 
     /** Whether {@code *} or a pattern of COLUMNS stands anywhere in the query. */

@@ -1,0 +1,116 @@
+package io.millrace.database.table.remote;
+
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.database.activity.InitialQuery;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.table.Principal;
+import io.millrace.storage.part.ByteReader;
+import io.millrace.storage.part.ByteWriter;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What the asker sends to a replica (step 1).
+ *
+ * @param patience     how long the replica may wait for its log and for parts
+ * @param acceptsStale whether it shall answer although it lacks rows after that time
+ */
+record FragmentRequest(Work work, int shardNumber, Duration patience, boolean acceptsStale) {
+    /**
+     * What is the same for all shards. Nobody changes the array.
+     *
+     * @param readsAsItIs  each replica is wanted for itself, so it does not catch up
+     * @param depth        how often the query was passed on, this time included
+     * @param mayBePartial see {@link io.millrace.sql.table.QueryContext#mayBePartial}
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared, and too large to copy for each shard
+    record Work(byte[] fragment, boolean readsAsItIs, InitialQuery initial,
+            Principal principal, SettingValues settings, Map<String, String> parameters, String database, Instant now,
+            ZoneId zone, int depth,
+            boolean mayBePartial) {}
+
+    byte[] encode() {
+        ByteWriter out = FragmentReply.begin(work.fragment().length + 1024);
+        out.i32(shardNumber);
+        out.i64(patience.toMillis());
+        FragmentReply.flag(out, acceptsStale);
+        out.sized(work.fragment());
+        FragmentReply.flag(out, work.readsAsItIs());
+        out.text(work.initial().id());
+        out.sized(work.initial().address().getAddress());
+        instant(out, work.initial().startedAt());
+        out.text(work.initial().text());
+        FragmentReply.flag(out, work.initial().hasSecret());
+        out.text(work.principal().user());
+        FragmentReply.flag(out, work.principal().isReadOnly());
+        out.text(work.principal().readOnlyReason().orElse(""));
+        FragmentReply.flag(out, work.principal().isNode());
+        pairs(out, work.settings().texts());
+        pairs(out, work.parameters());
+        out.text(work.database());
+        instant(out, work.now());
+        out.text(work.zone().getId());
+        out.i32(work.depth());
+        FragmentReply.flag(out, work.mayBePartial());
+        return out.copyBytes();
+    }
+
+    static FragmentRequest decode(byte[] message) {
+        ByteReader in = FragmentReply.begin(message);
+        int shardNumber = in.count();
+        Duration patience = Duration.ofMillis(in.i64());
+        boolean acceptsStale = in.u8() != 0;
+        Work work = new Work(in.sized(), in.u8() != 0,
+                new InitialQuery(in.text(), address(in), instant(in), in.text(), in.u8() != 0), principal(in),
+                SettingValues.ofChecked(pairs(in)), pairs(in), in.text(), instant(in), ZoneId.of(in.text()), in.count(),
+                in.u8() != 0);
+        in.expectEnd();
+        return new FragmentRequest(work, shardNumber, patience, acceptsStale);
+    }
+
+    private static void instant(ByteWriter out, Instant time) {
+        out.i64(time.getEpochSecond());
+        out.i32(time.getNano());
+    }
+
+    private static Instant instant(ByteReader in) {
+        return Instant.ofEpochSecond(in.i64(), in.count());
+    }
+
+    private static InetAddress address(ByteReader in) {
+        try {
+            return InetAddress.getByAddress(in.sized());
+        } catch (UnknownHostException e) {
+            throw new CorruptionException("a fragment's request has no address: " + e.getMessage(), e);
+        }
+    }
+
+    private static Principal principal(ByteReader in) {
+        String user = in.text();
+        boolean isReadOnly = in.u8() != 0;
+        String reason = in.text();
+        return new Principal(user, isReadOnly ? Optional.of(reason) : Optional.empty(), in.u8() != 0);
+    }
+
+    private static void pairs(ByteWriter out, Map<String, String> texts) {
+        out.i32(texts.size());
+        new TreeMap<>(texts).forEach((name, text) -> {
+            out.text(name);
+            out.text(text);
+        });
+    }
+
+    private static Map<String, String> pairs(ByteReader in) {
+        Map<String, String> texts = new TreeMap<>();
+        for (int left = in.count(); left > 0; left--) {
+            texts.put(in.text(), in.text());
+        }
+        return texts;
+    }
+}

@@ -1,0 +1,67 @@
+package io.millrace.database.table.remote;
+
+import io.millrace.database.table.distributed.ForwardedSource;
+import io.millrace.database.table.keyvalue.BackedSource;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.ClusterTables;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * The tables as a fragment sees them. All ways to read a table lead to one snapshot, also through views and Merge tables.
+ *
+ * @param snapshot gives the table that is read in place of one with parts
+ */
+record FragmentTables(TableResolver tables, ShardReads reads,
+        UnaryOperator<MergeTreeSource> snapshot) implements TableResolver {
+    private static final String OWN_SHARD = "own shard of ";
+
+    /** The name under which a fragment reads one shard's rows of a Distributed table, with the columns of that table. */
+    static QualifiedName onOwnShard(QualifiedName table) {
+        return QualifiedName.of(OWN_SHARD + table.database(), table.name());
+    }
+
+    @Override
+    public Optional<TableSource> table(String database, String name) {
+        Optional<TableSource> found = tables.table(database, name);
+        if (found.isEmpty() && database.startsWith(OWN_SHARD)) {
+            String real = database.substring(OWN_SHARD.length());
+            found = tables.table(real, name).flatMap(table -> reads.onOwnShard(QualifiedName.of(real, name), table));
+        }
+        return found.map(table -> switch (table) {
+            case MergeTreeSource parts -> snapshot.apply(parts);
+            case BackedSource backed -> backed.withParts(snapshot);
+            case ForwardedSource forwarded -> forwarded.through(this);
+            default -> table;
+        });
+    }
+
+    @Override
+    public boolean databaseExists(String database) {
+        return database.startsWith(OWN_SHARD) || tables.databaseExists(database);
+    }
+
+    @Override
+    public ClusterTables cluster(String function) {
+        return reads;
+    }
+
+    @Override
+    public TableResolver dictionaries(String function) {
+        return tables;
+    }
+
+    @Override
+    public List<String> tableNames(String database) {
+        return tables.tableNames(database);
+    }
+
+    @Override
+    public List<String> databaseNames() {
+        return tables.databaseNames();
+    }
+}

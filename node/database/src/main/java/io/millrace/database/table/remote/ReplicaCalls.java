@@ -1,0 +1,191 @@
+package io.millrace.database.table.remote;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.shard.ShardNode;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.database.session.UserErrors;
+import io.millrace.database.table.remote.FragmentReply.Stale;
+import io.millrace.database.table.remote.FragmentRequest.Work;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.call.PeerLostException;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the replicas of one shard in turn, until one has answered (steps 1 and 2). Owned by the thread {@code shard-read}. */
+final class ReplicaCalls implements Runnable {
+    /** To connect, and for a replica that is behind in the DDL log or in its orders. */
+    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
+    /** For parts, while another replica may have them. */
+    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration LAST_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration PATIENCE_IF_STORED = Duration.ofSeconds(15);
+    /** Heartbeats find a peer that is gone, and the query's thread closes the call at its own deadline. */
+    private static final Duration LONG_WAIT = Duration.ofMinutes(1);
+    /** What one replica may say although another can answer. */
+    private static final Set<ErrorCode> OF_ONE_REPLICA = Set.of(ErrorCode.UNKNOWN_TABLE, ErrorCode.CORRUPTED_DATA,
+            ErrorCode.ALL_REPLICAS_ARE_STALE, ErrorCode.REPLICA_IS_NOT_IN_QUORUM, ErrorCode.ROCKSDB_ERROR);
+
+    private final Asker asker;
+    private final AskedShard shard;
+    private final List<NodeInfo> replicas;
+    private final Work work;
+    private final ShardStream stream;
+    /** By node, why it has not answered. */
+    private final Map<String, String> reasons = new LinkedHashMap<>();
+    private final Map<NodeInfo, Stale> stale = new HashMap<>();
+    private @Nullable UserException refusal;
+
+    /** @param replicas those that run, in the order in which they are asked */
+    ReplicaCalls(Asker asker, AskedShard shard, List<NodeInfo> replicas, Work work, ShardStream stream) {
+        this.asker = asker;
+        this.shard = shard;
+        this.replicas = replicas;
+        this.work = work;
+        this.stream = stream;
+        shard.nodes().stream().map(ShardNode::name).forEach(node -> reasons.put(node, "is stopped"));
+    }
+
+    @Override
+    public void run() {
+        try {
+            if (!askInTurn()) {
+                giveUp();
+            }
+        } catch (RuntimeException | Error e) {
+            stream.fail(UserErrors.of(e));
+        }
+    }
+
+    private boolean askInTurn() {
+        boolean hasChoice = replicas.size() > 1;
+        if (hasChoice && replicas.stream()
+                .anyMatch(node -> ask(node, new FragmentRequest(work, shard.number(), FIRST_PATIENCE, false)))) {
+            return true;
+        }
+        FragmentRequest last = new FragmentRequest(work, shard.number(),
+                work.mayBePartial() ? LAST_PATIENCE : PATIENCE_IF_STORED, work.mayBePartial()
+                        && work.settings().get(QuerySettings.FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES));
+        List<NodeInfo> leastStaleFirst = !hasChoice ? replicas
+                : replicas.stream()
+                        .filter(stale::containsKey)
+                        .sorted(Comparator.comparingLong(node -> Objects.requireNonNull(stale.get(node)).missingRows()))
+                        .toList();
+        stale.clear();
+        return leastStaleFirst.stream().anyMatch(node -> ask(node, last));
+    }
+
+    /** False if another replica shall be asked. */
+    private boolean ask(NodeInfo node, FragmentRequest request) {
+        if (stream.isClosed()) {
+            return true;
+        }
+        String reason;
+        try (PeerCall call = asker.calls()
+                .open(node, shard.nodes().size() > 1 ? FragmentService.NAME : FragmentService.OF_NODE,
+                        Deadline.after(asker.ticker(), OPEN_TIMEOUT))) {
+            Optional<Stale> lack = stream.use(call) ? exchange(call, request) : Optional.empty();
+            if (lack.isEmpty()) {
+                return true;
+            }
+            asker.health().lackedRows(node.name());
+            stale.put(node, lack.get());
+            reason = lack.get().reason();
+        } catch (PeerLostException | RetriableException e) {
+            if (stream.isClosed()) {
+                return true;
+            }
+            asker.health().failed(node.name());
+            reason = "does not answer (" + e.getMessage() + ")";
+        } catch (UserException e) {
+            UserException named = new UserException(e.code(),
+                    "Received from node " + node.name() + ". " + e.getMessage(), e);
+            if (!OF_ONE_REPLICA.contains(e.code()) || !stream.startOver()) {
+                throw named;
+            }
+            refusal = refusal == null ? named : refusal;
+            return false;
+        }
+        reasons.put(node.name(), reason);
+        if (!stream.startOver()) {
+            throw new UserException(ErrorCode.NETWORK_ERROR, "Node " + node.name() + " of " + shard.title() + " "
+                    + reason
+                    + ". Some of its rows were used already, so no other replica can take over. Repeat the query");
+        }
+        return false;
+    }
+
+    /** Empty if the replica has answered, or nobody wants its answer any more. */
+    private Optional<Stale> exchange(PeerCall call, FragmentRequest request) {
+        AtomicBoolean isOver = new AtomicBoolean();
+        call.onBroken(() -> {
+            isOver.set(true);
+            stream.writer().ring();
+        });
+        call.send(request.encode());
+        while (true) {
+            awaitRoom(isOver);
+            Optional<byte[]> message = call.poll(Deadline.after(asker.ticker(), LONG_WAIT));
+            switch (message.map(FragmentReply::decode).orElse(FragmentReply.Progress.NONE)) {
+                case Stale lack -> {
+                    return Optional.of(lack);
+                }
+                case FragmentReply.Opened opened -> {
+                    if (!stream.opened(opened)) {
+                        return Optional.empty();
+                    }
+                }
+                case FragmentReply.Rows rows -> stream.add(rows);
+                case FragmentReply.Progress progress -> stream.advance(progress);
+                case FragmentReply.End end -> {
+                    stream.end(end);
+                    return Optional.empty();
+                }
+            }
+        }
+    }
+
+    /** Of a call that is over, one window is left to read. That tells at once whether another replica is needed. */
+    private void awaitRoom(AtomicBoolean isOver) {
+        try {
+            for (long seen = stream.writer().rings(); stream.isFull()
+                    && !isOver.get(); seen = stream.writer().rings()) {
+                stream.writer().awaitBeyond(seen, LONG_WAIT);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new PeerLostException("interrupted", e);
+        }
+    }
+
+    private void giveUp() {
+        if (refusal != null) {
+            throw refusal;
+        }
+        String why = reasons.entrySet()
+                .stream()
+                .map(node -> "node " + node.getKey() + " " + node.getValue())
+                .collect(Collectors.joining("; "));
+        if (!stale.isEmpty()) {
+            throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE, "No replica of " + shard.title()
+                    + " is sure to have all rows: " + why + ". "
+                    + (work.mayBePartial() ? "Try again later, or set "
+                            + QuerySettings.FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES + " = 1"
+                            : "The result would be stored, so it must be whole. Try again later"));
+        }
+        stream.endAbsent(why);
+    }
+}

@@ -1,0 +1,41 @@
+package io.millrace.database.table.remote;
+
+import io.millrace.database.table.distributed.ForwardedSource;
+import io.millrace.sql.execution.Fragments;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.sql.table.TableSpread;
+import java.util.Optional;
+
+/**
+ * A table whose rows are on several nodes. Any thread.
+ *
+ * @param local      what it is on one shard; empty for a table function
+ * @param takesFinal of a table function
+ */
+record SpreadTable(TableDefinition definition, TableSpread nodes, Optional<ForwardedSource> local,
+        boolean takesFinal) implements TableSource {
+    @Override
+    public Optional<TableSpread> spread() {
+        return Optional.of(nodes);
+    }
+
+    @Override
+    public BlockStream scan(ScanRequest request, QueryContext context) {
+        return Fragments.scan(this, request, context);
+    }
+
+    @Override
+    public boolean supportsFinal() {
+        return local.map(table -> table.supportsFinal() || table.mergedTables().isPresent()).orElse(takesFinal);
+    }
+
+    @Override
+    public Optional<Expression> samplingKey() {
+        return local.flatMap(ForwardedSource::samplingKey);
+    }
+}

@@ -1,0 +1,195 @@
+package io.millrace.database.table.remote;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.ConfirmedRead;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.remote.FragmentReply.PlacementMark;
+import io.millrace.database.table.remote.FragmentReply.Stale;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.store.PartState;
+import io.millrace.storage.table.PartSnapshot;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Takes one snapshot of each table that a fragment reads, when the replica has all its rows (steps 2 and 3). Owned by the fragment's
+ * thread.
+ */
+final class WholeSnapshots implements AutoCloseable {
+    private static final String UNCERTAIN = ", so it may lack the latest rows, or have rows that have just moved to another shard";
+
+    private final StorageServices storage;
+    private final FragmentRequest request;
+    private final QueryContext context;
+    private final Deadline deadline;
+    private final Map<UUID, MergeTreeSource> taken = new HashMap<>();
+    private final Map<UUID, PlacementMark> marks = new HashMap<>();
+    private boolean hasPassedLeader;
+
+    WholeSnapshots(StorageServices storage, FragmentRequest request, QueryContext context) {
+        this.storage = storage;
+        this.request = request;
+        this.context = context;
+        this.deadline = Deadline.after(storage.ticker(), request.patience());
+    }
+
+    Map<UUID, PlacementMark> marks() {
+        return Map.copyOf(marks);
+    }
+
+    /**
+     * The table as it is now, for all later reads.
+     *
+     * @throws StaleReplicaException unless the request accepts that
+     * @throws RetriableException    the replica is new, and still being filled
+     */
+    MergeTreeSource of(MergeTreeSource table) {
+        return taken.computeIfAbsent(table.replica().tableId(), _ -> take(table));
+    }
+
+    private MergeTreeSource take(MergeTreeSource table) {
+        String name = table.definition().fullName();
+        if (!await(table.replica().firstFill()::isReadable)) {
+            throw new RetriableException("it is still copying table " + name);
+        }
+        if (storage.rescue().isOn() || !storage.context().znodes().sessionState().isConnected()) {
+            return despite(new Stale("has no connection to ZooKeeper" + UNCERTAIN, Long.MAX_VALUE), table);
+        }
+        try {
+            return takeBetweenMoves(table);
+        } catch (RetriableException e) {
+            return despite(new Stale("cannot read the log of " + name + " (" + e.getMessage() + ")" + UNCERTAIN,
+                    Long.MAX_VALUE), table);
+        }
+    }
+
+    private MergeTreeSource takeBetweenMoves(MergeTreeSource table) {
+        TableReplica replica = table.replica();
+        if (!hasPassedLeader) {
+            ConfirmedRead.passThroughLeader(storage.context().znodes()); // this node's server may lag
+            hasPassedLeader = true;
+        }
+        while (true) {
+            context.checkRunning();
+            PlacementMark before = markOf(replica);
+            long applied = replica.view().appliedIndex();
+            long end = replica.log().hasNothingAbove(applied) ? applied : replica.changes().endOfLog();
+            if (end > applied
+                    && !await(() -> replica.awaitApplied(end, Deadline.after(storage.ticker(), Duration.ZERO)))) {
+                return despite(new Stale("is behind in the log of " + table.definition().fullName() + UNCERTAIN,
+                        Long.MAX_VALUE), table);
+            }
+            Optional<Stale> lack = awaitParts(table, end);
+            MergeTreeSource fixed = lack.isPresent() ? despite(lack.get(), table) : table.fixed(context);
+            try {
+                if (markOf(replica).moves() == before.moves()) {
+                    marks.put(replica.tableId(), before);
+                    return fixed;
+                }
+            } catch (RuntimeException e) {
+                release(fixed);
+                throw e;
+            }
+            release(fixed);
+        }
+    }
+
+    private PlacementMark markOf(TableReplica replica) {
+        return storage.placements()
+                .read(replica.tableId())
+                .map(found -> new PlacementMark(found.version(), found.value().moves()))
+                .orElse(PlacementMark.NONE);
+    }
+
+    /** Empty if all blocks up to this one are here. */
+    private Optional<Stale> awaitParts(MergeTreeSource table, long lastBlock) {
+        TableReplica replica = table.replica();
+        if (replica.storage().index().holds(Long.MIN_VALUE, lastBlock) && !replica.storage().swap().isPending()) {
+            return Optional.empty();
+        }
+        await(() -> {
+            List<PartRecord> missing = missing(replica, lastBlock);
+            return missing.isEmpty() ? !replica.storage().swap().isPending()
+                    : overdue(replica).containsAll(missing.stream().map(PartRecord::partId).toList());
+        });
+        String name = table.definition().fullName();
+        List<PartRecord> missing = missing(replica, lastBlock);
+        if (missing.isEmpty()) {
+            return replica.storage().swap().isPending()
+                    ? Optional
+                            .of(new Stale("still has the rows of " + name + " that a refresh replaces", Long.MAX_VALUE))
+                    : Optional.empty();
+        }
+        long rows = missing.stream().mapToLong(part -> part.fact().rowCount()).sum();
+        return Optional.of(new Stale("lacks up to " + rows + " rows of " + name + ", in " + missing.size()
+                + " parts from the replicas " + missing.stream().map(PartRecord::origin).distinct().sorted().toList(),
+                rows));
+    }
+
+    private static List<PartRecord> missing(TableReplica replica, long lastBlock) {
+        return replica.storage()
+                .partSet()
+                .stream()
+                .filter(part -> part.state() == PartState.KNOWN && part.fact().minBlock() <= lastBlock
+                        && replica.storage().index().wholeCover(part.partId()).isEmpty())
+                .toList();
+    }
+
+    /** The parts that are not worth a wait. Else each query would wait for a part whose only copy is on a dead node. */
+    private Set<PartId> overdue(TableReplica replica) {
+        long maxDelaySeconds = context.settings().get(QuerySettings.MAX_REPLICA_DELAY_FOR_DISTRIBUTED_QUERIES);
+        long nowNs = storage.ticker().nanoTime();
+        return storage.replicas()
+                .fetches()
+                .stream()
+                .filter(fetch -> fetch.table().tableId().equals(replica.tableId()))
+                .filter(fetch -> replica.changes().isUnavailable(fetch.part().partId(), request.patience())
+                        || (maxDelaySeconds > 0
+                                && Duration.ofNanos(nowNs - fetch.queuedAtNs()).toSeconds() >= maxDelaySeconds))
+                .map(fetch -> fetch.part().partId())
+                .collect(Collectors.toSet());
+    }
+
+    private MergeTreeSource despite(Stale stale, MergeTreeSource table) {
+        if (!request.acceptsStale()) {
+            throw new StaleReplicaException(stale);
+        }
+        context.notice("The answer may be incomplete: node " + storage.nodeName() + " of shard "
+                + storage.macros().shard() + " " + stale.reason());
+        return table.fixed(context);
+    }
+
+    private boolean await(BooleanSupplier condition) {
+        Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
+        while (!condition.getAsBoolean()) {
+            context.checkRunning();
+            if (!retry.pause(deadline)) {
+                return condition.getAsBoolean();
+            }
+        }
+        return true;
+    }
+
+    private static void release(MergeTreeSource fixed) {
+        fixed.only().ifPresent(PartSnapshot::close);
+    }
+
+    @Override
+    public void close() {
+        taken.values().forEach(WholeSnapshots::release);
+    }
+}
