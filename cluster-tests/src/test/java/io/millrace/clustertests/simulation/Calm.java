@@ -81,8 +81,9 @@ final class Calm {
                 open.add(node + " stands still");
                 continue;
             }
-            if (process.requestCount() > 0) {
-                open.add(node + " works on " + process.requestCount() + " requests");
+            for (Fibers.Fiber request : process.requests()) {
+                open.add(node + " works on " + request.name()
+                        + (fibers.nowNs() > deadlineNs ? " at " + List.of(request.stack()) : ""));
             }
             if (!world.zooKeeper().children("/nodes").contains(node.name())) {
                 open.add(node + " is no member");

@@ -96,7 +96,7 @@ final class NodeProcess {
     private @Nullable Committer committer;
     private @Nullable KafkaTableConsumer consumer;
     private @Nullable ShardProcess sharded;
-    private int requests;
+    private final List<Fibers.Fiber> requests = new ArrayList<>();
     private boolean isReady;
     private boolean isStopping;
     private boolean isSupersededRightly;
@@ -404,21 +404,15 @@ final class NodeProcess {
         return node.name();
     }
 
-    /** How many requests of clients are under way. */
-    int requestCount() {
+    /** The requests of clients that are under way. */
+    List<Fibers.Fiber> requests() {
+        requests.removeIf(request -> !request.isAlive());
         return requests;
     }
 
     /** Runs a client's request on a thread of this process. */
     void spawn(String name, Runnable body) {
-        requests++;
-        threads.start(name, () -> {
-            try {
-                body.run();
-            } finally {
-                requests--;
-            }
-        });
+        requests.add(world.fibers().start(process, name, body));
     }
 
     void pause(long untilNs) {
