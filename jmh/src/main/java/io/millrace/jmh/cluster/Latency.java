@@ -169,7 +169,7 @@ public final class Latency {
                 .createQueue(target + "_queue", cluster.bootstrap(), topic,
                         List.of("kafka_flush_interval_ms = " + options.flushIntervalMs)));
         sql.run(Workload.createView(target + "_mv", target, target + "_queue"));
-        ClusterTables.awaitAssigned(cluster, topic + "_queue");
+        MeasuredTables.awaitAssigned(cluster, topic + "_queue");
         List<VisibilityProbe> probes = new ArrayList<>();
         try {
             for (LocalNode node : cluster.nodes()) {

@@ -250,7 +250,7 @@ public final class ReplicationCost {
         for (ThreadUsage usage : threads) {
             usage.sample();
         }
-        List<LocalNode> owners = ClusterTables.owners(cluster, topic + "_queue");
+        List<LocalNode> owners = MeasuredTables.owners(cluster, topic + "_queue");
         if (owners.size() != 1) {
             throw new CommandException("one node was to read the topic, but these have it: " + owners);
         }

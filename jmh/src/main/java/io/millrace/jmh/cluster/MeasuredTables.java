@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Questions to all nodes of a cluster. */
-final class ClusterTables {
+final class MeasuredTables {
     private static final int TIMEOUT_MS = 60_000;
     private static final int POLL_MS = 50;
 
-    private ClusterTables() {}
+    private MeasuredTables() {}
 
     /** Waits until a consumer of that Kafka table has the topic. */
     static void awaitAssigned(LocalCluster cluster, String queue) throws IOException, InterruptedException {
