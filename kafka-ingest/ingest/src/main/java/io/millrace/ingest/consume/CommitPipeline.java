@@ -1,6 +1,8 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.coordination.commit.CommitOutcome;
+import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.SourceRange;
@@ -281,6 +283,11 @@ final class CommitPipeline {
                     }
                     return awaitCopies(prepared, meanwhile) ? new Result.Decided(outcome, rowCount)
                             : new Result.Abandoned();
+                } catch (StaleBlockException e) {
+                    return new Result.Failed(e);
+                } catch (RequestTooLargeException e) {
+                    flight.views.refused(); // fewer messages make fewer parts
+                    throw e;
                 } catch (RetriableException | UnknownOutcomeException e) {
                     isInDoubt |= e instanceof UnknownOutcomeException;
                     boolean isAbsent = !isInDoubt;

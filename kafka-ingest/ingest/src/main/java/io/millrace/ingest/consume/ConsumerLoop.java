@@ -2,6 +2,8 @@ package io.millrace.ingest.consume;
 
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
@@ -239,6 +241,16 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
                 log.record("a block is read again in smaller ones: " + e.describe());
                 dropBoth();
                 turns.startOver(timing.nowNs());
+            }
+            case Result.Failed(RequestTooLargeException e) when block.counts().messages() > 1
+                    && memory.canShrinkBlocks() -> {
+                log.record("a block is read again in smaller ones: " + e.getMessage());
+                dropBoth();
+                turns.startOver(timing.nowNs());
+            }
+            case Result.Failed(StaleBlockException e) -> {
+                log.record("a block is read again: " + e.getMessage());
+                dropBoth();
             }
             case Result.Failed f -> failed("a block of " + block.counts().messages() + " messages failed", f.cause());
             case Result.TopicRecreated r -> recreated(r.topic());

@@ -86,7 +86,7 @@ final class RefreshAttempt {
         boolean isSwap = !view.refresh().orElseThrow().isAppend();
         Optional<TableMerges> merges = shared.storage().merging().merges().find(target.uuid());
         try (StagedInsert insert = new StagedInsert(plan, isSwap, BackgroundInsert.options(query, context),
-                shared.storage(), context.allowance())) {
+                shared.tables().inserts().shards(), context.allowance())) {
             BackgroundInsert.read(query, context, new CaughtUpTables(shared.tables()), block -> { // step 2
                 insert.write(block);
                 writtenRows.addAndGet(block.rowCount());

@@ -14,6 +14,7 @@ import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.LetterReplay;
+import io.millrace.database.table.insert.ShardWrites;
 import io.millrace.database.table.insert.ViewSink;
 import io.millrace.database.table.kafka.KafkaSettingNames;
 import io.millrace.ingest.consume.ConsumerCommand;
@@ -56,6 +57,7 @@ public final class Consumption implements AutoCloseable {
     private final Map<UUID, KafkaTableConsumer> replaced = new ConcurrentHashMap<>();
 
     private volatile Catalog catalog = Catalog.EMPTY;
+    private final ShardWrites shards;
     /** The catalog of the plans, which is ahead of the one that the consumers have followed. */
     private final Supplier<Catalog> planned;
     private volatile KeyedTables keyed = new KeyedTables(Catalog.EMPTY);
@@ -68,7 +70,9 @@ public final class Consumption implements AutoCloseable {
 
     private record Running(TableEntry entry, String group, KafkaTableConsumer consumer) {}
 
-    Consumption(TableServices services, Function<TableEntry, InsertPlan> plans, Supplier<Catalog> planned) {
+    Consumption(TableServices services, Function<TableEntry, InsertPlan> plans, ShardWrites shards,
+            Supplier<Catalog> planned) {
+        this.shards = shards;
         this.planned = planned;
         this.services = services;
         this.plans = plans;
@@ -182,7 +186,7 @@ public final class Consumption implements AutoCloseable {
 
     ViewSink sinkOf(TableEntry table) {
         return new ViewSink(table.name().toString(), () -> planOf(table), () -> planNamed(DeadLetterTables.LETTERS),
-                services.storage().inserter(), services.kafka().maxPartitions(), services.contexts(),
+                shards, services.kafka().maxPartitions(), services.contexts(),
                 services.storage().ticker(),
                 BlockStage.VIEWS.in(services.kafka().meters()));
     }
@@ -199,7 +203,7 @@ public final class Consumption implements AutoCloseable {
                     "Table " + table + " has no dead letters: it is not a Kafka table");
         }
         return DeadLetterTables.areIn(catalog)
-                ? new LetterReplay(kafka, this::planNamed, resolver, services, allowance).run()
+                ? new LetterReplay(kafka, this::planNamed, resolver, services, shards, allowance).run()
                 : new LetterReplay.Report(0, 0, "");
     }
 

@@ -1,16 +1,22 @@
 package io.millrace.database.table;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.InsertPlanner;
+import io.millrace.database.table.insert.ShardWrites;
+import io.millrace.database.table.insert.ShipmentIntake;
 import io.millrace.database.table.insert.TableWriter;
+import io.millrace.storage.hold.Holding;
 import io.millrace.storage.recovery.BlockReplay;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -18,16 +24,41 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class InsertPlans {
     private final LiveTables tables;
     private final TableServices services;
+    private final ShardWrites shards;
     /** Of the present catalog, made when first wanted. */
     private volatile Map<UUID, InsertPlan> plans = new ConcurrentHashMap<>();
 
     InsertPlans(LiveTables tables, TableServices services) {
         this.tables = tables;
         this.services = services;
+        this.shards = new ShardWrites(services.storage(), services.contexts());
     }
 
     void forget() {
         plans = new ConcurrentHashMap<>();
+        shards.forget();
+    }
+
+    public ShardWrites shards() {
+        return shards;
+    }
+
+    /** From now on this node prepares the rows that writers of other shards have for it. */
+    public void holdForOtherShards() {
+        StorageServices storage = services.storage();
+        Holding.serve(storage.calls(), storage.inserter(),
+                new ShipmentIntake(this::engineOf, services.server(), storage));
+    }
+
+    /** Empty if the table is dropped or detached. If only this node cannot open it, another replica may take the rows. */
+    private Optional<TableEngine> engineOf(UUID table) {
+        UserException failure = tables.failures().get(table);
+        if (failure != null) {
+            throw new RetriableException(
+                    "node " + services.storage().nodeName() + " could not open the table: " + failure.getMessage(),
+                    failure);
+        }
+        return tables.engine(table);
     }
 
     /** The table for rows that go into it, which must not miss a view. */
@@ -60,14 +91,14 @@ public final class InsertPlans {
 
     /** Starts an INSERT. @throws UserException when the table or one of its views cannot take rows */
     public TableWriter writer(TableEntry entry, TableWriter.Options options) {
-        return new TableWriter(planOf(entry), services.storage().inserter(), options, services.storage().ticker());
+        return new TableWriter(planOf(entry), shards, options, services.storage().ticker());
     }
 
     /** For parts that no replica has. */
     public BlockReplay replay() {
         return (table, ranges, committedAt,
                 taker) -> new ViewReplay(tables.catalog(), this::writable, tables, services.server(),
-                        services.storage().nodeName(), table)
+                        services.storage().nodeName(), table, shards.router(), services.storage().macros().shard())
                         .run(ranges, committedAt, taker);
     }
 }

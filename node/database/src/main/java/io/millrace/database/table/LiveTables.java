@@ -50,7 +50,7 @@ public final class LiveTables implements TableResolver {
         this.shards = new ShardCheck(services.storage(), () -> catalog);
         this.reads = new ShardReads(services.storage(), this.services.server(), this, () -> catalog);
         this.inserts = new InsertPlans(this, this.services);
-        this.consumption = new Consumption(this.services, inserts::planOf, this::catalog);
+        this.consumption = new Consumption(this.services, inserts::planOf, inserts.shards(), this::catalog);
     }
 
     public TableServices services() {

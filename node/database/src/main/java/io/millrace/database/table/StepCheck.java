@@ -11,6 +11,7 @@ import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.deadletter.ViewErrorMode;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.DistributedRules;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlanner;
@@ -64,6 +65,13 @@ record StepCheck(TableServices services, LiveTables tables) {
                     // the step saw to the names
                 }
             }
+        }
+        // ATTACH and UNDROP must take what is there from the time of one shard.
+        if (step.effects()
+                .stream()
+                .anyMatch(effect -> effect instanceof Effect.Appeared e && before.earlier(e.table()).isEmpty())
+                && services.storage().topologies().known().filter(topology -> !topology.isOneShard()).isPresent()) {
+            new DistributedRules(step.next(), services.contexts()).requireNoNewScattering(before);
         }
     }
 

@@ -3,11 +3,13 @@ package io.millrace.database.table;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.distributed.ShardRouter;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlanner;
@@ -41,7 +43,7 @@ import java.util.stream.Stream;
  * and settings made a part, or what {@code now()} was, so all likely ones are offered and the checksum decides. Used once, by one thread.
  */
 record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, TableResolver resolver,
-        ServerDefaults server, String nodeName, UUID target) {
+        ServerDefaults server, String nodeName, UUID target, ShardRouter router, String shard) {
     private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(10);
     /** The views ran shortly before the commit, by a clock that may differ a little from ZooKeeper's. */
     private static final List<Integer> SECONDS_FROM_COMMIT = IntStream.rangeClosed(-30, 3)
@@ -86,7 +88,10 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
         if (!leads && path.add(table.uuid())) {
             Stream<TableEntry> views = catalog.tables()
                     .filter(view -> ViewSources.of(view).filter(table.name()::equals).isPresent());
-            for (TableEntry next : Stream.concat(views, table.target().flatMap(catalog::entry).stream()).toList()) {
+            for (TableEntry next : Stream
+                    .concat(views,
+                            table.target().or(() -> TableArguments.destination(table)).flatMap(catalog::entry).stream())
+                    .toList()) {
                 leads |= leadsToTarget(next, path, detached);
             }
             if (table.kind().has(TableKind.Feature.STREAM)) {
@@ -117,7 +122,11 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
         Optional<UserException> obstacle = Optional.empty();
         for (int seconds : SECONDS_FROM_COMMIT) {
             ReplayPlan plan = plan(source, committedAt.plusSeconds(seconds));
-            if (plan.offer(messages, reader.trace(), ranges, taker)) {
+            // The block may be from the time of one shard. The rows of other shards never have the part's checksum.
+            if (plan.offer(messages, reader.trace(), ranges, taker)
+                    || plan.within(shard, router.forRebuild(ShardRouter.seedOf(ranges)))
+                            .filter(split -> split.offer(messages, reader.trace(), ranges, taker))
+                            .isPresent()) {
                 return true;
             }
             obstacle = obstacle.or(plan::obstacle);

@@ -319,7 +319,8 @@ final class DeadLettersIT {
                 "system.dead_letter_queue")) {
             TableEntry table = catalog.tables().filter(t -> t.name().toString().equals(name)).findFirst().orElseThrow();
             Block stored = select("SELECT * FROM " + name);
-            ReplayPlan plan = new ViewReplay(catalog, this::engine, tables, services.server(), "n1", table.uuid())
+            ReplayPlan plan = new ViewReplay(catalog, this::engine, tables, services.server(), "n1", table.uuid(),
+                    tables.inserts().shards().router(), "01")
                     .plan(queue(), NOW);
             assertThat(plan.offer(block.block(), block.trace(), block.ranges(),
                     rows -> rowHashes(rows.block()).equals(rowHashes(stored)))).as(name).isTrue();

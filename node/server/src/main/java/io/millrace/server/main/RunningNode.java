@@ -18,6 +18,7 @@ import io.millrace.database.system.RefreshStatus;
 import io.millrace.database.system.ShardWarning;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.dictionary.DictionaryRows;
+import io.millrace.database.table.distributed.DistributedRules;
 import io.millrace.database.table.distributed.ShardCheck;
 import io.millrace.database.table.distributed.ShardWarnings;
 import io.millrace.database.table.engine.KafkaEngine;
@@ -150,7 +151,9 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
                 .known()
                 .map(topology -> Stream
                         .of(OpenPortWarning.of(inForce.get(), topology.shards().size()),
-                                ShardWarnings.of(catalog(), topology), tables.consumption().grownTopics())
+                                ShardWarnings.of(catalog(), topology),
+                                DistributedRules.warnings(catalog(), topology, tables.services().contexts()),
+                                tables.consumption().grownTopics())
                         .flatMap(List::stream)
                         .toList())
                 .orElse(List.of());

@@ -121,6 +121,7 @@ final class TableParts {
         CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
         retention = new Retention(storage.context(), storage.merges(), current);
         live = new LiveTables(services(schemas));
+        live.inserts().holdForOtherShards();
         new LiveMoves(live).serve();
         orders = new OrderRunner(live.services().storage().orders(), live.services().storage().macros().shard(),
                 topologies, storage.context().threads(), start.failpoints(), start.end());

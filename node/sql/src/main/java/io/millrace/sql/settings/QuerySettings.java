@@ -358,6 +358,11 @@ public final class QuerySettings {
             "With 0, a table takes one quorum INSERT at a time.");
     public static final SettingKey<Duration> INSERT_QUORUM_TIMEOUT = millis("insert_quorum_timeout", 600_000,
             "How long INSERT waits for its quorum.");
+    public static final SettingKey<Boolean> INSERT_DISTRIBUTED_ONE_RANDOM_SHARD = bool(
+            "insert_distributed_one_random_shard", false,
+            "A Distributed table without a sharding key writes each block to a random shard.");
+    public static final SettingKey<Long> INSERT_SHARD_ID = unsigned("insert_shard_id", 0,
+            "The number of the shard that gets all rows inserted into a Distributed table; 0 goes by the key.");
     public static final SettingKey<Boolean> KEEPER_MAP_STRICT_MODE = bool("keeper_map_strict_mode", false,
             "An INSERT into a KeeperMap table fails if a key exists.");
     public static final SettingKey<Long> MAX_INSERT_BLOCK_SIZE = positive("max_insert_block_size", 1_048_449,

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -115,11 +115,10 @@ public final class Holders implements HeldParts {
     }
 
     /**
-     * Step 3 for a transaction that the caller sends: the entries and new pledges. Ask before each try.
-     *
-     * @param plan makes the operations that append entries
+     * Step 3 for a transaction that the caller sends: the entries and new pledges. Ask before each try. The holders are not told the
+     * outcome, and end with step 6.
      */
-    public List<ZnodeOp> plan(Function<JointCommit.Entries, List<ZnodeOp>> plan) {
+    public List<ZnodeOp> plan() {
         List<ZnodeOp> ops = new ArrayList<>();
         for (Holder holder : holders.values()) {
             holder.doubt();
@@ -127,17 +126,19 @@ public final class Holders implements HeldParts {
             Map<TablePath, List<HoldMessage.Held>> byLog = holder.held()
                     .stream()
                     .collect(Collectors.groupingBy(each -> each.target().table(), TreeMap::new, Collectors.toList()));
-            byLog.forEach((log, held) -> ops.addAll(plan.apply(new JointCommit.Entries(log, held.getFirst().tableId(),
-                    Map.of(), held.stream().<LogEntry> map(each -> each.target().entry()).toList()))));
+            byLog.forEach((log, held) -> ops.addAll(new JointCommit.Entries(log, held.getFirst().tableId(),
+                    Map.of(), held.stream().<LogEntry> map(each -> each.target().entry()).toList())
+                    .plan(context.znodes())));
         }
         return ops;
     }
 
     /** Does {@link QuorumInsert#begin} on all holders, unless that is done already. Throws as that does. */
-    public void beginQuorum(Quorum quorum, List<LedgerAdvance> ledgers) {
-        if (withoutCopies != null) {
+    public void beginQuorum(Supplier<Quorum> setting, List<LedgerAdvance> ledgers) {
+        if (withoutCopies != null || holders.isEmpty()) {
             return;
         }
+        Quorum quorum = setting.get();
         List<Holder> asked = quorum.isOn() ? List.copyOf(holders.values()) : List.of();
         for (Holder holder : asked) {
             try {
@@ -168,11 +169,11 @@ public final class Holders implements HeldParts {
     }
 
     /** Does {@link QuorumInsert#awaitCopies} on all holders. Throws as that does. */
-    public void awaitCopies(Quorum quorum, Duration patience) {
+    public void awaitCopies(Supplier<Quorum> setting, Duration patience) {
         while (withoutCopies != null && !withoutCopies.isEmpty()) {
             Holder holder = withoutCopies.getFirst();
             try {
-                var _ = holder.ask(new HoldMessage.AwaitCopies(quorum, patience));
+                var _ = holder.ask(new HoldMessage.AwaitCopies(setting.get(), patience));
             } catch (PeerLostException e) {
                 throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
                         "The rows are committed, but shard " + holder.shard()

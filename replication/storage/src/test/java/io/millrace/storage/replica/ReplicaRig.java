@@ -195,7 +195,7 @@ final class ReplicaRig {
     TableReplica reopen() {
         table.close(false);
         replicas.close(TABLE);
-        return replicas.open(new ReplicaSpec(TABLE, PATH, name, LAYOUT, "a UInt64"));
+        return replicas.open(new ReplicaSpec(TABLE, table.path(), name, LAYOUT, "a UInt64"));
     }
 
     private void breakIf(ZnodeCall call) {

@@ -6,6 +6,7 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.ddl.DdlService;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.database.table.mutation.MutationPlanner;
@@ -34,6 +35,7 @@ final class MutationSubmission {
     private final TableEntry table;
     private final QueryContext context;
     private final TableMerges merges;
+    private final TablePlacements placements;
     private final MergeTreeSource source;
     private final MutationPlanner planner;
     private final Set<Optional<String>> partitions = new LinkedHashSet<>();
@@ -44,6 +46,7 @@ final class MutationSubmission {
         this.table = table;
         this.context = context;
         this.merges = targets.mergesOf(table);
+        this.placements = targets.placements();
         if (!(tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource open)
                 || open.meaning().layout().schemaVersion() != table.schemaVersion()) {
             throw new UserException(ErrorCode.ABORTED,
@@ -92,7 +95,7 @@ final class MutationSubmission {
                 partitions.contains(Optional.empty()) ? List.of()
                         : partitions.stream().flatMap(Optional::stream).toList(),
                 table.schemaVersion(), isLightweight, planner.program(ddl::requireLevelOf));
-        return () -> submit(command, sync);
+        return () -> placements.alter(table, shown, () -> submit(command, sync));
     }
 
     private void submit(MutationCommand command, long sync) {

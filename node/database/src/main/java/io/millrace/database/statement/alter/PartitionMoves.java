@@ -41,7 +41,16 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, Suppli
         }
         PartitionTable own = open(table);
         Consumer<PartitionChanges> work = new Planner(table, own, catalog, context).plan(command);
-        return () -> partitions.run(own, context.allowance(), PATIENCE, work);
+        Runnable run = () -> partitions.run(own, context.allowance(), PATIENCE, work);
+        Optional<TableEntry> filled = switch (command) {
+            case PartitionCommand.Attach _,PartitionCommand.AttachFrom _,PartitionCommand.ReplaceFrom _ ->
+                Optional.of(table);
+            case PartitionCommand.MoveTo move ->
+                Optional.of(catalog.require(move.target().inDatabase(context.currentDatabase())));
+            case PartitionCommand.Detach _,PartitionCommand.DropDetached _,PartitionCommand.Freeze _,PartitionCommand.Unfreeze _ ->
+                Optional.empty();
+        };
+        return filled.isEmpty() ? run : () -> targets.placements().addRows(filled.get(), run);
     }
 
     private PartitionTable open(TableEntry table) {

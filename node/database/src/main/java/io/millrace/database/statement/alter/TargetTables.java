@@ -10,6 +10,7 @@ import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.database.table.mutation.SharedValues;
@@ -100,6 +101,10 @@ public record TargetTables(LiveTables tables, Merges merges, CurrentCatalog cata
             return new PartitionClause(source.meaning(), context).id(choice);
         }
         throw withoutParts(table);
+    }
+
+    TablePlacements placements() {
+        return new TablePlacements(tables.services().storage(), appliedCatalog());
     }
 
     TableMerges mergesOf(TableEntry table) {

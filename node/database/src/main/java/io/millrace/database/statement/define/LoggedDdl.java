@@ -1,5 +1,6 @@
 package io.millrace.database.statement.define;
 
+import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.NestedColumns;
 import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.ddl.CatalogHolder;
@@ -11,6 +12,7 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.insert.Inserts;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.QuerySettings;
@@ -44,7 +46,15 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         if (statement instanceof DdlStatement.Attach attach && attach.kind() == DdlStatement.EntityKind.DATABASE) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "ATTACH DATABASE is not supported");
         }
-        execute(statement, database, timeout(context), context);
+        Runnable execution = () -> execute(statement, database, timeout(context), context);
+        if (statement instanceof DdlStatement.AlterTable alter) {
+            Catalog now = catalog.catalog();
+            now.attached(alter.name().inDatabase(database))
+                    .ifPresentOrElse(table -> new TablePlacements(tables.services().storage(), now).alter(table,
+                            alter.actions(), execution), execution);
+        } else {
+            execution.run();
+        }
         return call.done();
     }
 

@@ -14,6 +14,7 @@ import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.asyncinsert.AsyncWriter;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.TargetColumns;
+import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.insert.InsertWriter;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.database.table.mergetree.InsertLimits;
@@ -136,6 +137,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         TableWriter writer = tables.inserts().writer(table, options);
         writer.setBeforeCommit(queues::flushAnswered); // of two rows with one key, the later insert must win
         writer.setIgnoresViewErrors(settings.get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS));
+        writer.setShardChoice(ShardChoice.of(settings));
         writer.setKeeperMapStrict(settings.get(QuerySettings.KEEPER_MAP_STRICT_MODE));
         return writer;
     }
@@ -143,9 +145,10 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     /** The rows of CREATE TABLE … AS SELECT. */
     public void fill(QualifiedName name, Query query, QueryContext context) {
         TableEntry table = catalog.catalog().require(name);
-        fill(tables.inserts().writer(table, options(new Statement.InsertSource.FromQuery(query), context.settings())),
-                query,
-                context);
+        TableWriter writer = tables.inserts()
+                .writer(table, options(new Statement.InsertSource.FromQuery(query), context.settings()));
+        writer.setShardChoice(ShardChoice.of(context.settings()));
+        fill(writer, query, context);
     }
 
     public void fill(TemporaryTable table, Query query, QueryContext context) {

@@ -8,6 +8,7 @@ import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.shard.FirstPlacement;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
+import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
@@ -16,16 +17,22 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Makes the placements of a catalog's tables, and ends their enforcement. For any thread; each call blocks its own. */
@@ -86,15 +93,57 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
     }
 
     /**
-     * Runs something that adds or changes rows of this shard without a look at their slots. The enforcement ends before it, and again
-     * after it, since a rebalance may have come between.
+     * Runs something that adds rows to this shard without a look at their slots.
+     *
+     * @throws UserException TABLE_IS_READ_ONLY (242) on a shard that is leaving
      */
-    public void runAgainst(TableEntry table, Runnable change) {
-        runAgainst(table, _ -> true, change);
+    public void addRows(TableEntry table, Runnable change) {
+        if (!ShardPaths.isSharded(table)) {
+            change.run();
+            return;
+        }
+        String shard = storage.macros().shard();
+        if (storage.topologies().known().filter(now -> now.own().state() != ShardState.ACTIVE).isPresent()) {
+            throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
+                    "Shard " + shard
+                            + " is being removed from the cluster, or was removed, and takes no rows of its own");
+        }
+        runAgainst(table, placement -> !placement.slots().stream().allMatch(shard::equals), change);
+        if (storage.topologies().known().filter(Topology::isOwnEmptied).isPresent()) {
+            throw new UserException(ErrorCode.UNFINISHED, "The rows are added, but shard " + shard
+                    + " was removed meanwhile. Bring it back with `millrace admin rebalance start --keep " + shard
+                    + "`");
+        }
     }
 
-    /** @param matters whether the change touches the placement with that key */
-    public void runAgainst(TableEntry table, Predicate<String> matters, Runnable change) {
+    /** Runs commands of ALTER TABLE, which may change the columns of the placement's key or their values. */
+    public void alter(TableEntry table, List<AlterAction> actions, Runnable change) {
+        Set<String> changed = actions.stream().flatMap(TablePlacements::changedBy).collect(Collectors.toSet());
+        if (changed.isEmpty()) {
+            change.run();
+            return;
+        }
+        runAgainst(table, placement -> ExpressionTraits.parts(SqlParser.parseExpression(placement.key()))
+                .anyMatch(part -> part instanceof Expression.Identifier name
+                        && (changed.contains(name.joined()) || name.parts().stream().anyMatch(changed::contains))),
+                change);
+    }
+
+    private static Stream<String> changedBy(AlterAction action) {
+        return switch (action) {
+            case AlterAction.UpdateRows update -> update.assignments().stream().map(AlterAction.Assignment::column);
+            case AlterAction.ClearColumn clear -> Stream.of(clear.column());
+            case AlterAction.MaterializeColumn materialize -> Stream.of(materialize.column());
+            case AlterAction.DropColumn drop -> Stream.of(drop.column());
+            case AlterAction.RenameColumn rename -> Stream.of(rename.from());
+            case AlterAction.ModifyColumn modify -> Stream.of(modify.column().name());
+            case AlterAction.RemoveColumnProperty remove -> Stream.of(remove.column()); // old parts may get it from its default
+            default -> Stream.empty();
+        };
+    }
+
+    /** The enforcement ends before the change, and again after it, since a rebalance may have come between. */
+    private void runAgainst(TableEntry table, Predicate<Placement> matters, Runnable change) {
         endEnforcement(table, matters);
         try {
             change.run();
@@ -114,16 +163,16 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
         }
     }
 
-    private void endEnforcement(TableEntry table, Predicate<String> matters) {
+    private void endEnforcement(TableEntry table, Predicate<Placement> matters) {
         if (storage.topologies().known().map(Topology::isOneShard).orElse(true)) {
-            return;
+            return; // every row is in its place
         }
         Deadline deadline = Deadline.after(storage.ticker(), TIMEOUT);
         Retry.every(PAUSE).call(deadline, List.of(ZnodeConflictException.class, UnknownOutcomeException.class), () -> {
             // Also one that is not enforced is written: a server that lags may show it so.
             storage.placements()
                     .awaitThawed(table.uuid(), deadline)
-                    .filter(found -> found.value().hasKey() && matters.test(found.value().key()))
+                    .filter(found -> found.value().hasKey() && matters.test(found.value()))
                     .ifPresent(found -> storage.context()
                             .znodes()
                             .multi(List.of(Placements.write(table.uuid(), found.value().withEnforced(false),

@@ -96,12 +96,6 @@ record ForwardingEngine(TableEntry entry, ServerDefaults server, TableResolver r
         return CompiledExpressions.compile(List.of(expression), schema, server.contexts()).fields().getFirst().type();
     }
 
-    private void requireOneShard() {
-        if (!isBuffer()) {
-            resolver.requireOneShard("Distributed table " + entry.name());
-        }
-    }
-
     @Override
     public TableSource rows() {
         return TableArguments.destination(entry)
@@ -113,7 +107,6 @@ record ForwardingEngine(TableEntry entry, ServerDefaults server, TableResolver r
 
     @Override
     public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
-        requireOneShard();
         return new TableWrite.None();
     }
 

@@ -2,14 +2,12 @@ package io.millrace.database.table.insert;
 
 import io.millrace.coordination.commit.GatheredHashes;
 import io.millrace.coordination.commit.HashTakenException;
+import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.log.BlockHash;
-import io.millrace.values.column.Column;
+import io.millrace.storage.hold.ShardAwayException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.Block;
-import io.millrace.values.type.Columns;
-import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -77,6 +75,13 @@ public final class BatchCommit {
             // These first: the hashes of the others could push theirs out of the window.
             IntStream.range(0, inserts.size()).filter(e::isAbout).forEach(i -> commit(List.of(inserts.get(i))));
             commit(IntStream.range(0, inserts.size()).filter(i -> !e.isAbout(i)).mapToObj(inserts::get).toList());
+        } catch (StaleBlockException e) {
+            inserts.forEach(insert -> commit(List.of(insert))); // each is routed again
+        } catch (ShardAwayException e) {
+            inserts.stream()
+                    .filter(insert -> insert.needs(e.shard()))
+                    .forEach(insert -> failures.put(insert, TableWriter.awayError(e)));
+            inserts.stream().filter(insert -> !insert.needs(e.shard())).forEach(insert -> commit(List.of(insert)));
         } catch (RuntimeException e) {
             inserts.forEach(insert -> failures.put(insert, e));
             if (e instanceof UserException user
@@ -91,20 +96,19 @@ public final class BatchCommit {
     private static boolean commitTogether(List<SmallInsert> inserts) {
         TableWriter writer = inserts.getFirst().writer();
         String token = UUID.randomUUID().toString();
-        GatheredHashes hashes = new GatheredHashes(writer.inserter().context().znodes(), token);
-        Map<String, List<InsertPlan.Routed>> byViewPath = new LinkedHashMap<>();
+        GatheredHashes hashes = new GatheredHashes(writer.shards().storage().context().znodes(), token);
         for (int i = 0; i < inserts.size(); i++) {
-            for (SmallInsert.Piece piece : inserts.get(i).pieces()) {
-                byViewPath.computeIfAbsent(piece.rows().viewPath(), _ -> new ArrayList<>()).add(piece.rows());
-                if (piece.hash().isPresent()) {
-                    hashes.add(i, piece.table(), piece.rows().viewPath(), piece.hash().get(), piece.partitions());
-                }
-            }
+            addHashes(i, inserts.get(i), hashes);
         }
+        List<InsertPlan.Routed> pieces = inserts.stream()
+                .flatMap(insert -> insert.pieces().stream())
+                .map(SmallInsert.Piece::rows)
+                .toList();
         PreparedWrites prepared;
         try {
             // Step 3. Rows of different inserts are not merged here: if they cancelled out, no commit would store their hashes.
-            prepared = writer.prepare(token, byViewPath.values().stream().map(BatchCommit::join).toList(),
+            prepared = writer.prepare(token,
+                    InsertPlan.Routed.joined(pieces, each -> List.of(each.viewPath(), each.route())),
                     (_, _) -> Optional.empty(), false);
         } catch (UserException e) {
             LOG.debug("A batch of {} inserts is split: {}", inserts.size(), e.describe());
@@ -119,15 +123,22 @@ public final class BatchCommit {
         }
     }
 
-    private static InsertPlan.Routed join(List<InsertPlan.Routed> pieces) {
-        InsertPlan.Routed first = pieces.getFirst();
-        Schema schema = first.block().schema();
-        List<Column> columns = IntStream.range(0, schema.size())
-                .mapToObj(i -> Columns.concat(schema.field(i).type(),
-                        pieces.stream().map(piece -> piece.block().column(i)).toList()))
-                .toList();
-        return new InsertPlan.Routed(first.table(), new Block(schema, columns, columns.getFirst().rowCount()),
-                first.viewPath(),
-                first.viewVersion());
+    /** Each shard's record of a hash names the table partitions of all. */
+    private static void addHashes(int number, SmallInsert insert, GatheredHashes hashes) {
+        Map<BlockHash, List<SmallInsert.Piece>> byHash = new LinkedHashMap<>();
+        insert.pieces()
+                .forEach(piece -> piece.hash()
+                        .ifPresent(hash -> byHash.computeIfAbsent(hash, _ -> new ArrayList<>()).add(piece)));
+        byHash.forEach((hash, pieces) -> {
+            InsertPlan.Routed rows = pieces.getFirst().rows();
+            List<String> partitions = pieces.stream().flatMap(piece -> piece.partitions().stream()).distinct().toList();
+            pieces.stream()
+                    .map(SmallInsert.Piece::table)
+                    .distinct()
+                    .forEach(log -> hashes.add(number, log, rows.viewPath(), hash, partitions));
+            if (insert.isSpread()) {
+                hashes.spread(hash, insert.writer().shards().logsOf(rows.table().entry()));
+            }
+        });
     }
 }

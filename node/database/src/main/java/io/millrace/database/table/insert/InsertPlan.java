@@ -2,6 +2,9 @@ package io.millrace.database.table.insert;
 
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.TargetColumns;
+import io.millrace.database.table.distributed.DistributedTarget;
+import io.millrace.database.table.distributed.Route;
+import io.millrace.database.table.distributed.Splitter;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.formats.input.OmittedMask;
@@ -11,11 +14,15 @@ import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +39,21 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         views = List.copyOf(views);
     }
 
-    /** A materialized view and what its rows go into. */
+    /**
+     * A materialized view and what its rows go into.
+     *
+     * @param distributed only for the way from a Distributed table to its destination, where the splitter divides the rows
+     */
     record View(String name, String id, int version, CompiledView program, InsertPlan target,
-            Optional<ErrorPolicy> policy) {
+            Optional<ErrorPolicy> policy, Optional<DistributedTarget> distributed, Splitter splitter) {
         View withTarget(InsertPlan other) {
-            return new View(name, id, version, program, other, policy);
+            return new View(name, id, version, program, other, policy, distributed, splitter);
+        }
+
+        /** @param route of all the rows so far */
+        private Map<Route, Block> split(Block rows, Route route) {
+            Map<Route, Block> pieces = distributed.map(table -> splitter.split(table, rows)).orElse(Map.of());
+            return pieces.isEmpty() ? Map.of(route, rows) : pieces;
         }
 
         UserException named(UserException e) {
@@ -45,7 +62,22 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
     }
 
     /** Complete rows for one table. */
-    record Routed(TableEngine table, Block block, String viewPath, int viewVersion) {
+    record Routed(TableEngine table, Block block, String viewPath, int viewVersion, Route route) {
+        Routed with(Block other) {
+            return new Routed(table, other, viewPath, viewVersion, route);
+        }
+
+        /** One block for all pieces with the same key, in the order of the first ones. */
+        static List<Routed> joined(List<Routed> pieces, Function<Routed, Object> key) {
+            return pieces.stream()
+                    .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
+                    .values()
+                    .stream()
+                    .map(same -> same.size() == 1 ? same.getFirst()
+                            : same.getFirst().with(Columns.concat(same.stream().map(Routed::block).toList())))
+                    .toList();
+        }
+
         long viewCount() {
             return viewPath.isEmpty() ? 0 : 1 + viewPath.chars().filter(c -> c == '/').count();
         }
@@ -63,6 +95,19 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         return new InsertPlan(table, columns, constraints, others);
     }
 
+    /** The plan for one block. Without a splitter all rows stay with their writer. */
+    InsertPlan splitBy(Splitter splitter) {
+        return withViews(views.stream()
+                .map(view -> new View(view.name(), view.id(), view.version(), view.program(),
+                        view.target().splitBy(splitter), view.policy(), view.distributed(), splitter))
+                .toList());
+    }
+
+    /** All that rows can reach. */
+    Stream<TableEngine> tables() {
+        return Stream.concat(Stream.of(table), views.stream().flatMap(view -> view.target().tables()));
+    }
+
     /** Columns of the table, virtual ones included, that its views read. */
     Set<String> columnsOfViews() {
         Set<String> names = new LinkedHashSet<>();
@@ -72,25 +117,25 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
 
     /** Of all tables that rows can reach. */
     Stream<TableQuorum> quorums() {
-        return Stream.concat(table.quorum().stream(), views.stream().flatMap(view -> view.target().quorums()));
+        return tables().flatMap(each -> each.quorum().stream());
     }
 
     /** Rows inserted into the table. */
     void insert(Block given, @Nullable OmittedMask omitted, Consumer<Routed> out) {
-        insert(given, omitted, List.of(), out, null);
+        insert(given, omitted, List.of(), new Route.Direct(), out, null);
     }
 
     /** The same, but a view that fails on a value is added to {@code failures}, and the others go on. */
     void insert(Block given, @Nullable OmittedMask omitted, Consumer<Routed> out, List<ViewFailure> failures) {
-        insert(given, omitted, List.of(), out, failures);
+        insert(given, omitted, List.of(), new Route.Direct(), out, failures);
     }
 
-    private void insert(Block given, @Nullable OmittedMask omitted, List<View> path, Consumer<Routed> out,
+    private void insert(Block given, @Nullable OmittedMask omitted, List<View> path, Route route, Consumer<Routed> out,
             @Nullable List<ViewFailure> failures) {
         Block complete = complete(given, omitted);
         out.accept(new Routed(table, complete, path.stream().map(View::id).collect(Collectors.joining("/")),
-                path.isEmpty() ? 0 : path.getLast().version()));
-        pass(complete, path, out, failures);
+                path.isEmpty() ? 0 : path.getLast().version(), route));
+        pass(complete, path, route, out, failures);
     }
 
     /** The rows with all stored columns, if they pass the constraints. */
@@ -104,26 +149,32 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
 
     /** Rows that its views see, without keeping them. */
     void pass(Block block, Consumer<Routed> out) {
-        pass(block, List.of(), out, null);
+        pass(block, List.of(), new Route.Direct(), out, null);
     }
 
     void pass(Block block, Consumer<Routed> out, List<ViewFailure> failures) {
-        pass(block, List.of(), out, failures);
+        pass(block, List.of(), new Route.Direct(), out, failures);
     }
 
-    private void pass(Block block, List<View> before, Consumer<Routed> out, @Nullable List<ViewFailure> failures) {
+    private void pass(Block block, List<View> before, Route route, Consumer<Routed> out,
+            @Nullable List<ViewFailure> failures) {
         for (View view : views) {
             List<View> path = Stream.concat(before.stream(), Stream.of(view)).toList();
             try {
-                Block result = view.program().apply(block);
-                if (result.rowCount() > 0) {
-                    view.target().insert(result, null, path, out, failures);
-                }
+                view.split(block, route).forEach((onward, piece) -> {
+                    Block result = view.program().apply(piece);
+                    if (result.rowCount() > 0) {
+                        view.target().insert(result, null, path, onward, out, failures);
+                    }
+                });
             } catch (UserException e) {
                 if (failures == null || !ViewFailure.isOfValue(e)) {
                     throw view.named(e);
                 }
-                failures.add(new ViewFailure(path, block, e));
+                ViewFailure failure = new ViewFailure(path, block, e);
+                if (failures.stream().noneMatch(other -> other.viewPath().equals(failure.viewPath()))) {
+                    failures.add(failure); // once, although it runs for each shard
+                }
             }
         }
     }

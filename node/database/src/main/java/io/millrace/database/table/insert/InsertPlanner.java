@@ -9,6 +9,8 @@ import io.millrace.database.deadletter.ViewErrorMode;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.TargetColumns;
+import io.millrace.database.table.distributed.DistributedTarget;
+import io.millrace.database.table.distributed.Splitter;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.sql.execution.CompiledView;
 import io.millrace.sql.execution.SelectExecutor;
@@ -142,7 +144,11 @@ public final class InsertPlanner {
         return new InsertPlan.View(table.name().toString(), table.uuid().toString(), table.schemaVersion(),
                 CompiledView.compile(SmallRows.select(shared, FromItem.Table.of(table.name()), null), source.describe(),
                         resolver, contexts),
-                target, Optional.empty());
+                target, Optional.empty(),
+                Optional.of(table)
+                        .filter(it -> it.kind() == TableKind.DISTRIBUTED)
+                        .map(it -> new DistributedTarget(catalog, it, contexts)),
+                Splitter.NONE);
     }
 
     private InsertPlan.View view(TableEntry view, TableEngine source, int depth) {
@@ -155,7 +161,7 @@ public final class InsertPlanner {
             requireColumns(view, program.schema(), target);
         }
         return new InsertPlan.View(view.name().toString(), view.uuid().toString(), view.schemaVersion(), program,
-                target, view.query().flatMap(ViewErrorMode::of));
+                target, view.query().flatMap(ViewErrorMode::of), Optional.empty(), Splitter.NONE);
     }
 
     private static boolean selectsByPattern(Record node) {

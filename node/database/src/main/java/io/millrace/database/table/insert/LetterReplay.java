@@ -2,6 +2,7 @@ package io.millrace.database.table.insert;
 
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.WriterFence;
@@ -14,6 +15,7 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
+import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.formats.input.BlockBuilder;
@@ -76,6 +78,7 @@ public final class LetterReplay {
     public record Report(long replayed, long remaining, String firstError) {}
 
     private final TableServices services;
+    private final ShardWrites shards;
     private final TableResolver tables;
     private final Function<QualifiedName, InsertPlan> plans;
     private final InsertPlan plan;
@@ -88,7 +91,8 @@ public final class LetterReplay {
     private String firstError = "";
 
     public LetterReplay(KafkaEngine kafka, Function<QualifiedName, InsertPlan> plans, TableResolver tables,
-            TableServices services, Allowance allowance) {
+            TableServices services, ShardWrites shards, Allowance allowance) {
+        this.shards = shards;
         this.kafka = kafka;
         this.plans = plans;
         this.plan = plans.apply(kafka.entry().name());
@@ -106,10 +110,10 @@ public final class LetterReplay {
             ledger = services.kafka().ledgers().takeOwnership(key, owner, "", 0); // step 0
             Stream.of(DeadLetterTables.LETTERS, DeadLetterTables.REPLAYS)
                     .forEach(name -> ReplicaCatchUp.await(plans.apply(name).table().rows(), services.storage()));
+            Stream.of(plan, plans.apply(DeadLetterTables.REPLAYS)).forEach(shards::readPlacements);
             readLetters();
         } catch (RetriableException | UnknownOutcomeException | DecoderUnavailableException e) {
-            throw new UserException(ErrorCode.UNFINISHED, "The replay stopped after " + replayed
-                    + " letters. It is safe to send it again. Cause: " + e.getMessage(), e);
+            throw stopped(e);
         }
         return new Report(replayed, remaining, firstError);
     }
@@ -147,7 +151,7 @@ public final class LetterReplay {
     }
 
     private void replay(List<String> viewPath, List<Letter> letters) {
-        InsertPlan views = along(plan, viewPath);
+        InsertPlan views = shards.route(along(plan, viewPath), ShardChoice.BY_KEY_OR_OWN);
         if (views.views().isEmpty()) {
             remain(letters.size(), viewPath.isEmpty() ? "No view reads from " + kafka.entry().name()
                     : "The views " + viewPath + " no longer lead from " + kafka.entry().name());
@@ -181,7 +185,8 @@ public final class LetterReplay {
         if (!ids.isEmpty()) {
             List<InsertPlan.Routed> routed = new ArrayList<>(trial.rows());
             routed.removeIf(each -> each.viewCount() < viewPath.size()); // the tables before the failed view have the rows
-            plans.apply(DeadLetterTables.REPLAYS).insert(idRows(ids.values()), null, routed::add);
+            shards.route(plans.apply(DeadLetterTables.REPLAYS), ShardChoice.BY_KEY_OR_OWN)
+                    .insert(idRows(ids.values()), null, routed::add);
             commit(routed, rules.optimize());
             replayed += ids.size();
         }
@@ -212,6 +217,19 @@ public final class LetterReplay {
         }
     }
 
+    private CommitOutcome commitUnlessStale(PreparedWrites writes, LedgerAdvance advance) {
+        try {
+            return writes.commit(List.of(advance));
+        } catch (StaleBlockException e) {
+            throw stopped(e);
+        }
+    }
+
+    private UserException stopped(RuntimeException cause) {
+        return new UserException(ErrorCode.UNFINISHED, "The replay stopped after " + replayed
+                + " letters. It is safe to send it again. Cause: " + cause.getMessage(), cause);
+    }
+
     /** Steps 1 to 4. */
     private void commit(List<InsertPlan.Routed> routed, boolean optimize) {
         if (context.allowance().isTimeUp()) { // timeout_overflow_mode = 'break' cuts scans short
@@ -220,15 +238,15 @@ public final class LetterReplay {
         Versioned<LedgerState> held = Objects.requireNonNull(ledger);
         String token = services.kafka().ledgers().newToken();
         LedgerState next = held.value().advanced(token, 0, -1, Counters.ZERO);
-        try (PreparedWrites writes = PreparedWrites.prepare(token, routed, List.of(), (_, _) -> Optional.empty(),
+        try (PreparedWrites writes = new PreparedWrites(token, routed, List.of(), (_, _) -> Optional.empty(),
                 new PreparedWrites.Rules(services.kafka().maxPartitions(), optimize,
                         () -> InsertLimits.of(context.settings()),
                         Stream::empty),
-                services.storage().inserter())) {
+                shards)) {
             CommitOutcome outcome = Retry.every(PAUSE)
                     .call(Deadline.after(services.storage().ticker(), PATIENCE),
                             List.of(RetriableException.class, UnknownOutcomeException.class),
-                            () -> writes.commit(List.of(new LedgerAdvance(key, held.version(), next))),
+                            () -> commitUnlessStale(writes, new LedgerAdvance(key, held.version(), next)),
                             (last, _) -> new UnknownOutcomeException("a commit was not confirmed: " + last.getMessage(),
                                     last));
             if (!(outcome instanceof CommitOutcome.Committed committed)) {

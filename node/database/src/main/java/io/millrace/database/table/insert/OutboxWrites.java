@@ -4,9 +4,10 @@ import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.storage.replica.InsertTarget;
-import io.millrace.storage.replica.PreparedParts;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -20,29 +21,29 @@ final class OutboxWrites {
     private final List<Write> writes = new ArrayList<>();
 
     /**
-     * @param earlier the targets so far, each after those that it depends on
+     * @param earlier the view paths of the tables with parts so far, each with whether its rows have a hash
      * @param hashes  by view path, and whether the table deduplicates
      */
-    InsertTarget add(Outbox outbox, Outbox.Admitted messages, InsertPlan.Routed routed, List<InsertTarget> earlier,
+    InsertTarget add(Outbox outbox, Outbox.Admitted messages, InsertPlan.Routed routed, Map<String, Boolean> earlier,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
         String path = routed.viewPath();
-        Optional<InsertTarget> source = earlier.reversed()
+        Optional<String> source = earlier.keySet()
                 .stream()
-                .filter(target -> target.viewPath().isEmpty() || path.startsWith(target.viewPath() + "/"))
-                .findFirst();
+                .filter(each -> each.isEmpty() || path.startsWith(each + "/"))
+                .max(Comparator.comparingInt(String::length));
         InsertTarget target = new InsertTarget(messages.replica(), messages.rows(), path, routed.viewVersion(),
-                hashes.apply(path, source.flatMap(InsertTarget::hash).isPresent()));
-        writes.add(new Write(outbox, target, source.map(InsertTarget::viewPath)));
+                hashes.apply(path, source.map(earlier::get).orElse(false)));
+        writes.add(new Write(outbox, target, source));
         return target;
     }
 
     /** The messages that were left out as duplicates although their source takes the rows again, as after a TRUNCATE. */
-    OutboxWrites missed(List<PreparedParts.Placed> placed) {
+    OutboxWrites missed(Map<String, TargetResult> results) {
         OutboxWrites missed = new OutboxWrites();
         for (Write write : writes) {
             InsertTarget target = write.target();
-            if (isDuplicate(placed, target.viewPath())
-                    && write.sourcePath().filter(path -> !isDuplicate(placed, path)).isPresent()) {
+            if (isDuplicate(results, target.viewPath())
+                    && write.sourcePath().filter(path -> !isDuplicate(results, path)).isPresent()) {
                 missed.writes.add(new Write(write.outbox(),
                         new InsertTarget(target.table(), target.rows(), target.viewPath(), target.viewVersion(),
                                 Optional.empty()),
@@ -60,19 +61,13 @@ final class OutboxWrites {
         return writes.stream().map(Write::target).toList();
     }
 
-    void awaitSent(List<PreparedParts.Placed> placed) {
-        writes.forEach(write -> resultOf(placed, write.target().viewPath()).ifPresent(write.outbox()::awaitSent));
+    void awaitSent(Map<String, TargetResult> results) {
+        writes.forEach(write -> Optional.ofNullable(results.get(write.target().viewPath()))
+                .ifPresent(write.outbox()::awaitSent));
     }
 
-    private static boolean isDuplicate(List<PreparedParts.Placed> placed, String viewPath) {
-        return resultOf(placed, viewPath).orElse(null) instanceof TargetResult.AlreadyThere there
+    private static boolean isDuplicate(Map<String, TargetResult> results, String viewPath) {
+        return results.get(viewPath) instanceof TargetResult.AlreadyThere there
                 && there.droppedPartitions().isEmpty();
-    }
-
-    private static Optional<TargetResult> resultOf(List<PreparedParts.Placed> placed, String viewPath) {
-        return placed.stream()
-                .filter(each -> each.viewPath().equals(viewPath))
-                .map(PreparedParts.Placed::result)
-                .findFirst();
     }
 }

@@ -1,31 +1,43 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.coordination.commit.CommitGuard;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.GatheredHashes;
 import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.commit.PlacementGuard;
+import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
+import io.millrace.storage.hold.Holders;
+import io.millrace.storage.hold.ShardAwayException;
 import io.millrace.storage.quorum.QuorumInsert;
 import io.millrace.storage.quorum.TableQuorum;
-import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.InsertTarget;
 import io.millrace.storage.replica.PreparedParts;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiFunction;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -44,59 +56,141 @@ final class PreparedWrites implements PreparedInsert {
     record Rules(long maxPartitions, boolean optimize, Supplier<InsertLimits> limits,
             Supplier<Stream<TableQuorum>> passed) {}
 
-    private final PreparedParts parts;
-    private final Function<PreparedParts, QuorumInsert> quorumOf;
-    private final QuorumInsert quorum;
-    private final List<Runnable> afterCommit;
-    private final List<Runnable> beforeCommit;
-    private final KeeperWrites keeper;
+    private final ShardWrites shards;
+    private final Rules rules;
+    private final List<TableQuorum> tables = new ArrayList<>();
+    private final List<Runnable> afterCommit = new ArrayList<>();
+    private final List<Runnable> beforeCommit = new ArrayList<>();
+    private final KeeperWrites keeper = new KeeperWrites();
     private final OutboxWrites outboxes;
+    private final Holders holders;
+    private final PreparedParts parts;
+    private final QuorumInsert quorum;
+    private final CommitGuard guard;
+    /** By view path: the tables with parts, and whether their rows have a hash. */
+    private final Map<String, Boolean> hashed = new HashMap<>();
+    /** The hashes that count in all shards. */
+    private final Map<BlockHash, List<TablePath>> spread = new HashMap<>();
     private boolean isSent;
     private boolean isLocalWritten;
     private List<Rejection> rejections = List.of();
 
-    private PreparedWrites(KeeperWrites keeper, OutboxWrites outboxes, PreparedParts parts, List<Runnable> afterCommit,
-            List<Runnable> beforeCommit, Function<PreparedParts, QuorumInsert> quorumOf) {
-        this.keeper = keeper;
-        this.outboxes = outboxes;
-        this.parts = parts;
-        this.quorumOf = quorumOf;
-        this.quorum = quorumOf.apply(parts);
-        this.afterCommit = afterCommit;
-        this.beforeCommit = beforeCommit;
-    }
-
     /**
-     * Writes the parts.
+     * Writes the parts, here and on the holders of other shards.
      *
      * @param hashes what deduplicates rows that came by a view path, given whether their table deduplicates; empty for none
+     * @throws ShardAwayException  a shard takes no rows now
+     * @throws StaleBlockException the rows are to be routed again
      */
-    static PreparedWrites prepare(String token, List<InsertPlan.Routed> routed, List<SourceRange> ranges,
-            BiFunction<String, Boolean, Optional<BlockHash>> hashes, Rules rules, BlockInserter inserter) {
-        InsertLimits limits = rules.limits().get();
-        List<TableQuorum> tables = new ArrayList<>();
+    PreparedWrites(String token, List<InsertPlan.Routed> routed, List<SourceRange> ranges,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes, Rules rules, ShardWrites shards) {
+        StorageServices storage = shards.storage();
+        boolean isFromKafka = !ranges.isEmpty();
+        PlacementGuard placements = new PlacementGuard(storage.placements(), storage.ticker());
+        ShardedBlock block = new ShardedBlock(shards, routed, isFromKafka, placements);
+        this.shards = shards;
+        this.rules = rules;
+        this.outboxes = new OutboxWrites();
+        this.holders = new Holders(storage.context(), storage.calls(), token);
+        this.guard = requireOpen(block.isOwnShardClosed()).and(placements);
+        try {
+            block.requireShards(isFromKafka);
+            this.parts = prepare(token, block, new Shipment.Terms(isFromKafka, ranges, rules.maxPartitions(),
+                    rules.optimize(), rules.limits().get()), hashes);
+        } catch (ShardAwayException e) {
+            throw block.explain(e);
+        }
+        parts.guardBy(guard);
+        parts.spread(spread);
+        this.quorum = quorumOf(parts, tables, rules);
+    }
+
+    /** More rows for the own tables of an insert that is committed. */
+    private PreparedWrites(PreparedWrites first, OutboxWrites outboxes, List<InsertTarget> targets) {
+        StorageServices storage = first.shards.storage();
+        String token = UUID.randomUUID().toString();
+        this.shards = first.shards;
+        this.rules = first.rules;
+        this.outboxes = outboxes;
+        this.holders = new Holders(storage.context(), storage.calls(), token);
+        this.guard = first.guard;
+        this.parts = storage.inserter().prepare(token, targets);
+        parts.guardBy(guard);
+        this.quorum = quorumOf(parts, first.tables, rules);
+    }
+
+    private static QuorumInsert quorumOf(PreparedParts parts, List<TableQuorum> tables, Rules rules) {
+        return new QuorumInsert(parts, () -> Stream.concat(tables.stream(), rules.passed().get()).distinct().toList(),
+                () -> rules.limits().get().quorum());
+    }
+
+    private static CommitGuard requireOpen(BooleanSupplier isOwnShardClosed) {
+        return _ -> {
+            if (isOwnShardClosed.getAsBoolean()) {
+                throw new StaleBlockException("this node's shard is being removed from the cluster");
+            }
+            return List.of();
+        };
+    }
+
+    /** The holders work while this node does. */
+    private PreparedParts prepare(String token, ShardedBlock block, Shipment.Terms terms,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
+        PreparedParts own;
+        try {
+            Map<String, Optional<BlockHash>> sent = new HashMap<>();
+            block.send(holders, terms, rows -> sent.computeIfAbsent(rows.viewPath(),
+                    path -> note(rows, hashes.apply(path, isDeduplicating(rows)), block)));
+            own = shards.storage().inserter().prepare(token, ownTargets(block, terms, hashes));
+        } catch (RuntimeException | Error e) {
+            holders.release(true);
+            throw e;
+        }
+        own.alsoCommit(holders);
+        try {
+            holders.awaitPrepared();
+        } catch (RuntimeException | Error e) {
+            own.close();
+            throw e;
+        }
+        return own;
+    }
+
+    /** One row is enough to ask the engine. */
+    private static boolean isDeduplicating(InsertPlan.Routed rows) {
+        return rows.table().write(rows.block().slice(0, 1), List.of(), 0) instanceof TableWrite.Parts write
+                && write.isDeduplicating();
+    }
+
+    private Optional<BlockHash> note(InsertPlan.Routed rows, Optional<BlockHash> hash, ShardedBlock block) {
+        hashed.put(rows.viewPath(), hash.isPresent());
+        if (block.isSpread() && hash.isPresent()) {
+            spread.computeIfAbsent(hash.get(), _ -> shards.logsOf(rows.table().entry()));
+        }
+        return hash;
+    }
+
+    private List<InsertTarget> ownTargets(ShardedBlock block, Shipment.Terms terms,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
         List<InsertTarget> targets = new ArrayList<>();
-        KeeperWrites keeper = new KeeperWrites();
-        OutboxWrites outboxes = new OutboxWrites();
-        List<Runnable> afterCommit = new ArrayList<>();
-        List<Runnable> beforeCommit = new ArrayList<>();
-        for (InsertPlan.Routed r : routed) {
-            switch (r.table().write(r.block(), ranges, rules.maxPartitions())) {
+        for (InsertPlan.Routed r : block.own()) {
+            switch (r.table().write(r.block(), terms.ranges(), terms.maxPartitions())) {
                 case TableWrite.Parts write -> {
-                    write.gate().admit(write.rows(), limits);
+                    write.gate().admit(write.rows(), terms.limits());
                     tables.add(write.gate().quorum());
                     targets.add(new InsertTarget(write.replica(),
-                            rules.optimize() ? write.merge().apply(write.rows()) : write.rows(), r.viewPath(),
-                            r.viewVersion(), hashes.apply(r.viewPath(), write.isDeduplicating())));
+                            terms.optimize() ? write.merge().apply(write.rows()) : write.rows(), r.viewPath(),
+                            r.viewVersion(), note(r, hashes.apply(r.viewPath(), write.isDeduplicating()), block)));
                 }
                 case TableWrite.Keys write -> keeper.add(write.put());
                 case TableWrite.Messages(KafkaAccess topic, Outbox outbox) -> {
                     Optional<Outbox.Admitted> admitted = r.viewPath().isEmpty() ? Optional.empty()
-                            : outbox.admit(topic, r.block(), ranges);
-                    admitted.ifPresentOrElse(
-                            messages -> targets.add(outboxes.add(outbox, messages, r, targets, hashes)),
-                            () -> beforeCommit.add(r.viewPath().isEmpty() ? () -> topic.produce(r.block())
-                                    : () -> topic.deliver(r.block())));
+                            : outbox.admit(topic, r.block(), terms.ranges());
+                    admitted.ifPresentOrElse(messages -> {
+                        targets.add(outboxes.add(outbox, messages, r, hashed, hashes));
+                        var _ = note(r, targets.getLast().hash(), block);
+                    }, () -> beforeCommit.add(r.viewPath().isEmpty() ? () -> topic.produce(r.block())
+                            : () -> topic.deliver(r.block())));
                 }
                 case TableWrite.BeforeCommit write -> beforeCommit.add(write.send());
                 case TableWrite.AfterCommit write -> afterCommit.add(write.keep());
@@ -105,16 +199,14 @@ final class PreparedWrites implements PreparedInsert {
                 }
             }
         }
-        return new PreparedWrites(keeper, outboxes, inserter.prepare(token, targets), afterCommit, beforeCommit,
-                parts -> new QuorumInsert(parts,
-                        () -> Stream.concat(tables.stream(), rules.passed().get()).distinct().toList(),
-                        () -> rules.limits().get().quorum()));
+        return targets;
     }
 
     /** Commits; may be called again after a RetriableException or UnknownOutcomeException. */
     @Override
     public CommitOutcome commit(List<LedgerAdvance> ledgers) {
         quorum.begin(ledgers);
+        holders.beginQuorum(() -> rules.limits().get().quorum(), ledgers);
         if (!isSent) {
             beforeCommit.forEach(Runnable::run); // step 2
             isSent = true;
@@ -161,17 +253,30 @@ final class PreparedWrites implements PreparedInsert {
 
     void awaitCopies(Duration patience) {
         quorum.awaitCopies(patience);
+        holders.awaitCopies(() -> rules.limits().get().quorum(), patience);
     }
 
     /** Writes the rows that the commit left out as duplicates although they were dropped since; empty if there are none. */
-    Optional<PreparedWrites> prepareDropped(CommitOutcome outcome, BlockInserter inserter) {
-        OutboxWrites missed = outboxes.missed(parts.placed(outcome));
+    Optional<PreparedWrites> prepareDropped(CommitOutcome outcome) {
+        OutboxWrites missed = outboxes.missed(parts.resultsByViewPath(outcome));
         List<InsertTarget> missing = Stream.concat(parts.droppedDuplicates(outcome).stream(), missed.targets().stream())
                 .toList();
-        return missing.isEmpty() ? Optional.empty()
-                : Optional.of(new PreparedWrites(new KeeperWrites(), missed,
-                        inserter.prepare(UUID.randomUUID().toString(), missing), List.of(), new ArrayList<>(),
-                        quorumOf));
+        return missing.isEmpty() ? Optional.empty() : Optional.of(new PreparedWrites(this, missed, missing));
+    }
+
+    /** The same for a block that is spread over shards, whose rows are not all here: by table partition, the view paths that lack it. */
+    Map<String, Set<String>> droppedInShards(CommitOutcome outcome) {
+        Map<String, Set<String>> dropped = new TreeMap<>();
+        if (!spread.isEmpty()) {
+            parts.resultsByViewPath(outcome).forEach((viewPath, result) -> {
+                if (result instanceof TargetResult.AlreadyThere there) {
+                    there.droppedPartitions()
+                            .forEach(partition -> dropped.computeIfAbsent(partition, _ -> new HashSet<>())
+                                    .add(viewPath));
+                }
+            });
+        }
+        return dropped;
     }
 
     /** Notes the messages that views went without. */
@@ -187,7 +292,7 @@ final class PreparedWrites implements PreparedInsert {
 
     /** Waits until the block's messages have left their outboxes. A consumer does not wait. */
     void awaitSent(CommitOutcome outcome) {
-        outboxes.awaitSent(parts.placed(outcome));
+        outboxes.awaitSent(parts.resultsByViewPath(outcome));
     }
 
     /** Only for a block without rows for a KeeperMap. */

@@ -1,6 +1,10 @@
 package io.millrace.database.table.insert;
 
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.distributed.Route;
+import io.millrace.database.table.distributed.ShardPaths;
+import io.millrace.database.table.distributed.Splitter;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableWrite;
@@ -21,6 +25,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The views of a Kafka table that lead to one MergeTree table or outbox. Used by one thread. */
@@ -32,6 +37,7 @@ public final class ReplayPlan {
     private final QueryContext context;
     private @Nullable UserException failure;
     private boolean hasStop;
+    private Predicate<Route> isHere = _ -> true;
 
     /** @param letters the plan of the table of dead letters, if that leads to the target */
     public ReplayPlan(InsertPlan whole, Optional<InsertPlan> letters, UUID target, QueryContext context) {
@@ -42,6 +48,18 @@ public final class ReplayPlan {
         Set<String> leading = plan.views().stream().map(InsertPlan.View::id).collect(Collectors.toSet());
         this.whole = whole.withViews(
                 whole.views().stream().filter(view -> letters.isPresent() || leading.contains(view.id())).toList());
+    }
+
+    /** The same with only the rows that the splitter gives to that shard; empty if no Distributed table is on the way. */
+    public Optional<ReplayPlan> within(String shard, Splitter splitter) {
+        if (Stream.concat(plan.tables(), letters.stream().flatMap(InsertPlan::tables))
+                .noneMatch(table -> table.entry().kind() == TableKind.DISTRIBUTED)) {
+            return Optional.empty();
+        }
+        ReplayPlan split = new ReplayPlan(whole.splitBy(splitter), letters.map(each -> each.splitBy(splitter)), target,
+                context);
+        split.isHere = route -> route.shardOr(shard).equals(shard);
+        return Optional.of(split);
     }
 
     private InsertPlan pruned(InsertPlan from) {
@@ -105,12 +123,16 @@ public final class ReplayPlan {
 
     /** Without and with {@code optimize_on_insert}. */
     private boolean offer(List<InsertPlan.Routed> routed, List<SourceRange> ranges, Predicate<InsertRows> taker) {
-        for (InsertPlan.Routed each : routed) {
-            if (isTarget(each.table()) && each.table() instanceof KafkaEngine kafka
+        List<InsertPlan.Routed> here = routed.stream()
+                .filter(each -> isTarget(each.table())
+                        && (isHere.test(each.route()) || !ShardPaths.isSharded(each.table().entry())))
+                .toList();
+        for (InsertPlan.Routed each : InsertPlan.Routed.joined(here, InsertPlan.Routed::viewPath)) {
+            if (each.table() instanceof KafkaEngine kafka
                     && taker.test(Outbox.pack(kafka.access(), each.block(), ranges))) {
                 return true;
             }
-            if (isTarget(each.table()) && each.table().write(each.block(), ranges, 0) instanceof TableWrite.Parts parts
+            if (each.table().write(each.block(), ranges, 0) instanceof TableWrite.Parts parts
                     && (taker.test(parts.rows()) || taker.test(parts.merge().apply(parts.rows())))) {
                 return true;
             }

@@ -3,7 +3,9 @@ package io.millrace.database.table.insert;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.engine.TableWrite;
+import io.millrace.formats.input.OmittedMask;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.ColumnShapes;
@@ -13,8 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One block that has passed defaults, constraints, views and keys, and can share parts with others. Used by one thread at a time. */
 public final class SmallInsert {
@@ -23,17 +27,23 @@ public final class SmallInsert {
 
     private final TableWriter writer;
     private final List<Piece> pieces;
+    /** Only if it is spread over shards, since it may have to be routed again. */
+    private final @Nullable Given given;
+
+    private record Given(Block rows, @Nullable OmittedMask omitted) {}
 
     /** The rows for one table, after {@code optimize_on_insert}; at least one. */
     record Piece(InsertPlan.Routed rows, TablePath table, List<String> partitions, Optional<BlockHash> hash) {}
 
-    private SmallInsert(TableWriter writer, List<Piece> pieces) {
+    private SmallInsert(TableWriter writer, List<Piece> pieces, @Nullable Given given) {
+        this.given = given;
         this.writer = writer;
         this.pieces = pieces;
     }
 
     /** Empty if a table keeps rows outside a MergeTree, or if no row is kept. */
-    static Optional<SmallInsert> of(TableWriter writer, List<InsertPlan.Routed> routed,
+    static Optional<SmallInsert> of(TableWriter writer, Block block, @Nullable OmittedMask omitted,
+            List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
         List<Piece> pieces = new ArrayList<>();
         for (InsertPlan.Routed each : routed) {
@@ -45,8 +55,7 @@ public final class SmallInsert {
                     // A copy, because the arrays of a decoder have room for many more rows.
                     Block compact = rows.block().gather(ColumnShapes.sequence(count), count);
                     pieces.add(
-                            new Piece(new InsertPlan.Routed(each.table(), compact, each.viewPath(), each.viewVersion()),
-                                    parts.replica().path(),
+                            new Piece(each.with(compact), writer.shards().logOf(each, parts.replica().path()),
                                     IntStream.range(0, count).mapToObj(rows.partitions()::idOf).distinct().toList(),
                                     hashes.apply(each.viewPath(), parts.isDeduplicating())));
                 }
@@ -54,7 +63,9 @@ public final class SmallInsert {
                 return Optional.empty();
             }
         }
-        return pieces.isEmpty() ? Optional.empty() : Optional.of(new SmallInsert(writer, pieces));
+        Given given = routed.stream().allMatch(each -> each.route() instanceof Route.Direct) ? null
+                : new Given(block.gather(ColumnShapes.sequence(block.rowCount()), block.rowCount()), omitted);
+        return pieces.isEmpty() ? Optional.empty() : Optional.of(new SmallInsert(writer, pieces, given));
     }
 
     /** The tables that get rows. */
@@ -63,26 +74,44 @@ public final class SmallInsert {
     }
 
     public long memoryBytes() {
-        return pieces.stream()
-                .map(piece -> piece.rows().block())
+        return Stream
+                .concat(pieces.stream().map(piece -> piece.rows().block()), Stream.ofNullable(given).map(Given::rows))
                 .mapToLong(block -> block.sizeBytes() + (long) COLUMN_OVERHEAD_BYTES * block.schema().size())
                 .sum();
     }
 
     /** Commits it as a normal INSERT does. Throws as {@link TableWriter#write}. */
     public void commitAlone() {
-        writer.commitAlone(pieces.stream().map(Piece::rows).toList(),
+        List<InsertPlan.Routed> routed = pieces.stream().map(Piece::rows).toList();
+        Set<String> viewPaths = routed.stream().map(InsertPlan.Routed::viewPath).collect(Collectors.toSet());
+        writer.commitAlone(routed,
                 (viewPath, _) -> pieces.stream()
                         .filter(piece -> piece.rows().viewPath().equals(viewPath))
                         .findFirst()
                         .flatMap(Piece::hash),
-                false);
+                false, () -> given == null ? routed
+                        : writer.route(given.rows(), given.omitted())
+                                .stream()
+                                .filter(each -> viewPaths.contains(each.viewPath()))
+                                .toList());
+    }
+
+    /** Whether its hashes count in all shards. */
+    boolean isSpread() {
+        return given != null;
+    }
+
+    /** Whether it has rows that only this shard can take. */
+    boolean needs(String shard) {
+        return pieces.stream()
+                .map(piece -> piece.rows().route())
+                .anyMatch(route -> !(route instanceof Route.Random) && route.shardOr("").equals(shard));
     }
 
     /** Leaves out the rows that have one of these hashes. Empty if none are left. */
     Optional<SmallInsert> without(Set<BlockHash> hashes) {
         List<Piece> left = pieces.stream().filter(piece -> piece.hash().filter(hashes::contains).isEmpty()).toList();
-        return left.isEmpty() ? Optional.empty() : Optional.of(new SmallInsert(writer, left));
+        return left.isEmpty() ? Optional.empty() : Optional.of(new SmallInsert(writer, left, given));
     }
 
     List<BlockHash> hashes() {

@@ -1,20 +1,29 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.coordination.commit.PlacementGuard;
+import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.engine.MemoryEngine;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.outbox.Outbox;
+import io.millrace.storage.hold.Holders;
 import io.millrace.storage.partition.StagedParts;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** All blocks of a refresh, for one transaction that the caller sends. Owned by one thread. */
@@ -24,13 +33,23 @@ public final class StagedInsert implements AutoCloseable {
     private final TableWriter.Options options;
     private final Allowance allowance;
     private final StagedParts parts;
+    private final ShardWrites shards;
+    private final Holders holders;
+    private final PlacementGuard placements;
+    private final List<BooleanSupplier> isOwnShardClosed = new ArrayList<>();
+    private boolean mayBeLogged;
     private final KeeperWrites keeper = new KeeperWrites();
     private final List<Block> inMemory = new ArrayList<>();
     private final List<Runnable> afterCommit = new ArrayList<>();
 
     /** @param isSwap the rows replace those of the plan's table */
-    public StagedInsert(InsertPlan plan, boolean isSwap, TableWriter.Options options, StorageServices storage,
+    public StagedInsert(InsertPlan plan, boolean isSwap, TableWriter.Options options, ShardWrites shards,
             Allowance allowance) {
+        StorageServices storage = shards.storage();
+        shards.readPlacements(plan);
+        this.shards = shards;
+        this.holders = new Holders(storage.context(), storage.calls(), UUID.randomUUID().toString());
+        this.placements = new PlacementGuard(storage.placements(), storage.ticker());
         this.plan = plan;
         this.isSwap = isSwap;
         this.options = options;
@@ -45,7 +64,18 @@ public final class StagedInsert implements AutoCloseable {
     }
 
     public void write(Block block) {
-        plan.insert(block, null, this::stage);
+        List<InsertPlan.Routed> routed = new ArrayList<>();
+        shards.route(plan, ShardChoice.BY_KEY_OR_OWN).insert(block, null, routed::add);
+        ShardedBlock sharded = new ShardedBlock(shards, routed, false, placements);
+        if (!isSwap) { // what is swapped is made anew in each shard, so a shard that leaves takes nothing with it
+            sharded.requireShards(false);
+            isOwnShardClosed.add(sharded.isOwnShardClosed());
+        }
+        sharded.send(holders,
+                new Shipment.Terms(false, List.of(), options.maxPartitions(), options.optimize(), options.limits()),
+                _ -> Optional.empty());
+        sharded.own().forEach(this::stage);
+        holders.awaitPrepared();
     }
 
     private void stage(InsertPlan.Routed routed) {
@@ -86,7 +116,18 @@ public final class StagedInsert implements AutoCloseable {
 
     /** See {@link StagedParts#plan}. */
     public List<ZnodeOp> ops() {
-        return Stream.concat(parts.plan().stream(), keeper.ops().stream()).toList();
+        try {
+            if (isOwnShardClosed.stream().anyMatch(BooleanSupplier::getAsBoolean)) {
+                throw new StaleBlockException("this node's shard is being removed from the cluster");
+            }
+            mayBeLogged = true;
+            // The placements after the heads of the logs.
+            return Stream.of(parts.plan(), holders.plan(), placements.freshOps(), keeper.ops())
+                    .flatMap(List::stream)
+                    .toList();
+        } catch (StaleBlockException e) {
+            throw new UserException(ErrorCode.ABORTED, "The rows were not inserted: " + e.getMessage(), e);
+        }
     }
 
     public void committed(Deadline deadline) {
@@ -96,6 +137,7 @@ public final class StagedInsert implements AutoCloseable {
 
     @Override
     public void close() {
+        holders.release(!mayBeLogged);
         parts.close();
     }
 }

@@ -2,6 +2,8 @@ package io.millrace.database.table.insert;
 
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.HashTakenException;
+import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
@@ -10,11 +12,16 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.distributed.Route;
+import io.millrace.database.table.distributed.ShardChoice;
+import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.storage.hold.ShardAwayException;
 import io.millrace.storage.part.ContentHash;
-import io.millrace.storage.replica.BlockInserter;
+import io.millrace.storage.replica.InsertTarget;
+import io.millrace.storage.table.RowPartitions;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -27,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +50,7 @@ public final class TableWriter implements InsertWriter {
     private static final Duration LAST_PAUSE = Duration.ofSeconds(2);
 
     private final InsertPlan plan;
-    private final BlockInserter inserter;
+    private final ShardWrites shards;
     private final Options options;
     private final Ticker ticker;
     private long blockNumber;
@@ -51,6 +59,7 @@ public final class TableWriter implements InsertWriter {
     private final AtomicLong bytes = new AtomicLong();
     private boolean isKeeperMapStrict;
     private boolean ignoresViewErrors;
+    private ShardChoice shardChoice = ShardChoice.BY_KEY;
     private Consumer<List<UUID>> beforeCommit = _ -> {};
 
     /**
@@ -75,10 +84,10 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
-    public TableWriter(InsertPlan plan, BlockInserter inserter, Options options,
+    public TableWriter(InsertPlan plan, ShardWrites shards, Options options,
             Ticker ticker) {
         this.plan = plan;
-        this.inserter = inserter;
+        this.shards = shards;
         this.options = options;
         this.ticker = ticker;
     }
@@ -102,56 +111,132 @@ public final class TableWriter implements InsertWriter {
         }
         String source = options.token().isEmpty() ? ContentHash.of(block).toString() : "token:" + options.token();
         long number = options.token().isEmpty() ? 0 : blockNumber;
-        List<InsertPlan.Routed> routed = new ArrayList<>();
-        if (plan.table().entry().kind().has(TableKind.Feature.STREAM)) {
-            routed.add(new InsertPlan.Routed(plan.table(), block, "", 0));
-        } else if (ignoresViewErrors) {
-            List<ViewFailure> failures = new ArrayList<>();
-            plan.insert(block, omitted, each -> routed.add(each.checked(options.optimize())), failures);
-            failures.forEach(failure -> LOG.warn("View {} goes without a block of {} rows: {}",
-                    failure.path().getLast().name(), failure.input().rowCount(), failure.cause().describe()));
-        } else {
-            plan.insert(block, omitted, routed::add);
-        }
+        List<InsertPlan.Routed> routed = route(block, omitted);
         BiFunction<String, Boolean, Optional<BlockHash>> hashes = (viewPath, isDeduplicating) -> hash(viewPath,
                 isDeduplicating, source, number);
-        Optional<SmallInsert> small = later == null ? Optional.empty() : SmallInsert.of(this, routed, hashes);
+        Optional<SmallInsert> small = later == null ? Optional.empty()
+                : SmallInsert.of(this, block, omitted, routed, hashes);
         if (later != null && small.isPresent()) {
             later.accept(small.get());
         } else {
             beforeCommit.accept(routed.stream().map(each -> each.table().entry().uuid()).toList());
-            commitAlone(routed, hashes, options.optimize());
+            commitAlone(routed, hashes, options.optimize(), () -> route(block, omitted));
         }
         blockNumber++;
         rows.addAndGet(block.rowCount());
         bytes.addAndGet(block.sizeBytes());
     }
 
+    /** Runs the defaults and views. */
+    List<InsertPlan.Routed> route(Block block, @Nullable OmittedMask omitted) {
+        List<InsertPlan.Routed> routed = new ArrayList<>();
+        InsertPlan split = shards.route(plan, shardChoice);
+        if (plan.table().entry().kind().has(TableKind.Feature.STREAM)) {
+            routed.add(new InsertPlan.Routed(plan.table(), block, "", 0, new Route.Direct()));
+        } else if (ignoresViewErrors) {
+            List<ViewFailure> failures = new ArrayList<>();
+            split.insert(block, omitted, each -> routed.add(each.checked(options.optimize())), failures);
+            for (ViewFailure failure : failures) {
+                failure.removeRowsFrom(routed);
+                LOG.warn("View {} goes without a block of {} rows: {}", failure.path().getLast().name(),
+                        failure.input().rowCount(), failure.cause().describe());
+            }
+        } else {
+            split.insert(block, omitted, routed::add);
+        }
+        return routed;
+    }
+
+    /** @param again routes the rows anew, if their shards have changed meanwhile */
     void commitAlone(List<InsertPlan.Routed> routed, BiFunction<String, Boolean, Optional<BlockHash>> hashes,
-            boolean optimize) {
+            boolean optimize, Supplier<List<InsertPlan.Routed>> again) {
+        Deadline deadline = Deadline.after(ticker, options.timeout());
+        Retry retry = Retry.doubling(Duration.ofMillis(1), LAST_PAUSE);
+        try {
+            Optional<StaleBlockException> stale = tryCommit(routed, hashes, optimize);
+            while (stale.isPresent()) {
+                if (!retry.pause(deadline)) {
+                    throw gaveUp(stale.get());
+                }
+                Allowance.checkCurrent();
+                stale = tryCommit(again.get(), hashes, options.optimize());
+            }
+        } catch (ShardAwayException e) {
+            throw awayError(e);
+        } catch (StaleBlockException e) {
+            throw gaveUp(e);
+        }
+    }
+
+    static UserException awayError(ShardAwayException e) {
+        return new UserException(ErrorCode.ALL_CONNECTION_TRIES_FAILED,
+                "The rows were not inserted, they may be sent again: " + e.getMessage(), e);
+    }
+
+    /** Returns why the rows must be routed again; then none of them is stored. */
+    private Optional<StaleBlockException> tryCommit(List<InsertPlan.Routed> routed,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
+        boolean isCommitted = false;
         try (PreparedWrites insert = prepare(UUID.randomUUID().toString(), routed, hashes, optimize)) {
             CommitOutcome outcome = commit(insert);
-            insert.prepareDropped(outcome, inserter).ifPresent(dropped -> {
+            isCommitted = true;
+            insert.prepareDropped(outcome).ifPresent(dropped -> {
                 try (dropped) {
                     dropped.awaitSent(commit(dropped));
                 }
             });
+            insert.droppedInShards(outcome)
+                    .forEach((partition, viewPaths) -> commitDropped(
+                            routed.stream().filter(each -> viewPaths.contains(each.viewPath())), partition, hashes,
+                            optimize));
             insert.awaitSent(outcome);
+            return Optional.empty();
+        } catch (StaleBlockException e) {
+            if (isCommitted) {
+                throw e; // tables without deduplication have their rows
+            }
+            return Optional.of(e);
+        } catch (RequestTooLargeException e) {
+            throw new UserException(ErrorCode.LIMIT_EXCEEDED,
+                    "The block has too many parts for one ZooKeeper transaction: one for"
+                            + " each shard, table and partition. Insert into fewer partitions at a time. Cause: "
+                            + e.getMessage(),
+                    e);
         }
+    }
+
+    /** Inserts the rows of one table partition again, with a hash of their own. */
+    private void commitDropped(Stream<InsertPlan.Routed> routed, String partition,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
+        try (PreparedWrites insert = prepare(UUID.randomUUID().toString(),
+                routed.flatMap(each -> only(each, partition).stream()).toList(),
+                hashes.andThen(whole -> whole.map(hash -> InsertTarget.hashOf(hash, partition))), optimize)) {
+            var _ = commit(insert);
+        }
+    }
+
+    private static Optional<InsertPlan.Routed> only(InsertPlan.Routed rows, String partition) {
+        if (!(rows.table().write(rows.block(), List.of(), 0) instanceof TableWrite.Parts write)
+                || !write.rows().partitions().ids().contains(partition)) {
+            return Optional.empty();
+        }
+        RowPartitions partitions = write.rows().partitions();
+        int[] picked = partitions.rowsOf(partitions.ids().indexOf(partition));
+        return Optional.of(picked == null ? rows : rows.with(rows.block().gather(picked, picked.length)));
     }
 
     PreparedWrites prepare(String token, List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
-        return PreparedWrites.prepare(token, routed, List.of(), hashes,
-                new PreparedWrites.Rules(options.maxPartitions(), optimize, options::limits, Stream::empty), inserter);
+        return new PreparedWrites(token, routed, List.of(), hashes,
+                new PreparedWrites.Rules(options.maxPartitions(), optimize, options::limits, Stream::empty), shards);
     }
 
     public Options options() {
         return options;
     }
 
-    BlockInserter inserter() {
-        return inserter;
+    ShardWrites shards() {
+        return shards;
     }
 
     private Optional<BlockHash> hash(String viewPath, boolean isDeduplicating, String source, long number) {
@@ -173,7 +258,7 @@ public final class TableWriter implements InsertWriter {
                 }
                 awaitCopies(insert);
                 return outcome;
-            } catch (HashTakenException e) {
+            } catch (HashTakenException | StaleBlockException e) {
                 throw e; // the same parts would fail again
             } catch (RetriableException | UnknownOutcomeException e) {
                 failure = e;
@@ -184,7 +269,7 @@ public final class TableWriter implements InsertWriter {
                                 + " insert_deduplication_token, or check the table first. Cause: " + e.getMessage(),
                         e);
             }
-            if (inserter.context().fence().rescue().isOn() || !retry.pause(deadline)) {
+            if (shards.storage().rescue().isOn() || !retry.pause(deadline)) {
                 throw gaveUp(failure);
             }
         }
@@ -237,6 +322,10 @@ public final class TableWriter implements InsertWriter {
     /** {@code materialized_views_ignore_errors}: a view that fails on a value goes without the block. */
     public void setIgnoresViewErrors(boolean ignores) {
         ignoresViewErrors = ignores;
+    }
+
+    public void setShardChoice(ShardChoice choice) {
+        shardChoice = choice;
     }
 
     /** The action gets the tables that a block reaches, before {@link #write} commits it. */

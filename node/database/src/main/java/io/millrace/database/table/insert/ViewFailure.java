@@ -10,6 +10,7 @@ import io.millrace.values.type.Block;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A view, or the table that it writes to, has failed on a value.
@@ -42,6 +43,16 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
 
     static boolean isOfValue(UserException e) {
         return OF_VALUES.contains(e.code()) && !DictionaryLoadException.isCauseOf(e);
+    }
+
+    String viewPath() {
+        return path.stream().map(InsertPlan.View::id).collect(Collectors.joining("/"));
+    }
+
+    /** Takes out what the view has made for other shards, so that it goes without all of the block. */
+    void removeRowsFrom(List<InsertPlan.Routed> routed) {
+        String failed = viewPath() + "/";
+        routed.removeIf(each -> (each.viewPath() + "/").startsWith(failed));
     }
 
     /** That of the nearest view on the path that has one. */

@@ -4,6 +4,9 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.Histogram;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.table.distributed.ShardChoice;
+import io.millrace.database.table.distributed.ShardRouter;
+import io.millrace.database.table.distributed.Splitter;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.KeptMessage;
@@ -14,7 +17,6 @@ import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.storage.replica.BlockInserter;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.time.Duration;
@@ -34,7 +36,7 @@ public final class ViewSink implements BlockSink {
     private final String table;
     private final Supplier<InsertPlan> plans;
     private final Supplier<InsertPlan> letterPlans;
-    private final BlockInserter inserter;
+    private final ShardWrites shards;
     private final long maxPartitions;
     private final Supplier<QueryContext> profile;
     private final Ticker ticker;
@@ -46,14 +48,14 @@ public final class ViewSink implements BlockSink {
      * @param profile has the settings of the default profile, as they are now
      * @param views how long the queries of all views take for a block
      */
-    public ViewSink(String table, Supplier<InsertPlan> plans, Supplier<InsertPlan> letterPlans, BlockInserter inserter,
+    public ViewSink(String table, Supplier<InsertPlan> plans, Supplier<InsertPlan> letterPlans, ShardWrites shards,
             long maxPartitions,
             Supplier<QueryContext> profile, Ticker ticker,
             Histogram views) {
         this.table = table;
         this.plans = plans;
         this.letterPlans = letterPlans;
-        this.inserter = inserter;
+        this.shards = shards;
         this.maxPartitions = maxPartitions;
         this.profile = profile;
         this.ticker = ticker;
@@ -80,13 +82,15 @@ public final class ViewSink implements BlockSink {
         }
         try {
             Instant now = profile.get().now();
-            return BlockTime.during(now, () -> prepare(plan, source, now));
+            Splitter splitter = shards.router()
+                    .splitter(ShardChoice.BY_KEY_OR_OWN, ShardRouter.seedOf(source.ranges()));
+            return BlockTime.during(now, () -> prepare(plan.splitBy(splitter), splitter, source, now));
         } catch (UserException e) {
             throw ViewFailure.isOfValue(e) && !source.trace().isOn() ? new PoisonException(e) : e;
         }
     }
 
-    private PreparedInsert prepare(InsertPlan plan, SourceBlock source, Instant now) {
+    private PreparedInsert prepare(InsertPlan plan, Splitter splitter, SourceBlock source, Instant now) {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         List<Rejection> rejections = List.of();
         if (source.block().rowCount() > 0) {
@@ -102,18 +106,18 @@ public final class ViewSink implements BlockSink {
             views.record(ticker.nanoTime() - startNs);
         }
         ViewTrial.letters(plan, source.trace(), rejections, now)
-                .ifPresent(letters -> letterPlans.get().insert(letters, null, routed::add));
+                .ifPresent(letters -> letterPlans.get().splitBy(splitter).insert(letters, null, routed::add));
         // No block hash: the ledger's version lets each range in once, and a range read again after a seek is wanted again.
-        return PreparedWrites.prepare(source.token(), routed, source.ranges(),
+        return new PreparedWrites(source.token(), routed, source.ranges(),
                 (viewPath, write) -> Optional.empty(),
                 new PreparedWrites.Rules(maxPartitions, profile.get().settings().get(QuerySettings.OPTIMIZE_ON_INSERT),
                         () -> InsertLimits.of(profile.get().settings()), plan::quorums),
-                inserter).without(rejections);
+                shards).without(rejections);
     }
 
     @Override
     public void check(KeptMessage message, Block rows) {
-        isolate(plans.get(), rows, List.of(message), new ArrayList<>());
+        isolate(shards.route(plans.get(), ShardChoice.BY_KEY_OR_OWN), rows, List.of(message), new ArrayList<>());
     }
 
     private List<Rejection> isolate(InsertPlan plan, Block rows, List<KeptMessage> messages,

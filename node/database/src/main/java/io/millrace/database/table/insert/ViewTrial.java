@@ -10,14 +10,11 @@ import io.millrace.ingest.block.Rejection;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Columns;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -47,7 +44,7 @@ final class ViewTrial implements PoisonSearch.Trial {
 
     private final InsertPlan plan;
     private final Rules rules;
-    private final Map<String, List<InsertPlan.Routed>> byViewPath = new LinkedHashMap<>();
+    private final List<InsertPlan.Routed> kept = new ArrayList<>();
     private final Set<String> passWithoutRows = new HashSet<>();
 
     ViewTrial(InsertPlan plan, Rules rules) {
@@ -71,7 +68,7 @@ final class ViewTrial implements PoisonSearch.Trial {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         boolean isClean = run(rows, routed).isEmpty();
         if (isClean) {
-            keep(routed);
+            kept.addAll(routed);
         }
         return isClean;
     }
@@ -88,7 +85,7 @@ final class ViewTrial implements PoisonSearch.Trial {
                 return List.of(rejection);
             }
         }
-        keep(routed);
+        kept.addAll(routed);
         return rejections;
     }
 
@@ -96,6 +93,7 @@ final class ViewTrial implements PoisonSearch.Trial {
         List<ViewFailure> failures = new ArrayList<>();
         plan.pass(rows, routed -> out.add(routed.checked(rules.optimize())), failures);
         for (ViewFailure failure : failures) {
+            failure.removeRowsFrom(out);
             if (passWithoutRows.add(failure.path().getLast().id())) {
                 failure.requireCausedByRows();
             }
@@ -103,18 +101,9 @@ final class ViewTrial implements PoisonSearch.Trial {
         return failures;
     }
 
-    private void keep(List<InsertPlan.Routed> routed) {
-        routed.forEach(each -> byViewPath.computeIfAbsent(each.viewPath(), _ -> new ArrayList<>()).add(each));
-    }
-
-    /** One block for each path of views. */
+    /** One block for each path of views and route. */
     List<InsertPlan.Routed> rows() {
-        return byViewPath.values().stream().map(pieces -> {
-            InsertPlan.Routed first = pieces.getFirst();
-            return new InsertPlan.Routed(first.table(),
-                    Columns.concat(pieces.stream().map(InsertPlan.Routed::block).toList()), first.viewPath(),
-                    first.viewVersion());
-        }).toList();
+        return InsertPlan.Routed.joined(kept, each -> List.of(each.viewPath(), each.route()));
     }
 
     /** Rows for the table of dead letters; perhaps none. */

@@ -1,0 +1,29 @@
+package io.millrace.database.table.distributed;
+
+import io.millrace.coordination.shard.Placement;
+import java.util.UUID;
+
+/** Which shard some rows belong to, and why. */
+public sealed interface Route {
+    /** They have passed no Distributed table on several shards, and stay with their writer. */
+    record Direct() implements Route {}
+
+    /** Any other shard would do as well. */
+    record Random(String shard) implements Route {}
+
+    /** A setting or a key has chosen the shard, without a placement. */
+    record Chosen(String shard) implements Route {}
+
+    /** @param table has the placement */
+    record Placed(String shard, UUID table, Placement placement) implements Route {}
+
+    /** @param own the writer's shard */
+    default String shardOr(String own) {
+        return switch (this) {
+            case Direct _ -> own;
+            case Random(String shard) -> shard;
+            case Chosen(String shard) -> shard;
+            case Placed placed -> placed.shard();
+        };
+    }
+}

@@ -1,0 +1,123 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.coordination.shard.Placement;
+import io.millrace.coordination.shard.Topology;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.distributed.ShardChoice;
+import io.millrace.database.table.distributed.ShardPaths;
+import io.millrace.database.table.distributed.ShardRouter;
+import io.millrace.database.table.distributed.ShardingKey;
+import io.millrace.database.table.outbox.Outbox;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+
+/** What all writers of a node share to get rows into their shards. Any thread. */
+public final class ShardWrites {
+    private final StorageServices storage;
+    private final Supplier<QueryContext> contexts;
+    private final ShardRouter router;
+    /** Of the present catalog; empty where a key no longer fits its table. */
+    private final Map<PlacedTable, Optional<ShardingKey>> keys = new ConcurrentHashMap<>();
+
+    private record PlacedTable(UUID table, int schemaVersion, String key) {}
+
+    public ShardWrites(StorageServices storage, Supplier<QueryContext> contexts) {
+        this.storage = storage;
+        this.contexts = contexts;
+        this.router = new ShardRouter(storage);
+    }
+
+    StorageServices storage() {
+        return storage;
+    }
+
+    public ShardRouter router() {
+        return router;
+    }
+
+    /** The catalog has changed. */
+    public void forget() {
+        keys.clear();
+    }
+
+    /** The plan for one block that nobody has to split in the same way again. */
+    InsertPlan route(InsertPlan plan, ShardChoice choice) {
+        return plan.splitBy(router.splitter(choice, ThreadLocalRandom.current().nextLong()));
+    }
+
+    /** For a writer that cannot route its rows again, and so should not go by what was read long ago. */
+    void readPlacements(InsertPlan plan) {
+        boolean isOneShard = storage.topologies().known().map(Topology::isOneShard).orElse(true);
+        plan.tables().map(table -> table.entry().uuid()).distinct().forEach(table -> {
+            var _ = isOneShard ? storage.placements().cached(table) : storage.placements().read(table);
+        });
+    }
+
+    /** Whether the slot of a row is in another shard than this, or may be. */
+    boolean hasStrays(TableEntry table, Block rows, String shard, Placement placement) {
+        Optional<ShardingKey> key = placement.isGuarded() ? keyOf(table, placement) : Optional.empty();
+        if (key.isEmpty()) {
+            return true;
+        }
+        try {
+            return !placement.slots().stream().allMatch(shard::equals)
+                    && Arrays.stream(key.get().slotsOf(rows, placement.slotCount()))
+                            .anyMatch(slot -> !placement.shardOf(slot).equals(shard));
+        } catch (UserException e) {
+            if (!ViewFailure.isOfValue(e)) {
+                throw e;
+            }
+            return true; // a row without a slot
+        }
+    }
+
+    private Optional<ShardingKey> keyOf(TableEntry table, Placement placement) {
+        return keys.computeIfAbsent(new PlacedTable(table.uuid(), table.schemaVersion(), placement.key()), _ -> {
+            try {
+                return Optional.of(ShardingKey.parse(placement.key(), table, contexts));
+            } catch (UserException e) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    /** The log that gets these rows. */
+    TablePath logOf(InsertPlan.Routed rows, TablePath own) {
+        TableEntry table = rows.table().entry();
+        String shard = rows.route().shardOr(storage.macros().shard());
+        return shard.equals(storage.macros().shard()) || !ShardPaths.isSharded(table) ? own
+                : storage.topologies()
+                        .current()
+                        .find(shard)
+                        .map(found -> paths().pathIn(table, found))
+                        .orElseGet(() -> TablePath.of(table.uuid(), shard)); // it takes no rows
+    }
+
+    /** The logs of a table, or of a Kafka table's outbox, in all shards. */
+    List<TablePath> logsOf(TableEntry table) {
+        return storage.topologies()
+                .current()
+                .shards()
+                .stream()
+                .map(shard -> table.kind() == TableKind.KAFKA ? TablePath.of(Outbox.idOf(table.uuid()), shard.name())
+                        : paths().pathIn(table, shard))
+                .distinct()
+                .toList();
+    }
+
+    private ShardPaths paths() {
+        return new ShardPaths(storage.context().znodes(), storage.macros());
+    }
+}

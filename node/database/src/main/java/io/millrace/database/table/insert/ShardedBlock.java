@@ -1,0 +1,211 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.coordination.commit.PlacementGuard;
+import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.shard.Placement;
+import io.millrace.coordination.shard.Shard;
+import io.millrace.coordination.shard.ShardState;
+import io.millrace.coordination.shard.Topologies;
+import io.millrace.coordination.shard.Topology;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.distributed.KeyedTables;
+import io.millrace.database.table.distributed.Route;
+import io.millrace.database.table.distributed.ShardPaths;
+import io.millrace.database.table.insert.InsertPlan.Routed;
+import io.millrace.storage.hold.Holders;
+import io.millrace.storage.hold.ShardAwayException;
+import io.millrace.storage.hold.ShardRows;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ColumnBytes;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * All that a plan has made of one block, by shard. What is not kept by shard, such as messages, a KeeperMap or a table with one log, is
+ * the writer's own work. Owned by the inserting thread.
+ */
+final class ShardedBlock {
+    /** Well below the largest message, since rows differ in size. */
+    private static final long MESSAGE_BYTES = 32 << 20;
+    /** Each part names all ranges of its block in the log. More than so many in all would not fit into one transaction. */
+    private static final int MAX_RANGES = 2000;
+
+    private final ShardWrites shards;
+    private final String ownShard;
+    private final List<Routed> own = new ArrayList<>();
+    private final SortedMap<String, List<Routed>> others = new TreeMap<>();
+    /** Of the rows that each shard keeps. */
+    private final SortedMap<String, List<Route>> routes = new TreeMap<>();
+    private boolean isSpread;
+
+    /**
+     * @param isFromKafka then rows that a leaving shard would refuse go elsewhere if they can, since nobody else could send them there
+     * @param guard       learns which placements the commit depends on
+     */
+    ShardedBlock(ShardWrites shards, List<Routed> routed, boolean isFromKafka, PlacementGuard guard) {
+        this.shards = shards;
+        this.ownShard = shards.storage().macros().shard();
+        Optional<Route> instead = isFromKafka ? topology().filter(now -> !takesRows(now, ownShard, false))
+                .map(now -> shards.router().anyShard(now, ThreadLocalRandom.current().nextLong())) : Optional.empty();
+        for (Routed each : routed) {
+            TableEntry table = each.table().entry();
+            Route route = instead.isPresent() && each.route() instanceof Route.Direct && !KeyedTables.isKeyed(table)
+                    ? instead.get()
+                    : each.route();
+            isSpread |= !(route instanceof Route.Direct);
+            if (route instanceof Route.Placed placed) {
+                guard.add(placed.table(), Optional.of(placed.placement()), false);
+            }
+            if (ShardPaths.isSharded(table)) {
+                add(each, route, guard);
+            } else if (!keepsNothing(table)) {
+                own.add(each);
+            }
+        }
+    }
+
+    private static boolean keepsNothing(TableEntry table) {
+        return table.kind() == TableKind.DISTRIBUTED || table.kind() == TableKind.BUFFER
+                || table.kind() == TableKind.NULL;
+    }
+
+    private void add(Routed rows, Route route, PlacementGuard guard) {
+        TableEntry table = rows.table().entry();
+        String shard = route.shardOr(ownShard);
+        (shard.equals(ownShard) ? own : others.computeIfAbsent(shard, _ -> new ArrayList<>())).add(rows);
+        routes.computeIfAbsent(shard, _ -> new ArrayList<>()).add(route);
+        if (!(route instanceof Route.Placed placed && placed.table().equals(table.uuid()))) {
+            Optional<Placement> placement = shards.storage().placements().known(table.uuid()).map(Versioned::value);
+            guard.add(table.uuid(), placement,
+                    placement.isPresent() && shards.hasStrays(table, rows.block(), shard, placement.get()));
+        }
+    }
+
+    private Optional<Topology> topology() {
+        return shards.storage().topologies().known();
+    }
+
+    /** A shard that is leaving takes only what its slots bring, and one that has left takes nothing. */
+    static boolean takesRows(Topology topology, String shard, boolean isPlaced) {
+        return topology.find(shard).filter(found -> isPlaced || found.state() == ShardState.ACTIVE).isPresent();
+    }
+
+    private boolean isPlaced(String shard) {
+        return routes.getOrDefault(shard, List.of()).stream().allMatch(Route.Placed.class::isInstance);
+    }
+
+    /** Whether a Distributed table has chosen among several shards, so that a repeat of the block may go to others. */
+    boolean isSpread() {
+        return isSpread;
+    }
+
+    /** One block for each table and path of views. */
+    List<Routed> own() {
+        return isSpread ? Routed.joined(own, each -> List.of(each.table(), each.viewPath())) : own;
+    }
+
+    /** For all other shards. */
+    Stream<Routed> sent() {
+        return others.values().stream().flatMap(List::stream);
+    }
+
+    /**
+     * To be asked before the rows are written, and again before each try of the commit: whoever empties a shard raises the fences of its
+     * nodes once they know. The answer keeps no rows.
+     */
+    BooleanSupplier isOwnShardClosed() {
+        Topologies topologies = shards.storage().topologies();
+        boolean hasRows = routes.containsKey(ownShard);
+        boolean isPlaced = isPlaced(ownShard);
+        return () -> hasRows && topologies.known().filter(now -> !takesRows(now, now.ownShard(), isPlaced)).isPresent();
+    }
+
+    /** Throws what keeps a shard from taking its rows, as far as this node knows. */
+    void requireShards(boolean isFromKafka) {
+        if (isOwnShardClosed().getAsBoolean()) {
+            if (routes.getOrDefault(ownShard, List.of()).contains(new Route.Direct())) {
+                String why = "Shard " + ownShard
+                        + " is being removed from the cluster, or was removed, and takes no rows of its own."
+                        + " Write through a Distributed table, or on a node of another shard";
+                throw isFromKafka ? new RetriableException(why) : new UserException(ErrorCode.TABLE_IS_READ_ONLY, why);
+            }
+            throw new ShardAwayException(ownShard, "it is being removed from the cluster");
+        }
+        others.keySet().forEach(this::replicasOf);
+    }
+
+    private List<NodeInfo> replicasOf(String name) {
+        Topologies topologies = shards.storage().topologies();
+        List<NodeInfo> live = liveNodes(topologies.current(), name);
+        if (live.isEmpty()) { // perhaps one has just started
+            live = liveNodes(topologies.fresh(), name);
+        }
+        if (live.isEmpty()) {
+            throw new ShardAwayException(name,
+                    topologies.current().find(name).isPresent() ? "none of its nodes is running"
+                            : "it is not in the cluster any more");
+        }
+        return live;
+    }
+
+    private static List<NodeInfo> liveNodes(Topology topology, String shard) {
+        return topology.find(shard).map(Shard::liveNodes).orElse(List.of());
+    }
+
+    /** What to throw for a shard that took no rows: a {@link StaleBlockException} if they may go elsewhere. */
+    RetriableException explain(ShardAwayException e) {
+        return shards.router().noteAway(e.shard(), routes.getOrDefault(e.shard(), List.of()))
+                ? new StaleBlockException(String.valueOf(e.getMessage()))
+                : e;
+    }
+
+    /** Sends the rows of the other shards to their holders. */
+    void send(Holders holders, Shipment.Terms wanted, Function<Routed, Optional<BlockHash>> hashes) {
+        Shipment.Terms terms = sent().count() * wanted.ranges().size() <= MAX_RANGES ? wanted
+                : new Shipment.Terms(wanted.isFromKafka(), List.of(), wanted.maxPartitions(), wanted.optimize(),
+                        wanted.limits());
+        others.forEach((shard, pieces) -> {
+            List<Routed> all = Routed.joined(pieces, each -> List.of(each.table(), each.viewPath()));
+            Shipment shipment = new Shipment(terms, isPlaced(shard),
+                    all.stream().map(each -> load(each, hashes.apply(each))).toList());
+            holders.send(new ShardRows(shard, replicasOf(shard), out -> {
+                out.accept(shipment.encode());
+                for (int i = 0; i < all.size(); i++) {
+                    send(all.get(i).block(), shipment.loads().get(i).messageCount(), out);
+                }
+            }));
+        });
+    }
+
+    private static Shipment.Load load(Routed rows, Optional<BlockHash> hash) {
+        TableEntry table = rows.table().entry();
+        Block block = rows.block();
+        return new Shipment.Load(table.uuid(), table.name().toString(), Shipment.StoredColumn.of(table, block.schema()),
+                rows.viewPath(), rows.viewVersion(), hash,
+                Math.clamp(Math.ceilDiv(block.sizeBytes(), MESSAGE_BYTES), 1, block.rowCount()));
+    }
+
+    private static void send(Block rows, int messageCount, Consumer<byte[]> out) {
+        for (long i = 0; i < messageCount; i++) {
+            Block piece = rows.slice((int) (i * rows.rowCount() / messageCount),
+                    (int) ((i + 1) * rows.rowCount() / messageCount));
+            out.accept(Allowance.leaving(_ -> 0, () -> ColumnBytes.encode(piece.columns())));
+        }
+    }
+}
