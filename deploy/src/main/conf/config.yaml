@@ -24,7 +24,7 @@ rpc_port: 9100
 #    - host: zookeeper1.example
 #      port: 2181
 
-# What {shard} and {replica} mean in engine arguments.
+# What {shard} and {replica} mean in engine arguments. Nodes with the same shard hold the same rows.
 #macros:
 #  shard: "01"
 #  replica: node1
