@@ -22,6 +22,11 @@ public record ReplicaState(String node, long appliedIndex, String stateHash) {
         }
     }
 
+    /** The hash is a sum over the parts, so that of none is all zeros. */
+    public boolean hasParts() {
+        return stateHash.chars().anyMatch(digit -> digit != '0');
+    }
+
     /** The znode's text. */
     public String encode() {
         return FORMAT.encode(new Fields().with("node", node)

@@ -22,6 +22,10 @@ public record Shard(String name, int number, int weight, ShardState state, List<
         nodes = List.copyOf(nodes);
     }
 
+    public boolean isEmptied() {
+        return number == 0;
+    }
+
     public List<NodeInfo> liveNodes() {
         return nodes.stream().flatMap(node -> node.live().stream()).toList();
     }

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The value of {@code /cluster/topology}: the shard of each node, and the terms of each shard. A shard without nodes is dropped. */
 record ShardRoster(Map<String, Terms> shards, Map<String, Seat> nodes) {
@@ -64,6 +65,13 @@ record ShardRoster(Map<String, Terms> shards, Map<String, Seat> nodes) {
     }
 
     Topology toTopology(Map<String, NodeInfo> live, String ownShard) {
+        List<Shard> all = toShards(live);
+        return new Topology(all.stream().filter(shard -> !shard.isEmptied()).toList(),
+                all.stream().filter(Shard::isEmptied).toList(), ownShard);
+    }
+
+    /** The emptied ones come last. */
+    List<Shard> toShards(Map<String, NodeInfo> live) {
         List<Shard> numbered = new ArrayList<>();
         List<Shard> emptied = new ArrayList<>();
         nodesByShard().forEach((name, members) -> {
@@ -78,7 +86,7 @@ record ShardRoster(Map<String, Terms> shards, Map<String, Seat> nodes) {
                 numbered.add(new Shard(name, numbered.size() + 1, terms.weight(), terms.state(), all));
             }
         });
-        return new Topology(numbered, emptied, ownShard);
+        return Stream.concat(numbered.stream(), emptied.stream()).toList();
     }
 
     /** The installation ids by shard and node, both in natural order. */

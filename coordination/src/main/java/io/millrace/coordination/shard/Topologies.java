@@ -80,6 +80,21 @@ public final class Topologies {
     }
 
     /**
+     * The shards as their nodes have entered them, emptied ones too, for a node that does not know yet whether it may join. It may lack
+     * nodes of format level 6.
+     *
+     * @throws RetriableException ZooKeeper cannot be asked
+     */
+    public static List<Shard> entered(Znodes znodes) {
+        Set<String> fenced = Set.copyOf(KnownWriter.names(znodes));
+        return znodes.read(ShardRoster.PATH)
+                .map(znode -> ShardRoster.decode(znode.text()))
+                .orElse(ShardRoster.EMPTY)
+                .keeping((node, _) -> fenced.contains(node))
+                .toShards(LiveNodes.NONE.next(znodes).byName());
+    }
+
+    /**
      * Cheap enough for each block and query, and never older than the last event that this node has seen. It is the same object while
      * nothing changes. Without ZooKeeper it is the last one known.
      *

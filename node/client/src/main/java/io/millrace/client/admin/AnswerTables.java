@@ -11,6 +11,7 @@ import io.millrace.api.rpc.proto.ListPartsResponse;
 import io.millrace.api.rpc.proto.ListQueueResponse;
 import io.millrace.api.rpc.proto.ListTablesResponse;
 import io.millrace.api.rpc.proto.Member;
+import io.millrace.api.rpc.proto.MemberShard;
 import io.millrace.api.rpc.proto.MessageCounters;
 import io.millrace.api.rpc.proto.Part;
 import io.millrace.api.rpc.proto.PartState;
@@ -20,6 +21,7 @@ import io.millrace.api.rpc.proto.Table;
 import io.millrace.api.terminal.TextTable;
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,6 +29,9 @@ import java.util.stream.Collectors;
 
 /** Answers as tables. With {@code isAll} the first column is the node that answered. */
 record AnswerTables(PrintStream out, boolean isAll) {
+    private static final Comparator<MemberShard> SHARD_ORDER = Comparator.comparingInt(MemberShard::getNumber)
+            .thenComparing(MemberShard::getName);
+
     void members(List<ListMembersResponse> answers) {
         TextTable table = table("name", "", "alive", "release", "started (UTC)", "http", "transfer", "rpc", "macros",
                 "instance");
@@ -44,6 +49,26 @@ record AnswerTables(PrintStream out, boolean isAll) {
         if (!isAll) {
             out.println();
             out.println("* the node that answers");
+            answers.forEach(this::shards);
+        }
+    }
+
+    /** Nothing for a cluster of one shard. */
+    private void shards(ListMembersResponse answer) {
+        Map<MemberShard, List<Member>> byShard = answer.getMembersList()
+                .stream()
+                .filter(Member::hasShard)
+                .collect(
+                        Collectors.groupingBy(Member::getShard, () -> new TreeMap<>(SHARD_ORDER), Collectors.toList()));
+        if (byShard.size() > 1) {
+            TextTable table = table("shard", "number", "weight", "state", "alive", "nodes");
+            byShard.forEach((shard, members) -> row(table, answer.getNode(), shard.getName(),
+                    Figures.number(shard.getNumber() > 0, shard.getNumber()), String.valueOf(shard.getWeight()),
+                    shard.getState(),
+                    members.stream().filter(Member::getAlive).count() + " of " + members.size(),
+                    members.stream().map(Member::getName).collect(Collectors.joining(" "))));
+            out.println();
+            print(table, "no shards");
         }
     }
 

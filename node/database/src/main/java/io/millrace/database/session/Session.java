@@ -14,6 +14,7 @@ public final class Session {
     private String database;
     private SettingValues settings = SettingValues.DEFAULTS;
     private ClientFacts client = ClientFacts.LOCAL;
+    private boolean knowsOfShards;
 
     public Session(String database) {
         this(database, new HashMap<>(), new HashMap<>());
@@ -66,6 +67,15 @@ public final class Session {
 
     public void client(ClientFacts facts) {
         client = facts;
+    }
+
+    /** Whether its user was told that a table has the rows of one shard only. */
+    public boolean knowsOfShards() {
+        return knowsOfShards;
+    }
+
+    public void tellOfShards() {
+        knowsOfShards = true;
     }
 
     /** The temporary tables, by name. */

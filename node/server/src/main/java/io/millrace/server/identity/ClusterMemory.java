@@ -18,6 +18,8 @@ public final class ClusterMemory {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMemory.class);
     private static final String ID_KEY = "id";
     private static final String STATEMENT_KEY = "statement";
+    private static final String SHARD_KEY = "shard";
+    private static final ValueFormat SHARD = new ValueFormat("known-shard", 1);
     private static final ValueFormat ID = new ValueFormat("known-cluster", 1);
     private static final ValueFormat STATEMENT = new ValueFormat("known-statement", 1);
 
@@ -37,6 +39,17 @@ public final class ClusterMemory {
     public Optional<KnownStatement> statement() {
         return read(STATEMENT_KEY, STATEMENT)
                 .map(fields -> new KnownStatement(fields.longValue("index"), fields.string("token")));
+    }
+
+    /** The shard whose logs the tables have followed. */
+    public Optional<String> shard() {
+        return read(SHARD_KEY, SHARD).map(fields -> fields.string("name"));
+    }
+
+    public void rememberShard(String name) {
+        if (!shard().equals(Optional.of(name))) {
+            write(SHARD_KEY, SHARD.encode(new Fields().with("name", name)));
+        }
     }
 
     public void remember(String clusterId) {

@@ -1,4 +1,4 @@
-/** Which node and which cluster a data directory belongs to, and the check that ZooKeeper still has that cluster, not an older copy. */
+/** Which node, shard and cluster a data directory belongs to, and the check that ZooKeeper still has that cluster, not an older copy. */
 @NullMarked
 package io.millrace.server.identity;
 

@@ -18,6 +18,7 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.failpoint.StartFailpoints;
 import io.millrace.server.identity.ClusterCheck;
 import io.millrace.server.identity.ClusterMemory;
+import io.millrace.server.identity.ShardIdentity;
 import io.millrace.values.allowance.Allowance;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -68,10 +69,14 @@ final class ClusterParts {
                 (config.zooKeeper() == null ? "the embedded ZooKeeper" : "ZooKeeper at " + servers)
                         + " (root " + connection.basePath() + ")");
         session.checkConnectionsWith(check);
+        ShardIdentity shard = new ShardIdentity(znodes, fence, known, start.store(), onDisk,
+                new Macros(config.macros()));
+        Runnable settleShard = unlessRescued(shard::check).orElse(() -> {});
         start.failpoints().reach(StartFailpoints.BEFORE_FENCE);
         var _ = unlessRescued(() -> {
             RetiredLevels.lockOut(znodes, installationId);
             fence.raise(OPERATION_TIMEOUT);
+            settleShard.run();
             return fence;
         });
         start.failpoints().reach(StartFailpoints.AFTER_FENCE);

@@ -150,7 +150,7 @@ final class NodeParts {
         kinds.addChanges(changes, new TemporaryTableDdl(catalog, tables, parts.lifecycle, inserts, storage.memory()),
                 parts.orders);
         kinds.addTableCommands(storage.merges(), parts.retention, opened.asyncInserts(), parts.refreshes.commands());
-        kinds.addNodeCommands(start.inForce(), schemas, storage.replicas(), storage.context().znodes());
+        kinds.addNodeCommands(start.inForce(), schemas, storage.replicas());
         return new StatementRunner(inForce, kinds.tasks(), catalog, tables, opened.asyncInserts(), parts.resources,
                 parts.activity, start.meters());
     }

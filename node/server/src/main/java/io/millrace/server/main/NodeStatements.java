@@ -2,7 +2,6 @@ package io.millrace.server.main;
 
 import io.millrace.coordination.order.OrderRunner;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.refresh.RefreshCommands;
@@ -28,6 +27,7 @@ import io.millrace.database.statement.oncluster.AllShards;
 import io.millrace.database.statement.oncluster.ShardedDdl;
 import io.millrace.database.statement.query.ExplainStatement;
 import io.millrace.database.statement.query.KillQuery;
+import io.millrace.database.statement.query.OwnShardNotice;
 import io.millrace.database.statement.query.SelectRows;
 import io.millrace.database.statement.query.SetInSession;
 import io.millrace.database.statement.query.UseDatabase;
@@ -46,7 +46,6 @@ import io.millrace.database.statement.system.ReplayDeadLetters;
 import io.millrace.database.statement.system.SyncReplica;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
-import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.formatschema.NodeSchemas;
@@ -81,7 +80,8 @@ final class NodeStatements {
     }
 
     void addQueries(Activity activity) {
-        tasks.add(Statement.SelectStatement.class, new SelectRows(tables));
+        tasks.add(Statement.SelectStatement.class,
+                new OwnShardNotice(new SelectRows(tables), tables.services().storage().topologies(), catalog::catalog));
         tasks.add(Statement.Explain.class, new ExplainStatement(tables));
         tasks.add(Statement.Use.class, new UseDatabase(tables));
         tasks.add(Statement.SetSettings.class, new SetInSession());
@@ -132,10 +132,10 @@ final class NodeStatements {
         tasks.add(Set.of(SystemAction.FLUSH_DISTRIBUTED), new FlushDistributed(catalog));
     }
 
-    void addNodeCommands(ConfigInForce config, NodeSchemas schemas, Replicas replicas, Znodes znodes) {
+    void addNodeCommands(ConfigInForce config, NodeSchemas schemas, Replicas replicas) {
         tasks.add(Set.of(SystemAction.SYNC_REPLICA), new SyncReplica(catalog, replicas, ticker));
         tasks.add(Set.of(SystemAction.DROP_REPLICA),
-                new DropReplica(catalog::catalog, replicas, new Macros(config.get().macros()), znodes));
+                new DropReplica(catalog::catalog, tables.services().storage()));
         tasks.add(Set.of(SystemAction.RELOAD_CONFIG, SystemAction.RELOAD_USERS), new ReloadConfig(config));
         tasks.add(Set.of(SystemAction.DROP_FORMAT_SCHEMA_CACHE, SystemAction.DROP_FORMAT_SCHEMA_CACHE_FOR_PROTOBUF,
                 SystemAction.CLEAR_FORMAT_SCHEMA_CACHE), new DropSchemaCache(schemas));

@@ -1,6 +1,7 @@
 package io.millrace.server.main;
 
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.Ledgers;
@@ -10,6 +11,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.statement.system.ControlConsumers;
 import io.millrace.database.table.Consumption;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.KafkaTableConsumer;
@@ -52,14 +54,9 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker) implem
 
     @Override
     public List<MemberView> members() {
-        return node.tables()
-                .shards()
-                .currentNodes()
-                .stream()
-                .map(each -> each.live()
-                        .map(info -> MemberView.live(info, nodeName()))
-                        .orElseGet(() -> MemberView.absent(each.name(), nodeName()).inShard(each.shard())))
-                .toList();
+        StorageServices storage = node.tables().services().storage();
+        return MemberView.all(node.membership().live(), KnownWriter.list(storage.context().znodes()),
+                storage.topologies().current(), nodeName());
     }
 
     // ------------------------------------------------------------------------------------------------------ consumers

@@ -6,6 +6,7 @@ import io.millrace.api.rpc.proto.Consumer;
 import io.millrace.api.rpc.proto.ConsumerException;
 import io.millrace.api.rpc.proto.ConsumerTotals;
 import io.millrace.api.rpc.proto.Member;
+import io.millrace.api.rpc.proto.MemberShard;
 import io.millrace.api.rpc.proto.MessageCounters;
 import io.millrace.api.rpc.proto.Part;
 import io.millrace.api.rpc.proto.PartState;
@@ -34,6 +35,12 @@ final class Answers {
                 .putAllAddresses(member.addresses())
                 .putAllMacros(member.macros());
         member.startedAt().ifPresent(at -> out.setStarted(timestamp(at)));
+        member.shard()
+                .ifPresent(shard -> out.setShard(MemberShard.newBuilder()
+                        .setName(shard.name())
+                        .setNumber(shard.number())
+                        .setWeight(shard.weight())
+                        .setState(shard.isEmptied() ? "EMPTIED" : shard.state().name())));
         return out.build();
     }
 

@@ -19,6 +19,9 @@ final class ClusterMemoryTest {
     private static final String STATEMENT = """
             {"millrace":"known-statement/1","index":7,"token":"t"}
             #6949a61a""";
+    private static final String SHARD = """
+            {"millrace":"known-shard/1","name":"02"}
+            #50cfc419""";
 
     @Test
     void keepsItsFormat() {
@@ -29,6 +32,9 @@ final class ClusterMemoryTest {
             memory.remember(new KnownStatement(7, "t"));
             assertThat(space.get("id")).asString(StandardCharsets.UTF_8).isEqualTo(ID);
             assertThat(space.get("statement")).asString(StandardCharsets.UTF_8).isEqualTo(STATEMENT);
+            memory.rememberShard("02");
+            assertThat(space.get("shard")).asString(StandardCharsets.UTF_8).isEqualTo(SHARD);
+            assertThat(memory.shard()).hasValue("02");
             assertThat(memory.clusterId()).hasValue("c0ffee");
             assertThat(memory.statement()).hasValue(new KnownStatement(7, "t"));
         }

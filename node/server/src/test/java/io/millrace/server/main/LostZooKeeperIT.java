@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.server.health.ProcessEnd;
 import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
 import java.io.IOException;
@@ -227,21 +228,11 @@ final class LostZooKeeperIT {
     }
 
     @Test
-    void theDirectoryOfAnotherShardTakesNoRows() throws Exception {
+    void aCopyOfTheDirectoryOfAnotherShardDoesNotStart() throws Exception {
         run("a", CREATE, insert(1), insert(2));
         SavedDirectory.of(dir.resolve("a")).restoreAs(dir.resolve("copy"));
-        String otherShard = zooKeeper.keys(ROOT) + "macros: {shard: '02'}\n";
-        try (TestNode copy = start("copy", otherShard)) {
-            assertThat(copy.ask("max_execution_time=1", insert(3))).startsWith("Code: ");
-            assertThat(ready(copy)).contains("default.t takes no rows", "another shard's");
-            assertThat(copy.ask(ROWS)).isEqualTo("[1,2]");
-            copy.run("ALTER TABLE t FREEZE");
-        }
-        try (TestNode b = start("b", otherShard)) {
-            b.run(insert(7), insert(8), insert(9));
-        }
-        try (TestNode copy = start("copy", otherShard)) {
-            assertRescueMode(copy, "another shard's", "[1,2]");
+        try (TestNode copy = start("copy", zooKeeper.keys(ROOT) + "macros: {shard: '02'}\n")) {
+            assertThat(copy.awaitExitStatus()).isEqualTo(ProcessEnd.CANNOT_RUN);
         }
     }
 

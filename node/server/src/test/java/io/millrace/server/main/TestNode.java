@@ -1,6 +1,7 @@
 package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
@@ -24,6 +25,7 @@ final class TestNode implements AutoCloseable {
 
     private final Path data;
     private final String name;
+    private final ProcessEnd end = new ProcessEnd();
     private final NodeServer server;
     private final HttpClient client;
 
@@ -31,7 +33,7 @@ final class TestNode implements AutoCloseable {
         this.data = data;
         this.name = name;
         Path config = configure(keys);
-        server = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
+        server = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), end);
         client = HttpClient.newHttpClient();
     }
 
@@ -114,6 +116,11 @@ final class TestNode implements AutoCloseable {
             last = ask(statement);
         }
         assertThat(last).as(statement).isEqualTo(answer);
+    }
+
+    /** Waits until the node asks for the end of its process. */
+    int awaitExitStatus() {
+        return assertTimeoutPreemptively(PATIENCE, end::await);
     }
 
     @Override

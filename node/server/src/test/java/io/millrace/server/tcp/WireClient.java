@@ -165,6 +165,7 @@ public final class WireClient implements AutoCloseable {
             }
             case 7 -> "totals " + readBlock();
             case 8 -> "extremes " + readBlock();
+            case 10 -> "log " + values(DataPacket.read(in, Revisions.NEWEST, false).block());
             case 11 -> in.readText() + in.readText();
             case 14 -> {
                 assertThat(DataPacket.read(in, Revisions.NEWEST, false).block().columns()).hasSize(6);

@@ -63,7 +63,8 @@ final class SystemReader {
             } else if (token.charAt(0) == '\'' && argument == null) {
                 argument = LiteralReader.text(token);
                 next++;
-            } else if (isModifier(upper, action, target)) {
+            } else if (isModifier(upper, action, target)
+                    || upper.equals("FORCE") && action == SystemAction.DROP_REPLICA && modifiers.isEmpty()) {
                 modifiers.add(upper);
                 next++;
             } else if (target != null && next + 1 < tokens.size() && skip(",")) {

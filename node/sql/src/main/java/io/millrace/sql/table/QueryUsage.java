@@ -22,6 +22,7 @@ public final class QueryUsage {
     private final Set<String> projections = ConcurrentHashMap.newKeySet();
     private final AtomicLong expectedRows = new AtomicLong();
     private final AtomicReference<Spilled> spilled = new AtomicReference<>(Spilled.NONE);
+    private volatile boolean hasClusterFunction;
     private volatile LongSupplier writtenRows = () -> 0;
     private volatile LongSupplier writtenBytes = () -> 0;
     private volatile Consumer<QualifiedName> beforeFirstUse = _ -> {};
@@ -76,6 +77,15 @@ public final class QueryUsage {
     /** Of the scans that have begun; 0 if none knows. */
     public long expectedRows() {
         return expectedRows.get();
+    }
+
+    /** {@code cluster()}, {@code remote()} or the like. Its table is among the {@link #tables}, although other nodes may read it. */
+    public void addClusterFunction() {
+        hasClusterFunction = true;
+    }
+
+    public boolean hasClusterFunction() {
+        return hasClusterFunction;
     }
 
     public List<QualifiedName> tables() {

@@ -13,6 +13,7 @@ import io.millrace.storage.detached.DetachedParts;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.store.DiskRoom;
 import io.millrace.storage.store.MetaSpace;
+import io.millrace.storage.store.PartStore;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.transfer.CopyQuestion;
 import io.millrace.storage.transfer.ServedFile;
@@ -175,6 +176,11 @@ public final class Replicas implements AutoCloseable {
         }
         windows.remove(tableId);
         finishDrops();
+    }
+
+    /** Deletes what the store has of a table that is not open, so that it opens as a new replica. ZooKeeper is left alone. */
+    public static void deleteClosed(PartStore store, UUID tableId) {
+        AppliedState.deleteClosed(store, tableId);
     }
 
     /** Removes from ZooKeeper what was dropped while it could not be reached. */

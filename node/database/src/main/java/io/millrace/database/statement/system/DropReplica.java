@@ -14,12 +14,11 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
-import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
-import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -31,9 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** SYSTEM DROP REPLICA. It changes only ZooKeeper, and may be repeated until it has succeeded. Any thread. */
-public record DropReplica(Supplier<Catalog> catalog, Replicas replicas, Macros macros,
-        Znodes znodes) implements StatementTask<Statement.SystemCommand> {
+public record DropReplica(Supplier<Catalog> catalog,
+        StorageServices storage) implements StatementTask<Statement.SystemCommand> {
     private static final Logger LOG = LoggerFactory.getLogger(DropReplica.class);
+    private static final String FORCE = "FORCE";
 
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
@@ -46,9 +46,13 @@ public record DropReplica(Supplier<Catalog> catalog, Replicas replicas, Macros m
         }
         try {
             List<ReplicaRegistry> tables = paths(command, call.context().currentDatabase()).stream()
-                    .map(path -> new ReplicaRegistry(znodes, path))
+                    .map(path -> new ReplicaRegistry(znodes(), path))
                     .toList();
-            drop(replica, tables, command.target() == null);
+            drop(replica, tables, command.target() == null,
+                    new ShardDeparture(storage, catalog.get(), command.modifiers().contains(FORCE)));
+            if (command.target() == null) {
+                storage.topologies().forgetDropped();
+            }
             return call.done();
         } catch (RetriableException e) {
             throw new UserException(ErrorCode.KEEPER_EXCEPTION,
@@ -60,22 +64,25 @@ public record DropReplica(Supplier<Catalog> catalog, Replicas replicas, Macros m
         }
     }
 
-    private void drop(String replica, List<ReplicaRegistry> tables, boolean withNode) {
+    private void drop(String replica, List<ReplicaRegistry> tables, boolean withNode, ShardDeparture departure) {
         List<String> nodes = tables.stream()
                 .flatMap(table -> table.find(replica).stream())
                 .map(found -> found.state().node())
                 .distinct()
                 .toList();
-        NodeRemoval removal = new NodeRemoval(znodes);
+        NodeRemoval removal = new NodeRemoval(znodes());
         if (nodes.isEmpty() && !(withNode && knownNodes().contains(replica))) {
             throw unknown(replica, withNode);
         }
         if (nodes.isEmpty()) {
+            removal.requireStopped(replica);
+            departure.release(replica);
             dropNode(replica, tables, removal);
             return;
         }
         nodes.forEach(removal::requireStopped);
         if (withNode) {
+            nodes.forEach(departure::release);
             // The node first: only its replicas tell a repeated statement which node is meant.
             nodes.forEach(removal::remove);
         }
@@ -85,7 +92,6 @@ public record DropReplica(Supplier<Catalog> catalog, Replicas replicas, Macros m
 
     /** Its replicas may have another name than the node. They go first: only its fence tells a repeated statement that it was there. */
     private static void dropNode(String node, List<ReplicaRegistry> tables, NodeRemoval removal) {
-        removal.requireStopped(node);
         for (ReplicaRegistry table : tables) {
             table.list()
                     .stream()
@@ -97,7 +103,7 @@ public record DropReplica(Supplier<Catalog> catalog, Replicas replicas, Macros m
     }
 
     private List<String> knownNodes() {
-        return KnownWriter.list(znodes).stream().map(KnownWriter::node).toList();
+        return KnownWriter.list(znodes()).stream().map(KnownWriter::node).toList();
     }
 
     private UserException unknown(String replica, boolean withNode) {
@@ -105,7 +111,7 @@ public record DropReplica(Supplier<Catalog> catalog, Replicas replicas, Macros m
             return new UserException(ErrorCode.NO_SUCH_REPLICA, "There is no replica '" + replica
                     + "' to drop from there; see replica_is_active in system.replicas");
         }
-        List<String> live = Members.live(znodes).stream().map(NodeInfo::name).toList();
+        List<String> live = Members.live(znodes()).stream().map(NodeInfo::name).toList();
         return new UserException(ErrorCode.NO_SUCH_REPLICA, "There is no node '" + replica
                 + "', and no replica of that name in this shard. The stopped nodes are "
                 + knownNodes().stream().filter(node -> !live.contains(node)).toList());
@@ -114,7 +120,7 @@ public record DropReplica(Supplier<Catalog> catalog, Replicas replicas, Macros m
     private List<TablePath> paths(Statement.SystemCommand command, String currentDatabase) {
         QualifiedName target = command.target();
         String form = String.join(" ", command.modifiers());
-        if (target == null && form.isEmpty()) {
+        if (target == null && (form.isEmpty() || form.equals(FORCE))) {
             return pathsOf(catalog.get().tables());
         }
         if (target == null || (target.database() != null && !form.equals("FROM TABLE"))) {
@@ -139,17 +145,18 @@ public record DropReplica(Supplier<Catalog> catalog, Replicas replicas, Macros m
 
     /** A detached table has no open replica. */
     private Optional<TablePath> pathOf(TableEntry table) {
-        return replicas.find(table.uuid())
-                .or(() -> replicas.find(Outbox.idOf(table.uuid())))
+        return storage.replicas()
+                .find(table.uuid())
+                .or(() -> storage.replicas().find(Outbox.idOf(table.uuid())))
                 .map(TableReplica::path)
-                .or(() -> MergeTreeDefinition.path(table, macros));
+                .or(() -> MergeTreeDefinition.path(table, storage.macros()));
     }
 
     private TablePath tableAt(String text) {
         String problem = "There is no table at '" + text + "'; see zookeeper_path in system.replicas";
         try {
             TablePath path = new TablePath(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);
-            if (!znodes.exists(path.replicas())) {
+            if (!znodes().exists(path.replicas())) {
                 throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, problem);
             }
             return path;
@@ -158,8 +165,12 @@ public record DropReplica(Supplier<Catalog> catalog, Replicas replicas, Macros m
         }
     }
 
+    private Znodes znodes() {
+        return storage.context().znodes();
+    }
+
     private static UserException syntaxError() {
         return new UserException(ErrorCode.SYNTAX_ERROR,
-                "Syntax error: expected SYSTEM DROP REPLICA 'name' [FROM TABLE t | FROM DATABASE d | FROM ZKPATH 'path']");
+                "Syntax error: expected SYSTEM DROP REPLICA 'name' [FORCE | FROM TABLE t | FROM DATABASE d | FROM ZKPATH 'path']");
     }
 }

@@ -91,6 +91,7 @@ public final class FromAnalyzer {
         ClusterTables cluster = analyzer.resolver().cluster(f.call().name());
         ClusterFunction function = new ClusterFunction(f, binder);
         FromClause local = analyze(function.source());
+        analyzer.context().usage().addClusterFunction();
         if (cluster.isLocal(function.call())) {
             if (function.call().reach() == ClusterCall.Reach.SHARDS && cluster.isOneShard()) {
                 analyzer.context().usage().checkSnapshots(cluster::requireUnmoved);

@@ -1,0 +1,59 @@
+package io.millrace.database.statement.system;
+
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.shard.Shard;
+import io.millrace.coordination.shard.ShardState;
+import io.millrace.coordination.shard.Topology;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.distributed.ShardRemains;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What SYSTEM DROP REPLICA does for a node of another shard. That shard goes with its last node. Any thread. */
+record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced) {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardDeparture.class);
+
+    /**
+     * Call it for a stopped node, before its fence is deleted. May be repeated after any failure.
+     *
+     * @throws ConflictException nothing was changed, because rows or slots would be lost
+     */
+    void release(String node) {
+        Topology topology = storage.topologies().fresh();
+        Shard shard = topology.shardOf(node).orElse(topology.own());
+        if (shard.name().equals(topology.ownShard())) {
+            return;
+        }
+        Znodes znodes = storage.context().znodes();
+        ShardRemains remains = new ShardRemains(znodes, storage.placements(), storage.macros(), catalog, shard.name());
+        // A node that is still starting is live, but not yet in the topology.
+        if (shard.nodes().size() > 1
+                || Members.live(znodes).stream().anyMatch(live -> live.shard().equals(shard.name()))) {
+            remains.removeReplicasOf(Set.of(node));
+            return;
+        }
+        if (topology.find(shard.name()).isPresent()) {
+            remains.loss().ifPresent(loss -> accept(shard.name(), node, loss));
+            storage.topologies().remove(shard.name()); // first, so that no new placement names it
+        }
+        remains.giveSlotsTo(topology.shards()
+                .stream()
+                .filter(heir -> heir.state() == ShardState.ACTIVE && !heir.name().equals(shard.name()))
+                .toList());
+        remains.deleteLogs();
+        LOG.info("Shard {} goes with its last node {}", shard.name(), node);
+    }
+
+    private void accept(String shard, String node, String loss) {
+        if (!isForced) {
+            throw new ConflictException("it is the last node of shard " + shard + ", which " + loss
+                    + ". Start the node, and empty the shard with `millrace admin rebalance start --remove " + shard
+                    + "`. If the node is lost, give up the shard's rows with SYSTEM DROP REPLICA '" + node + "' FORCE");
+        }
+        LOG.warn("Shard {} is dropped by force, although it {}", shard, loss);
+    }
+}

@@ -1,0 +1,158 @@
+package io.millrace.database.table.distributed;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.log.TableLog;
+import io.millrace.coordination.replica.ReplicaRegistry;
+import io.millrace.coordination.replica.ReplicaState;
+import io.millrace.coordination.replica.ReplicaStatus;
+import io.millrace.coordination.shard.Placement;
+import io.millrace.coordination.shard.Placements;
+import io.millrace.coordination.shard.Shard;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeConflictException;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.DroppedTable;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.outbox.Outbox;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * What ZooKeeper has of one shard, for a node that leaves it: the logs of its tables, and its slots. Every method asks ZooKeeper, may throw
+ * {@link RetriableException}, and is harmless to repeat. For any thread.
+ */
+public final class ShardRemains {
+    private static final int MAX_NAMED = 5;
+
+    private final Znodes znodes;
+    private final Placements placements;
+    private final Catalog catalog;
+    private final String shard;
+    private final List<Log> logs;
+
+    /** @param id that the log was created with: the table's, or its outbox's */
+    private record Log(TableEntry table, UUID id, TablePath path) {}
+
+    /** Finds the logs. */
+    public ShardRemains(Znodes znodes, Placements placements, Macros macros, Catalog catalog, String shard) {
+        this.znodes = znodes;
+        this.placements = placements;
+        this.catalog = catalog;
+        this.shard = shard;
+        ShardPaths paths = new ShardPaths(znodes, macros);
+        this.logs = tablesOf(catalog).flatMap(table -> table.kind() == TableKind.KAFKA
+                ? Stream.of(new Log(table, logId(table), TablePath.of(logId(table), shard)))
+                : paths.of(table)
+                        .stream()
+                        .filter(each -> each.shard().equals(shard))
+                        .map(each -> new Log(table, table.uuid(), each.path())))
+                .filter(log -> new Tables(znodes).head(log.path()).isPresent())
+                .toList();
+    }
+
+    /** Also those that UNDROP can bring back. */
+    public static Stream<TableEntry> tablesOf(Catalog catalog) {
+        return Stream.concat(catalog.tables(), catalog.dropped().stream().map(DroppedTable::table));
+    }
+
+    /** The id under which a node stores a table's parts. A Kafka table has those of its outbox. */
+    public static UUID logId(TableEntry table) {
+        return table.kind() == TableKind.KAFKA ? Outbox.idOf(table.uuid()) : table.uuid();
+    }
+
+    public boolean hasLogs() {
+        return !logs.isEmpty();
+    }
+
+    public boolean hasReplicasBesides(Set<String> nodes) {
+        return logs.stream().anyMatch(log -> replicas(log).anyMatch(each -> !nodes.contains(each.state().node())));
+    }
+
+    /** What would be lost with the shard, as the end of a sentence that begins with its name; empty if nothing. */
+    public Optional<String> loss() {
+        List<String> losses = new ArrayList<>();
+        named(logs.stream()
+                .filter(log -> catalog.tables().anyMatch(log.table()::equals) && mayHaveRows(log))
+                .map(Log::table))
+                .ifPresent(tables -> losses.add("has rows of " + tables));
+        named(catalog.tables().filter(table -> withSlots(table).isPresent()))
+                .ifPresent(tables -> losses.add("is the place for some keys of " + tables));
+        return losses.isEmpty() ? Optional.empty() : Optional.of(String.join(", and ", losses));
+    }
+
+    /** @throws io.millrace.coordination.failure.ConflictException one of them is alive */
+    public void removeReplicasOf(Set<String> nodes) {
+        for (Log log : logs) {
+            replicas(log).filter(each -> nodes.contains(each.state().node()))
+                    .forEach(each -> new ReplicaRegistry(znodes, log.path()).removeStopped(each.replica()));
+        }
+    }
+
+    /** Then a new shard of this name begins with empty tables, and does not wait for parts that nobody has. */
+    public void deleteLogs() {
+        logs.forEach(log -> new Tables(znodes).drop(log.path(), log.id().toString()));
+    }
+
+    /** No other shard has rows of these slots, so a placement that was enforced stays so. */
+    public void giveSlotsTo(List<Shard> heirs) {
+        tablesOf(catalog).forEach(table -> withSlots(table).ifPresent(found -> {
+            try {
+                znodes.multi(List
+                        .of(Placements.write(table.uuid(), inherited(found.value(), shard, heirs), found.version())));
+            } catch (ZnodeConflictException | UnknownOutcomeException e) {
+                throw new RetriableException("the placement of table " + table.name() + " may not be written", e);
+            }
+        }));
+    }
+
+    /** Each heir gets a run of the slots, by its weight. */
+    static Placement inherited(Placement placement, String shard, List<Shard> heirs) {
+        List<Integer> slots = List.copyOf(placement.slotsOf(shard));
+        long total = heirs.stream().mapToLong(Shard::weight).sum();
+        Placement next = placement.thawed().withMoves(placement.moves() + 1);
+        long before = 0;
+        for (Shard heir : heirs) {
+            long upTo = before + heir.weight();
+            next = next.withSlots(
+                    slots.subList((int) (slots.size() * before / total), (int) (slots.size() * upTo / total)),
+                    heir.name());
+            before = upTo;
+        }
+        return next;
+    }
+
+    private Optional<Versioned<Placement>> withSlots(TableEntry table) {
+        return placements.read(table.uuid()).filter(found -> found.value().slots().contains(shard));
+    }
+
+    /** Entries that no replica has told of may have brought rows. */
+    private boolean mayHaveRows(Log log) {
+        Optional<ReplicaState> furthest = replicas(log).map(ReplicaStatus::state)
+                .max(Comparator.comparingLong(ReplicaState::appliedIndex));
+        return furthest.filter(ReplicaState::hasParts).isPresent() || new TableLog(znodes, log.path()).lastIndex()
+                .orElse(TableLog.START) > furthest.map(ReplicaState::appliedIndex).orElse(TableLog.START);
+    }
+
+    private Stream<ReplicaStatus> replicas(Log log) {
+        return new ReplicaRegistry(znodes, log.path()).list().stream();
+    }
+
+    /** For a message; empty if there are none. */
+    public static Optional<String> named(Stream<TableEntry> tables) {
+        List<String> names = tables.map(table -> table.name().toString()).distinct().sorted().toList();
+        return names.isEmpty() ? Optional.empty()
+                : Optional.of(String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())))
+                        + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more tables" : ""));
+    }
+}
