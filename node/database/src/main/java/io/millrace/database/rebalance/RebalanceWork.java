@@ -149,7 +149,8 @@ record RebalanceWork(LiveTables tables, Supplier<Catalog> catalog, QueryResource
         String slot = ShardingKey.parse(request.string("key"), table, tables.services().contexts())
                 .slotSql(request.intValue("slotCount"));
         Statement.SelectStatement select = (Statement.SelectStatement) SqlParser
-                .parse("SELECT " + slot + ", count() FROM " + SqlText.name(table.name()) + " GROUP BY " + slot)
+                .parse("SELECT toUInt64(" + slot + "), count() FROM " + SqlText.name(table.name()) + " GROUP BY "
+                        + slot)
                 .statement();
         QueryContext context = resources.newContext(Principal.NODE, SettingValues.DEFAULTS)
                 .serverZone(tables.services().server().zone())

@@ -1,0 +1,107 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.shard.Placement;
+import io.millrace.coordination.shard.Placements;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.server.main.ShardedCluster.AdminRun;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster grows from one shard to two and shrinks to the other one, by the commands that a user types. */
+final class RebalanceIT {
+    private static final String USERS = "SELECT count(), sum(v) FROM users_all FINAL";
+    private static final String EVENTS = "SELECT count(), sum(id) FROM events_all";
+
+    @TempDir
+    Path directory;
+
+    private ShardedCluster cluster;
+    private TestNode first;
+    private TestNode second;
+
+    @Test
+    void growsAndShrinks() throws Exception {
+        try (ShardedCluster started = ShardedCluster.of(directory, "", 1)) {
+            cluster = started;
+            first = cluster.node("s1r1");
+            first.run("CREATE TABLE users (id UInt64, v UInt32) ENGINE = ReplacingMergeTree(v) ORDER BY id",
+                    "INSERT INTO users SELECT number, 1 FROM numbers(4096)",
+                    "CREATE TABLE events (id UInt64) ENGINE = MergeTree PARTITION BY id % 10 ORDER BY id",
+                    "CREATE TABLE events_all AS events ENGINE = Distributed(default, default, events, rand())",
+                    "INSERT INTO events SELECT number FROM numbers(1000)");
+            second = cluster.add("s2r1", "02");
+            aRefusedTableStaysWhileTheOthersMove();
+            theRemedyLetsItMove();
+            straysAreMended();
+            aRemovalCanBeStoppedAndUndone();
+            aShardIsRemovedOnceNothingIsLeft();
+        }
+    }
+
+    private String admin(int exitCode, String line) {
+        AdminRun run = cluster.admin("s2r1", line.split(" "));
+        assertThat(run.exitCode()).as(run.text()).isEqualTo(exitCode);
+        return run.text();
+    }
+
+    private Placement placementOfUsers() throws Exception {
+        UUID uuid = UUID
+                .fromString(first.ask("SELECT uuid FROM system.tables WHERE database = 'default' AND name = 'users'"));
+        return new Placements(cluster.znodes(), Ticker.SYSTEM).read(uuid).orElseThrow().value();
+    }
+
+    private void aRefusedTableStaysWhileTheOthersMove() throws Exception {
+        assertThat(admin(1, "rebalance")).containsPattern("default.events +whole parts +01 +02")
+                .contains("default.users cannot move");
+        assertThat(second.ask("SELECT count() FROM events")).isEqualTo("0");
+        assertThat(admin(1, "rebalance start")).contains("Incomplete", "default.users cannot move");
+        second.await("SELECT count() BETWEEN 400 AND 600 FROM events", "1");
+        assertThat(first.ask(EVENTS)).isEqualTo("1000\t499500");
+    }
+
+    private void theRemedyLetsItMove() throws Exception {
+        first.run(admin(1, "rebalance status").lines()
+                .filter(line -> line.startsWith("  CREATE TABLE"))
+                .findFirst()
+                .orElseThrow());
+        assertThat(admin(0, "rebalance start")).contains("Done");
+        second.await("SELECT count() BETWEEN 1900 AND 2200 FROM users", "1");
+        second.run("INSERT INTO users_all SELECT number, 2 FROM numbers(4096)");
+        assertThat(first.ask(USERS)).isEqualTo("4096\t8192");
+        assertThat(admin(0, "rebalance")).contains("The shards are in balance");
+    }
+
+    private void straysAreMended() throws Exception {
+        second.run("INSERT INTO users SELECT number, 3 FROM numbers(100)");
+        assertThat(placementOfUsers().isEnforced()).isFalse();
+        assertThat(admin(0, "rebalance --table users")).containsPattern("misplaced rows +02 +01");
+        admin(0, "rebalance start --table users");
+        assertThat(placementOfUsers().isEnforced()).isTrue();
+        assertThat(first.ask(USERS)).isEqualTo("4096\t8292");
+    }
+
+    private void aRemovalCanBeStoppedAndUndone() throws Exception {
+        assertThat(admin(1, "rebalance start --remove 01 --remove 02")).contains("At least one shard must stay");
+        assertThat(admin(0, "rebalance start --remove 01 --rate 1 --detach")).contains("Running",
+                "Shard 01 is leaving");
+        assertThat(admin(1, "rebalance start --keep 01")).contains("Another rebalance is running");
+        assertThat(admin(0, "rebalance stop")).contains("Stopped", "Shard 01 is leaving");
+        assertThat(admin(0, "rebalance start --keep 01 --json")).contains("REBALANCE_STATE_DONE",
+                "\"leavingShards\" : [ ]");
+    }
+
+    private void aShardIsRemovedOnceNothingIsLeft() throws Exception {
+        first.run("CREATE TABLE notes (n UInt8) ENGINE = Log", "INSERT INTO notes VALUES (1)");
+        admin(0, "rebalance start --remove 01 --rate 1 --detach");
+        first = cluster.restart("s1r1");
+        assertThat(admin(1, "rebalance start --rate 0")).contains("default.notes cannot move", "Shard 01 is leaving");
+        first.run("TRUNCATE TABLE notes");
+        assertThat(admin(0, "rebalance start")).contains("Shard 01 is empty and removed", "SYSTEM DROP REPLICA 's1r1'");
+        assertThat(second.ask("SELECT count(), sum(v) FROM users FINAL")).isEqualTo("4096\t8292");
+        assertThat(second.ask("SELECT count(), sum(id) FROM events")).isEqualTo("1000\t499500");
+    }
+}
