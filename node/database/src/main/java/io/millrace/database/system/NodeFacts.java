@@ -4,6 +4,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.order.Orders;
+import io.millrace.coordination.shard.Topology;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.ingest.consume.ConsumerStatus;
@@ -66,14 +67,14 @@ public interface NodeFacts {
     /** Why the node is in rescue mode, and the way out; empty if it is not. */
     Optional<String> rescueMessage();
 
-    /** Those of stopped nodes too, in the order of their names. Without ZooKeeper, as they were seen last. */
-    List<String> shards();
-
     /** Empty if the shards are not known. */
     List<ShardWarning> shardWarnings();
 
     /** Empty in rescue mode. */
     Optional<Orders> orders();
+
+    /** Without ZooKeeper, as it was seen last; empty if it never was. */
+    Optional<Topology> topology();
 
     Map<String, String> macros();
 

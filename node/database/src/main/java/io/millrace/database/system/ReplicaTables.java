@@ -2,7 +2,6 @@ package io.millrace.database.system;
 
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.storage.replica.Fetch;
@@ -13,12 +12,9 @@ import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** {@code system.replicas} and {@code clusters}. */
@@ -134,44 +130,6 @@ final class ReplicaTables {
 
     private static String oldestName(List<PartRecord> queue) {
         return queue.isEmpty() ? "" : queue.getFirst().fact().name();
-    }
-
-    static RowTable clusters(NodeFacts node) {
-        return new RowTable("clusters", """
-                cluster String
-                shard_num UInt32
-                shard_weight UInt32
-                replica_num UInt32
-                host_name String
-                host_address String
-                port UInt16
-                is_local UInt8
-                user String
-                default_database String
-                errors_count UInt32
-                slowdowns_count UInt32
-                """, (sink, scan) -> {
-            // A shard whose nodes are all stopped has no row, but keeps its number.
-            SortedMap<String, List<NodeInfo>> shards = new TreeMap<>();
-            node.shards().forEach(shard -> shards.put(shard, new ArrayList<>()));
-            for (NodeInfo member : node.members()) {
-                shards.computeIfAbsent(member.macros().getOrDefault("shard", "01"), _ -> new ArrayList<>()).add(member);
-            }
-            int shardNumber = 0;
-            for (List<NodeInfo> replicas : shards.values()) {
-                shardNumber++;
-                int replicaNumber = 0;
-                for (NodeInfo member : replicas) {
-                    String address = member.addresses()
-                            .getOrDefault("http", member.addresses().getOrDefault("https", ":0"));
-                    int colon = address.lastIndexOf(':');
-                    String host = address.substring(0, colon);
-                    sink.row("default", shardNumber, 1, ++replicaNumber, host, host,
-                            Integer.parseInt(address.substring(colon + 1)),
-                            member.name().equals(node.nodeName()), "default", "", 0, 0); // no query is sent to another node
-                }
-            }
-        });
     }
 
     static RowTable replicationQueue(NodeFacts node) {

@@ -38,7 +38,7 @@ public final class SystemTables {
                         ZooKeeperTables.znodes(storage.zooKeeper()), ZooKeeperTables.connection(storage.zooKeeper()),
                         ReplicaTables.replicas(node), OrderTable.of(node),
                         ReplicaTables.replicationQueue(node),
-                        ReplicaTables.clusters(node), KafkaTables.consumers(node), KafkaTables.ledger(node),
+                        ClustersTable.of(node), KafkaTables.consumers(node), KafkaTables.ledger(node),
                         OutboxStatus.table(node),
                         DictionaryStatus.table(node), RefreshStatus.table(node),
                         IndexTables.indexes(node), ProjectionTables.projections(node),

@@ -7,7 +7,6 @@ import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
-import io.millrace.database.table.distributed.ShardCheck;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.remote.ShardReads;
 import io.millrace.sql.execution.SelectExecutor;
@@ -39,7 +38,6 @@ public final class LiveTables implements TableResolver {
     private final Map<UUID, UserException> failures = new ConcurrentHashMap<>();
     private final InsertPlans inserts;
     private final Consumption consumption;
-    private final ShardCheck shards;
     private final ShardReads reads;
     private volatile Catalog catalog = Catalog.EMPTY;
     private volatile @Nullable SystemTables systemTables;
@@ -47,7 +45,6 @@ public final class LiveTables implements TableResolver {
     public LiveTables(TableServices services) {
         this.services = new TableServices(services.server().withDictionaries(this), services.storage(),
                 services.kafka());
-        this.shards = new ShardCheck(services.storage(), () -> catalog);
         this.reads = new ShardReads(services.storage(), this.services.server(), this, () -> catalog);
         this.inserts = new InsertPlans(this, this.services);
         this.consumption = new Consumption(this.services, inserts::planOf, inserts.shards(), this::catalog);
@@ -130,15 +127,6 @@ public final class LiveTables implements TableResolver {
 
     public Optional<TableEngine> engine(UUID table) {
         return Optional.ofNullable(tables.get(table));
-    }
-
-    public ShardCheck shards() {
-        return shards;
-    }
-
-    @Override
-    public void requireOneShard(String what) {
-        shards.requireOne(what);
     }
 
     public ShardReads reads() {

@@ -15,14 +15,13 @@ import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Macros;
-import io.millrace.database.table.distributed.ClusterNodes;
+import io.millrace.database.table.distributed.ReplicaSearch;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.distributed.ShardRemains;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartStore;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -85,8 +84,11 @@ public record ShardIdentity(Znodes znodes, WriterFence fence, ClusterMemory memo
 
     /** For the directory of a release that stored no shard: by the replicas of the names under which it has run. */
     private Optional<String> searched(List<KnownWriter> own) {
-        Map<String, String> shards = new ClusterNodes(znodes, macros, () -> onDisk).shardsOf(own);
-        List<String> found = own.stream().flatMap(each -> Stream.ofNullable(shards.get(each.node()))).toList();
+        List<String> found = new ReplicaSearch(znodes, macros, () -> onDisk).shardsOf(own)
+                .values()
+                .stream()
+                .sorted()
+                .toList();
         return found.contains(macros.shard()) ? Optional.of(macros.shard()) : found.stream().findFirst();
     }
 

@@ -6,12 +6,14 @@ import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.order.Orders;
+import io.millrace.coordination.shard.Topology;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.refresh.Refreshes;
 import io.millrace.database.system.DictionaryStatus;
+import io.millrace.database.system.EmptiedShardWarning;
 import io.millrace.database.system.NodeFacts;
 import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.system.RefreshStatus;
@@ -19,7 +21,6 @@ import io.millrace.database.system.ShardWarning;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.dictionary.DictionaryRows;
 import io.millrace.database.table.distributed.DistributedRules;
-import io.millrace.database.table.distributed.ShardCheck;
 import io.millrace.database.table.distributed.ShardWarnings;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.outbox.Outbox;
@@ -135,33 +136,25 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     }
 
     @Override
-    public List<String> shards() {
-        try {
-            return ShardCheck.shardsOf(tables.shards().nodes());
-        } catch (RetriableException e) {
-            return List.of();
-        }
-    }
-
-    @Override
     public List<ShardWarning> shardWarnings() {
-        return tables.services()
-                .storage()
-                .topologies()
-                .known()
-                .map(topology -> Stream
-                        .of(OpenPortWarning.of(inForce.get(), topology.shards().size()),
-                                ShardWarnings.of(catalog(), topology),
-                                DistributedRules.warnings(catalog(), topology, tables.services().contexts()),
-                                tables.consumption().grownTopics())
-                        .flatMap(List::stream)
-                        .toList())
+        return topology().map(topology -> Stream
+                .of(OpenPortWarning.of(inForce.get(), topology.shards().size()),
+                        EmptiedShardWarning.of(topology), ShardWarnings.of(catalog(), topology),
+                        DistributedRules.warnings(catalog(), topology, tables.services().contexts()),
+                        tables.consumption().grownTopics())
+                .flatMap(List::stream)
+                .toList())
                 .orElse(List.of());
     }
 
     @Override
     public Optional<Orders> orders() {
         return Optional.of(tables.services().storage().orders()).filter(_ -> rescueMessage().isEmpty());
+    }
+
+    @Override
+    public Optional<Topology> topology() {
+        return tables.services().storage().topologies().known();
     }
 
     @Override

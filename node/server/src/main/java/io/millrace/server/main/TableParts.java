@@ -40,7 +40,7 @@ import io.millrace.database.table.definition.MergeServices;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
-import io.millrace.database.table.distributed.ClusterNodes;
+import io.millrace.database.table.distributed.ReplicaSearch;
 import io.millrace.database.table.move.LiveMoves;
 import io.millrace.database.table.remote.FragmentService;
 import io.millrace.database.table.ttl.Retention;
@@ -117,7 +117,7 @@ final class TableParts {
         cluster.check.follow(catalog::catalog, storage.replicas()::all);
         topologies = new Topologies(cluster.znodes, Ticker.SYSTEM,
                 new OwnNode(config.nodeName(), cluster.fence.installationId(), macros.shard(), config.shardWeight()),
-                new ClusterNodes(cluster.znodes, macros, catalog::catalog));
+                new ReplicaSearch(cluster.znodes, macros, catalog::catalog));
         CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
         retention = new Retention(storage.context(), storage.merges(), current);
         live = new LiveTables(services(schemas));

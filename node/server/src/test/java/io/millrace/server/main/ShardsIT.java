@@ -58,7 +58,7 @@ final class ShardsIT {
             }
             try (TestNode a = start("a", "02", zooKeeper)) {
                 assertThat(a.ask(ON_ALL_SHARDS)).contains("Code: 279", "shard 01", "b is stopped");
-                assertThat(a.ask("SELECT shard_num FROM system.clusters")).isEqualTo("2");
+                assertThat(a.ask("SELECT shard_num FROM system.clusters WHERE NOT is_active")).isEqualTo("1");
                 assertThat(a.ask("SYSTEM DROP REPLICA 'typo'")).contains("Code: 251", "typo", "[b]");
                 a.run("SYSTEM DROP REPLICA 'b' FORCE");
                 assertThat(a.ask(ON_ALL_SHARDS)).isEqualTo("0");

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes join and leave shards. Each test leaves the node {@code a} of shard 2 alone in the cluster. */
 final class TopologyIT {
+    private static final String CLUSTERS = "SELECT shard_num, shard_name, shard_weight, replica_num, database_replica_name,"
+            + " is_local, is_active FROM system.clusters FORMAT Values";
 
     @TempDir
     private static Path dir;
@@ -95,6 +97,7 @@ final class TopologyIT {
     void theShardsAreListedAndAQueryOnOneOfThemIsToldSoOnce() throws Exception {
         assertThat(notices("s", "SELECT * FROM t")).isEmpty();
         cluster.add("b", "10", "shard_weight: 3\n");
+        assertThat(a.ask(CLUSTERS)).isEqualTo("(1,'2',1,1,'a',1,1),(2,'10',3,1,'b',0,1)");
         assertThat(notices("s", "SELECT * FROM everywhere")).isEmpty();
         assertThat(notices("s", "SELECT * FROM whole")).isEmpty();
         assertThat(notices("s", "SELECT * FROM cluster(default, default.t)")).isEmpty();
@@ -107,8 +110,10 @@ final class TopologyIT {
                 .contains("%C3%A9%25", "cluster(default, ");
         assertClientsAreTold();
         cluster.stop("b");
+        assertThat(a.ask(CLUSTERS)).isEqualTo("(1,'2',1,1,'a',1,1),(2,'10',3,1,'b',0,0)");
         assertThat(cluster.admin("a", "members").text()).containsPattern("(?m)^10 +2 +3 +ACTIVE +0 of 1 +b$");
         a.run("SYSTEM DROP REPLICA 'b'");
+        assertThat(a.ask(CLUSTERS)).isEqualTo("(1,'2',1,1,'a',1,1)");
     }
 
     @Test
@@ -121,6 +126,7 @@ final class TopologyIT {
         assertThat(a.ask("SYSTEM DROP REPLICA 'c'")).contains("Code: 305", "has rows of default.",
                 "some keys of default.t",
                 "rebalance start --remove 3", "'c' FORCE");
+        assertThat(a.ask("SELECT count() FROM system.clusters")).isEqualTo("2");
 
         a.run("SYSTEM DROP REPLICA 'c' FORCE");
         assertThat(placements.read(table).orElseThrow().value().slots()).containsOnly("2");
@@ -155,6 +161,7 @@ final class TopologyIT {
         cluster.stop("e");
         a.run("INSERT INTO t VALUES (7)");
         cluster.add("e", "2").await("SELECT * FROM t", "7");
+        assertThat(a.ask(CLUSTERS)).isEqualTo("(1,'2',1,1,'a',1,1),(1,'2',1,2,'e',0,1)");
         cluster.stop("e");
         a.run("SYSTEM DROP REPLICA 'e'", "TRUNCATE TABLE t");
     }

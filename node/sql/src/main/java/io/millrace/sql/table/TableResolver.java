@@ -34,11 +34,6 @@ public interface TableResolver {
         return this;
     }
 
-    /** @throws UserException NOT_IMPLEMENTED (48) unless the cluster is known to have one shard */
-    default void requireOneShard(String what) {
-        throw new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported here");
-    }
-
     /** @throws UserException NOT_IMPLEMENTED (48) where a table function may not read other nodes */
     default ClusterTables cluster(String function) {
         throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Table function " + function + " is not supported here");

@@ -1,4 +1,4 @@
-/** Tables that stand for other tables, and the check that a statement does not silently miss a shard. */
+/** Tables that stand for other tables, and what the shards have of a table: its paths, sharding keys and placement. */
 @NullMarked
 package io.millrace.database.table.distributed;
 

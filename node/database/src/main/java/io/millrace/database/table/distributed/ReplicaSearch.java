@@ -1,8 +1,6 @@
 package io.millrace.database.table.distributed;
 
 import io.millrace.coordination.fence.KnownWriter;
-import io.millrace.coordination.member.Members;
-import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.shard.ShardSearch;
 import io.millrace.coordination.znode.Znodes;
@@ -12,59 +10,29 @@ import io.millrace.database.table.definition.Macros;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * The nodes of the cluster with their shards. A stopped node counts until SYSTEM DROP REPLICA deletes its fence. Its macros went with
- * its session, so its shard is read from the paths under which it has replicas; every release leaves those. Any thread.
+ * The macros of a stopped node went with its session, so its shard is read from the paths under which it has replicas; every release leaves
+ * those. Any thread.
  */
-public final class ClusterNodes implements ShardSearch {
+public final class ReplicaSearch implements ShardSearch {
     private final Znodes znodes;
     private final ShardPaths paths;
     private final Supplier<Catalog> catalog;
     private volatile Search last = new Search(List.of(), -1, Set.of(), Map.of());
 
-    /** @param shard empty for a stopped node that has no replica in any shard, and so no rows that could be missed */
-    public record ClusterNode(String name, Optional<NodeInfo> live, Optional<String> shard) {}
-
     /** A stopped node gains no replicas, so no table is searched twice while the same nodes are stopped. */
     private record Search(List<KnownWriter> stopped, long ddlIndex, Set<UUID> tables,
             Map<String, String> shardByNode) {}
 
-    public ClusterNodes(Znodes znodes, Macros macros, Supplier<Catalog> catalog) {
+    public ReplicaSearch(Znodes znodes, Macros macros, Supplier<Catalog> catalog) {
         this.znodes = znodes;
         this.paths = new ShardPaths(znodes, macros);
         this.catalog = catalog;
-    }
-
-    /**
-     * The live ones by name, then the stopped ones.
-     *
-     * @throws io.millrace.coordination.failure.RetriableException ZooKeeper cannot be asked
-     */
-    public List<ClusterNode> list() {
-        List<NodeInfo> live = Members.live(znodes);
-        // A data directory that runs under another name now is one node, not two.
-        List<KnownWriter> stopped = KnownWriter.list(znodes)
-                .stream()
-                .filter(known -> live.stream()
-                        .noneMatch(node -> node.name().equals(known.node())
-                                || node.installationId().equals(known.installationId())))
-                .toList();
-        Map<String, String> shards = shardsOf(stopped);
-        return Stream.concat(
-                live.stream()
-                        .map(node -> new ClusterNode(node.name(), Optional.of(node),
-                                Optional.of(new Macros(node.macros()).shard()))),
-                stopped.stream()
-                        .map(node -> new ClusterNode(node.node(), Optional.empty(),
-                                Optional.ofNullable(shards.get(node.node())))))
-                .toList();
     }
 
     @Override
@@ -85,6 +53,7 @@ public final class ClusterNodes implements ShardSearch {
                         .forEach(replica -> found.putIfAbsent(replica.state().node(), place.shard()));
             }
         }
+        found.keySet().retainAll(stopped.stream().map(KnownWriter::node).collect(Collectors.toSet()));
         last = new Search(stopped, now.ddlIndex(), now.tables().map(TableEntry::uuid).collect(Collectors.toSet()),
                 Map.copyOf(found));
         return found;

@@ -1,0 +1,56 @@
+package io.millrace.database.system;
+
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.shard.Shard;
+import io.millrace.coordination.shard.ShardNode;
+import io.millrace.coordination.shard.Topology;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code system.clusters}: the nodes that a Distributed table reads, stopped ones too. */
+final class ClustersTable {
+    private static final String CLUSTER = "default";
+
+    private ClustersTable() {}
+
+    static RowTable of(NodeFacts facts) {
+        return new RowTable("clusters", """
+                cluster String
+                shard_num UInt32
+                shard_name String
+                shard_weight UInt32
+                internal_replication UInt8
+                replica_num UInt32
+                host_name String
+                host_address String
+                port UInt16
+                is_local UInt8
+                user String
+                default_database String
+                errors_count UInt32
+                slowdowns_count UInt32
+                database_shard_name String
+                database_replica_name String
+                is_active Nullable(UInt8)
+                name String
+                """, (sink, _) -> {
+            for (Shard shard : facts.topology().map(Topology::shards).orElse(List.of())) {
+                int replicaNumber = 0;
+                for (ShardNode node : shard.nodes()) {
+                    // The addresses of a stopped node went with its session.
+                    Optional<String> address = node.live().flatMap(ClustersTable::httpAddress);
+                    Optional<String> host = address.map(text -> text.substring(0, text.lastIndexOf(':')));
+                    int port = address.map(text -> Integer.parseInt(text.substring(text.lastIndexOf(':') + 1)))
+                            .orElse(0);
+                    sink.row(CLUSTER, shard.number(), shard.name(), shard.weight(), true, ++replicaNumber,
+                            host.orElse(node.name()), host.orElse(""), port, node.name().equals(facts.nodeName()),
+                            "default", "", 0, 0, shard.name(), node.name(), node.live().isPresent(), CLUSTER);
+                }
+            }
+        });
+    }
+
+    private static Optional<String> httpAddress(NodeInfo node) {
+        return Optional.ofNullable(node.addresses().getOrDefault("http", node.addresses().get("https")));
+    }
+}
