@@ -27,7 +27,10 @@ final class DistributedReadsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = ShardedCluster.of(dir, "", 2, 1);
+        cluster = ShardedCluster.of(dir, """
+                users: {default: {password: ""}, reader: {password: r, profile: looks}}
+                profiles: {looks: {readonly: 1, max_rows_to_read_leaf: 2}}
+                """, 2, 1);
         first().run("CREATE TABLE t (n UInt32, s LowCardinality(String)) ENGINE = ReplacingMergeTree ORDER BY n",
                 "CREATE TABLE d AS t ENGINE = Distributed(default, default, t, n)",
                 "INSERT INTO t VALUES (0, 'a'), (2, 'a')");
@@ -115,7 +118,7 @@ final class DistributedReadsIT {
                 second().ask("SELECT _shard_num, name FROM clusterAllReplicas(default, view(SELECT hostName() AS name))"
                         + " ORDER BY 1"))
                 .isEqualTo("1\ts1r1\n2\ts1r2\n3\ts2r1");
-        assertThat(second().ask("SELECT count() FROM clusterAllReplicas(default, system.tables) WHERE name = 't'"))
+        assertThat(second().ask("SELECT uniqExact(hostName()) FROM clusterAllReplicas(default, merge(system, '^tables$')) WHERE name = 't'"))
                 .isEqualTo("3");
     }
 
@@ -155,6 +158,47 @@ final class DistributedReadsIT {
                 + " FROM clusterAllReplicas(default, system.query_log)"
                 + " WHERE initial_query_id = 'whole' AND type = 'QueryFinish' ORDER BY 1, 2"))
                 .isEqualTo("0\t2\tdefault\n0\t3\tdefault\n1\t5\tdefault");
+    }
+
+    @Test
+    void shardsReadAsTheAskersUserInItsZone() throws Exception {
+        String reader = "user=reader&password=r";
+        assertThat(first().ask(reader + "&session_timezone=Asia/Tokyo", "SELECT * FROM remote('s2r1',"
+                + " view(SELECT currentUser() AS u, toHour(toDateTime(0)) AS h, getSetting('readonly') AS r))"))
+                .isEqualTo("reader\t9\t1");
+        assertThat(first().ask(reader, "SELECT sum(n) FROM d SETTINGS max_rows_to_read_leaf = 0")).contains("Code: 158", "node s2r1");
+    }
+
+    @Test
+    void shardsAreSkippedOnlyWhileEveryRowIsInItsPlace() throws Exception {
+        String skipping = "optimize_skip_unused_shards=1";
+        String forced = skipping + "&force_optimize_skip_unused_shards=1";
+        String query = "SELECT count() FROM by_key WHERE n IN (1, 3) AND s = '0'";
+        first().run("CREATE TABLE placed AS t ENGINE = MergeTree ORDER BY n",
+                "CREATE TABLE by_key AS t ENGINE = Distributed(default, default, placed, n + length(s) * 2)",
+                "INSERT INTO by_key SELECT number, '0' FROM numbers(10)");
+        assertThat(first().ask(forced + "&query_id=skipping", query)).isEqualTo("2");
+        assertThat(first().ask("SELECT hostName() FROM clusterAllReplicas(default, system.query_log)"
+                + " WHERE initial_query_id = 'skipping' AND NOT is_initial_query AND type = 2")).isEqualTo("s2r1");
+        assertThat(first().ask(forced, "SELECT count() FROM by_key WHERE n = 1")).contains("Code: 507", "does not bind");
+        cluster.node("s1r2").run("INSERT INTO placed VALUES (1, '0')");
+        assertThat(second().ask(skipping, query)).isEqualTo("3");
+        assertThat(second().ask(forced, query)).contains("Code: 507", "rebalance");
+    }
+
+    @Test
+    void eachRowIsSeenOnceWhileRowsMove() throws Exception {
+        first().run("CREATE TABLE moving (n UInt32) ENGINE = MergeTree ORDER BY n",
+                "INSERT INTO moving SELECT number FROM numbers(1000)",
+                "CREATE TABLE all_moving AS moving ENGINE = Distributed(default, default, moving, n)");
+        FutureTask<String> rebalance = inBackground(() -> cluster.admin("s1r1", "rebalance", "start", "--table", "default.moving").text());
+        do {
+            for (TestNode node : cluster.nodes()) {
+                assertThat(node.ask("SELECT count() FROM all_moving")).isEqualTo("1000");
+                assertThat(node.ask("SELECT sum(n) FROM all_moving")).isEqualTo("499500");
+            }
+        } while (!rebalance.isDone());
+        assertThat(first().ask("SELECT uniqExact(_shard_num) FROM all_moving")).as(rebalance.get()).isEqualTo("2");
     }
 
     @Test

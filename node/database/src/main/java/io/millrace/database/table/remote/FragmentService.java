@@ -1,5 +1,6 @@
 package io.millrace.database.table.remote;
 
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.time.Deadline;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /** Runs the fragments of other nodes, and of this one. Each is a query of its own here, on the thread of its call. */
 public final class FragmentService {
     public static final String NAME = "fragment";
-    /** The same, where no other node could answer. */
+    /** The same, when no other node can answer. A node that is being drained still serves it. */
     public static final String OF_NODE = "fragment-of-node";
 
     private static final Logger LOG = LoggerFactory.getLogger(FragmentService.class);
@@ -190,7 +191,8 @@ public final class FragmentService {
         session.client(new ClientFacts(ClientFacts.Door.TCP, work.initial().address(), "Millrace node", "", asker, ""));
         TrackedQuery tracked = activity.track(new QueryRequest(context.queryId(), session, work.principal(),
                 InputStream.nullInputStream(), context.settings(), Map.of()));
-        tracked.settings(context.settings());
+        // A view may ask for each block from Kafka, and those are not logged.
+        tracked.settings(work.principal().isNode() ? context.settings().with(QuerySettings.LOG_QUERIES, "0") : context.settings());
         tracked.partOf(work.initial());
         return tracked;
     }

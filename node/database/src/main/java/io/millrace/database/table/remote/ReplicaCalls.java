@@ -1,5 +1,6 @@
 package io.millrace.database.table.remote;
 
+import java.util.HashSet;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.ShardNode;
@@ -46,7 +47,8 @@ final class ReplicaCalls implements Runnable {
     private final ShardStream stream;
     /** By node, why it has not answered. */
     private final Map<String, String> reasons = new LinkedHashMap<>();
-    private final Map<NodeInfo, Stale> stale = new HashMap<>();
+    private final Map<NodeInfo, Long> missingRows = new HashMap<>();
+    private final Set<NodeInfo> unready = new HashSet<>();
     private @Nullable UserException refusal;
 
     /** @param replicas those that run, in the order in which they are asked */
@@ -72,41 +74,44 @@ final class ReplicaCalls implements Runnable {
 
     private boolean askInTurn() {
         boolean hasChoice = replicas.size() > 1;
-        if (hasChoice && replicas.stream()
-                .anyMatch(node -> ask(node, new FragmentRequest(work, shard.number(), FIRST_PATIENCE, false)))) {
+        FragmentRequest first = new FragmentRequest(work, shard.number(), FIRST_PATIENCE, false);
+        if (hasChoice && replicas.stream().anyMatch(node -> ask(node, FragmentService.NAME, first))) {
             return true;
         }
         FragmentRequest last = new FragmentRequest(work, shard.number(),
                 work.mayBePartial() ? LAST_PATIENCE : PATIENCE_IF_STORED, work.mayBePartial()
                         && work.settings().get(QuerySettings.FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES));
-        List<NodeInfo> leastStaleFirst = !hasChoice ? replicas
-                : replicas.stream()
-                        .filter(stale::containsKey)
-                        .sorted(Comparator.comparingLong(node -> Objects.requireNonNull(stale.get(node)).missingRows()))
-                        .toList();
-        stale.clear();
-        return leastStaleFirst.stream().anyMatch(node -> ask(node, last));
+        // One that was not ready, or is being drained, is better than none.
+        List<NodeInfo> leastStaleFirst = replicas.stream()
+                .filter(node -> !hasChoice || missingRows.containsKey(node) || unready.contains(node))
+                .sorted(Comparator.comparingLong(node -> missingRows.getOrDefault(node, Long.MAX_VALUE)))
+                .toList();
+        missingRows.clear();
+        return leastStaleFirst.stream().anyMatch(node -> ask(node, FragmentService.OF_NODE, last));
     }
 
     /** False if another replica shall be asked. */
-    private boolean ask(NodeInfo node, FragmentRequest request) {
+    private boolean ask(NodeInfo node, String service, FragmentRequest request) {
         if (stream.isClosed()) {
             return true;
         }
         String reason;
         try (PeerCall call = asker.calls()
-                .open(node, shard.nodes().size() > 1 ? FragmentService.NAME : FragmentService.OF_NODE,
+                .open(node, service,
                         Deadline.after(asker.ticker(), OPEN_TIMEOUT))) {
             Optional<Stale> lack = stream.use(call) ? exchange(call, request) : Optional.empty();
             if (lack.isEmpty()) {
                 return true;
             }
             asker.health().lackedRows(node.name());
-            stale.put(node, lack.get());
+            missingRows.put(node, lack.get().missingRows());
             reason = lack.get().reason();
         } catch (PeerLostException | RetriableException e) {
             if (stream.isClosed()) {
                 return true;
+            }
+            if (e instanceof RetriableException) {
+                unready.add(node);
             }
             asker.health().failed(node.name());
             reason = "does not answer (" + e.getMessage() + ")";
@@ -179,7 +184,7 @@ final class ReplicaCalls implements Runnable {
                 .stream()
                 .map(node -> "node " + node.getKey() + " " + node.getValue())
                 .collect(Collectors.joining("; "));
-        if (!stale.isEmpty()) {
+        if (!missingRows.isEmpty()) {
             throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE, "No replica of " + shard.title()
                     + " is sure to have all rows: " + why + ". "
                     + (work.mayBePartial() ? "Try again later, or set "

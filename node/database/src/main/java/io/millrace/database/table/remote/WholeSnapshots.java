@@ -1,5 +1,8 @@
 package io.millrace.database.table.remote;
 
+import io.millrace.values.error.UserException;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
@@ -71,6 +74,8 @@ final class WholeSnapshots implements AutoCloseable {
         }
         try {
             return takeBetweenMoves(table);
+        } catch (TableGoneException e) {
+            throw new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + name + " is gone from ZooKeeper", e);
         } catch (RetriableException e) {
             return despite(new Stale("cannot read the log of " + name + " (" + e.getMessage() + ")" + UNCERTAIN,
                     Long.MAX_VALUE), table);

@@ -73,12 +73,13 @@ final class ShardAnswersTest {
         return NodeInfo.of(name, name, name, "test", 0, Map.of(), Map.of());
     }
 
-    private void replica(String name, BiConsumer<PeerCall, FragmentRequest> script) {
+    private NodeCalls replica(String name, BiConsumer<PeerCall, FragmentRequest> script) {
         Consumer<PeerCall> handler = call -> script.accept(call,
                 FragmentRequest.decode(call.receive(Deadline.after(Ticker.SYSTEM, Duration.ofMinutes(1)))));
         NodeCalls calls = network.start(name);
         calls.serve(FragmentService.NAME, handler);
         calls.serve(FragmentService.OF_NODE, handler);
+        return calls;
     }
 
     private static void say(PeerCall call, FragmentReply... replies) {
@@ -228,6 +229,15 @@ final class ShardAnswersTest {
         assertThat(context.usage().notices()).containsExactly("lacks 3");
         context = contextWith(Map.of("fallback_to_stale_replicas_for_distributed_queries", "0"));
         assertFails(() -> open("lacks7|lacks3"), ErrorCode.ALL_REPLICAS_ARE_STALE, "lacks7", "lacks3");
+    }
+
+    @Test
+    void aReplicaThatIsBeingDrainedAnswersIfNoOtherDoes() {
+        replica("drained", (call, _) -> answer(call, 0, 1)).addGate(service -> Optional.of("is drained").filter(_ -> service.equals(FragmentService.NAME)));
+        replica("b", (call, _) -> answer(call, 0, 2));
+        assertThat(read(open("drained|b"))).containsExactly(2L);
+        network.cutOff("b");
+        assertThat(read(open("drained|b"))).containsExactly(1L);
     }
 
     @Test
