@@ -90,16 +90,18 @@ public final class FromAnalyzer {
     private FromClause cluster(FromItem.Function f) {
         ClusterTables cluster = analyzer.resolver().cluster(f.call().name());
         ClusterFunction function = new ClusterFunction(f, binder);
-        FromClause local = analyze(function.source());
         analyzer.context().usage().addClusterFunction();
         if (cluster.isLocal(function.call())) {
             if (function.call().reach() == ClusterCall.Reach.SHARDS && cluster.isOneShard()) {
                 analyzer.context().usage().checkSnapshots(cluster::requireUnmoved);
             }
+            FromClause local = analyze(function.source());
             return scope.asksForShard() ? function.asFirstShard(local) : local;
         }
         boolean takesFinal = function.isOfMerge() || function.call().table().filter(this::takesFinal).isPresent();
-        TableDefinition definition = function.definitionLike(local);
+        // As the nodes will see it: without the names of this query, and without an effect on it.
+        SelectScope apart = new SelectScope(analyzer, null, null);
+        TableDefinition definition = function.definitionLike(new FromAnalyzer(apart, new ExpressionBinder(apart)).analyze(function.source()));
         return scan(cluster.open(function.call(), definition, takesFinal), "table_function", f.alias(),
                 qualifiers(f.alias(), definition.database(), definition.name()),
                 takesFinal && (f.isFinal() || analyzer.setting(QuerySettings.FINAL)), null);
