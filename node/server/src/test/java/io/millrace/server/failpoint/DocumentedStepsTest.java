@@ -86,6 +86,7 @@ final class DocumentedStepsTest {
     private static final Map<String, String> WHOLE = Map.ofEntries(
             Map.entry("coordination/ephemeral", "a round is a look and one write, and no decision rests on it"),
             Map.entry("node/rebalance", "each round plans anew from what is there, and its moves have the failpoints"),
+            Map.entry("node/remote", "it only reads, and nothing of it is durable"),
             Map.entry("replication/call", "a conversation in memory; each service has its own steps"),
             Map.entry("coordination/rescue", "it only reads, and its outcome is not stored"),
             Map.entry("kafka-ingest/budget", "it only counts memory"),
