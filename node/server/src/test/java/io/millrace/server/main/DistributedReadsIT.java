@@ -118,7 +118,8 @@ final class DistributedReadsIT {
                 second().ask("SELECT _shard_num, name FROM clusterAllReplicas(default, view(SELECT hostName() AS name))"
                         + " ORDER BY 1"))
                 .isEqualTo("1\ts1r1\n2\ts1r2\n3\ts2r1");
-        assertThat(second().ask("SELECT uniqExact(hostName()) FROM clusterAllReplicas(default, merge(system, '^tables$')) WHERE name = 't'"))
+        assertThat(second().ask(
+                "SELECT uniqExact(hostName()) FROM clusterAllReplicas(default, merge(system, '^tables$')) WHERE name = 't'"))
                 .isEqualTo("3");
     }
 
@@ -166,7 +167,8 @@ final class DistributedReadsIT {
         assertThat(first().ask(reader + "&session_timezone=Asia/Tokyo", "SELECT * FROM remote('s2r1',"
                 + " view(SELECT currentUser() AS u, toHour(toDateTime(0)) AS h, getSetting('readonly') AS r))"))
                 .isEqualTo("reader\t9\t1");
-        assertThat(first().ask(reader, "SELECT sum(n) FROM d SETTINGS max_rows_to_read_leaf = 0")).contains("Code: 158", "node s2r1");
+        assertThat(first().ask(reader, "SELECT sum(n) FROM d SETTINGS max_rows_to_read_leaf = 0")).contains("Code: 158",
+                "node s2r1");
     }
 
     @Test
@@ -180,7 +182,8 @@ final class DistributedReadsIT {
         assertThat(first().ask(forced + "&query_id=skipping", query)).isEqualTo("2");
         assertThat(first().ask("SELECT hostName() FROM clusterAllReplicas(default, system.query_log)"
                 + " WHERE initial_query_id = 'skipping' AND NOT is_initial_query AND type = 2")).isEqualTo("s2r1");
-        assertThat(first().ask(forced, "SELECT count() FROM by_key WHERE n = 1")).contains("Code: 507", "does not bind");
+        assertThat(first().ask(forced, "SELECT count() FROM by_key WHERE n = 1")).contains("Code: 507",
+                "does not bind");
         cluster.node("s1r2").run("INSERT INTO placed VALUES (1, '0')");
         assertThat(second().ask(skipping, query)).isEqualTo("3");
         assertThat(second().ask(forced, query)).contains("Code: 507", "rebalance");
@@ -191,7 +194,8 @@ final class DistributedReadsIT {
         first().run("CREATE TABLE moving (n UInt32) ENGINE = MergeTree ORDER BY n",
                 "INSERT INTO moving SELECT number FROM numbers(1000)",
                 "CREATE TABLE all_moving AS moving ENGINE = Distributed(default, default, moving, n)");
-        FutureTask<String> rebalance = inBackground(() -> cluster.admin("s1r1", "rebalance", "start", "--table", "default.moving").text());
+        FutureTask<String> rebalance = inBackground(
+                () -> cluster.admin("s1r1", "rebalance", "start", "--table", "default.moving").text());
         do {
             for (TestNode node : cluster.nodes()) {
                 assertThat(node.ask("SELECT count() FROM all_moving")).isEqualTo("1000");

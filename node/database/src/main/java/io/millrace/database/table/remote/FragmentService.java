@@ -1,6 +1,5 @@
 package io.millrace.database.table.remote;
 
-import io.millrace.sql.settings.QuerySettings;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.time.Deadline;
@@ -17,6 +16,7 @@ import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.remote.FragmentReply.Progress;
 import io.millrace.database.table.remote.FragmentRequest.Work;
 import io.millrace.sql.execution.Fragments;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.ProfileLimits;
 import io.millrace.sql.table.QueryContext;
@@ -192,7 +192,8 @@ public final class FragmentService {
         TrackedQuery tracked = activity.track(new QueryRequest(context.queryId(), session, work.principal(),
                 InputStream.nullInputStream(), context.settings(), Map.of()));
         // A view may ask for each block from Kafka, and those are not logged.
-        tracked.settings(work.principal().isNode() ? context.settings().with(QuerySettings.LOG_QUERIES, "0") : context.settings());
+        tracked.settings(work.principal().isNode() ? context.settings().with(QuerySettings.LOG_QUERIES, "0")
+                : context.settings());
         tracked.partOf(work.initial());
         return tracked;
     }

@@ -1,6 +1,5 @@
 package io.millrace.database.table.remote;
 
-import java.util.HashSet;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.ShardNode;
@@ -16,10 +15,10 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,10 +1,8 @@
 package io.millrace.database.table.remote;
 
-import io.millrace.values.error.UserException;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.ConfirmedRead;
@@ -18,6 +16,8 @@ import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.storage.table.PartSnapshot;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -233,7 +233,8 @@ final class ShardAnswersTest {
 
     @Test
     void aReplicaThatIsBeingDrainedAnswersIfNoOtherDoes() {
-        replica("drained", (call, _) -> answer(call, 0, 1)).addGate(service -> Optional.of("is drained").filter(_ -> service.equals(FragmentService.NAME)));
+        replica("drained", (call, _) -> answer(call, 0, 1))
+                .addGate(service -> Optional.of("is drained").filter(_ -> service.equals(FragmentService.NAME)));
         replica("b", (call, _) -> answer(call, 0, 2));
         assertThat(read(open("drained|b"))).containsExactly(2L);
         network.cutOff("b");

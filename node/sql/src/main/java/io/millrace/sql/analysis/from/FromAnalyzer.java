@@ -101,7 +101,8 @@ public final class FromAnalyzer {
         boolean takesFinal = function.isOfMerge() || function.call().table().filter(this::takesFinal).isPresent();
         // As the nodes will see it: without the names of this query, and without an effect on it.
         SelectScope apart = new SelectScope(analyzer, null, null);
-        TableDefinition definition = function.definitionLike(new FromAnalyzer(apart, new ExpressionBinder(apart)).analyze(function.source()));
+        TableDefinition definition = function
+                .definitionLike(new FromAnalyzer(apart, new ExpressionBinder(apart)).analyze(function.source()));
         return scan(cluster.open(function.call(), definition, takesFinal), "table_function", f.alias(),
                 qualifiers(f.alias(), definition.database(), definition.name()),
                 takesFinal && (f.isFinal() || analyzer.setting(QuerySettings.FINAL)), null);
