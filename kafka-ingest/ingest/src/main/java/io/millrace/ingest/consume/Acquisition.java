@@ -164,7 +164,7 @@ final class Acquisition {
                             StartPosition.metadata(held.value().epoch()))),
                     timing.tuning().brokerTimeout());
         }
-        parking.release(partition);
+        parking.taken(partition);
         partition.acquired(held);
         partition.become(PartitionPhase.RUNNING,
                 "epoch " + held.value().epoch() + ", next offset " + held.value().nextOffset());

@@ -59,7 +59,15 @@ final class Parking {
         }
     }
 
-    /** Its ledger was taken, or could not be read; in that case the group's leader may not have read it either. */
+    /** Its ledger was taken. What was parked here did not count as load, so the group may be uneven now. */
+    void taken(OwnedPartition partition) {
+        if (!partition.parkedFor().isEmpty()) {
+            source.rejoin();
+        }
+        release(partition);
+    }
+
+    /** Also when its ledger could not be read: then the group's leader may not have read it either. */
     void release(OwnedPartition partition) {
         complained.remove(partition.topicPartition());
         partition.park("");

@@ -341,4 +341,9 @@ public final class DdlService {
                 .findFirst()
                 .orElse(ErrorCode.UNKNOWN_EXCEPTION);
     }
+
+    /** Makes the thread {@code ddl} start and stop consumers as they are wanted now. Does not wait. */
+    public void followConsumers() {
+        applier.configurationChanged();
+    }
 }

@@ -1,6 +1,7 @@
 package io.millrace.server.main;
 
 import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.rpc.DrainAccess;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.member.NodeInfo;
@@ -26,12 +27,18 @@ import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.failpoint.StartFailpoints;
 import io.millrace.server.formatschema.NodeSchemas;
 import io.millrace.server.health.AwaitedQueries;
+import io.millrace.server.health.Drain;
 import io.millrace.server.initial.FirstStart;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.rpc.AdminServer;
+import io.millrace.server.rpc.DrainService;
 import io.millrace.sql.settings.ServerVersion;
 import io.millrace.storage.partition.Partitions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -55,6 +62,7 @@ final class NodeParts {
     private final Doors doors;
     private final NodeSchemas schemas;
     private final Ticker ticker = Ticker.SYSTEM;
+    private final Drain drain;
 
     /**
      * How clients reach the node.
@@ -71,6 +79,7 @@ final class NodeParts {
         this.config = start.config();
         this.doors = doors;
         this.schemas = schemas;
+        this.drain = new Drain(config.nodeName());
     }
 
     /** @param initial for the cluster's first start */
@@ -87,6 +96,10 @@ final class NodeParts {
             register(cluster, storage, openAdminPort(rebalancer, tables));
             start.failpoints().reach(StartFailpoints.AFTER_REGISTRATION);
             TableParts.Opened opened = tables.open(); // step 5
+            start.keep(drain)
+                    .opened(new Drain.Work(start.readiness(), () -> start.inForce().get().availability().handover(),
+                            tables.catalog::catalog, tables.live, opened.ddl()::followConsumers, storage.merges(),
+                            storage.calls(), tables.refreshes, tables.activity::runningIds, opened.asyncInserts()));
             start.failpoints().reach(StartFailpoints.AFTER_TABLES);
             start.keep(rebalancer).follow();
             StatementRunner statements = statements(storage, tables, opened);
@@ -113,11 +126,27 @@ final class NodeParts {
     }
 
     private int openAdminPort(Rebalancer rebalancer, TableParts tables) {
+        DrainService drainer = new DrainService(drain);
         AdminServer admin = start.keep(AdminServer.start(config.listenHost(), config.rpcPort(),
-                new RunningNodeAdmin(tables.running, tables.live.services().kafka().ledgers(), ticker),
+                new RunningNodeAdmin(tables.running, tables.live.services().kafka().ledgers(), ticker,
+                        Optional.of(drainer)),
                 doors.authentication(), start.certificates().rpc(config), doors.armed(), Optional.of(rebalancer)));
         admin.followReadiness(() -> start.readiness().missing().isEmpty());
+        tellDrainAccess(admin.port(), drainer.secret());
         return admin.port();
+    }
+
+    /** The node runs without it, for example on a full disk. */
+    private void tellDrainAccess(int port, String secret) {
+        InetAddress bound = new InetSocketAddress(config.listenHost(), port).getAddress();
+        try {
+            new DrainAccess((bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound).getHostAddress(),
+                    port,
+                    start.certificates().rpc(config).isPresent(), secret).write(config.path());
+            start.keep(() -> Files.deleteIfExists(DrainAccess.fileIn(config.path())));
+        } catch (IOException e) {
+            LOG.warn("'millrace admin drain --data-directory' will not find this node: {}", e.toString());
+        }
     }
 
     private void register(ClusterParts cluster, StorageParts storage, int adminPort) {

@@ -19,6 +19,7 @@ import io.millrace.ingest.seek.SeekOrder;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.server.rpc.AdminSource;
 import io.millrace.server.rpc.ConsumerView;
+import io.millrace.server.rpc.DrainService;
 import io.millrace.server.rpc.MemberView;
 import io.millrace.server.rpc.PartView;
 import io.millrace.server.rpc.QueueEntryView;
@@ -43,7 +44,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The node as its admin RPC sees it. Stateless; any thread. */
-record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker) implements AdminSource {
+record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
+        Optional<DrainService> drain) implements AdminSource {
     private static final Comparator<TableEntry> BY_NAME = Comparator.comparing(TableEntry::database)
             .thenComparing(entry -> entry.name().name());
 

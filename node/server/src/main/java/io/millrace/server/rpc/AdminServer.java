@@ -87,11 +87,12 @@ public final class AdminServer implements AutoCloseable {
                 .executor(calls)
                 .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
                 .maxInboundMessageSize(MAX_REQUEST_BYTES)
-                .intercept(new CallerCheck(authentication))
+                .intercept(new CallerCheck(authentication, source.drain()))
                 .addService(new AdminService(source))
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance());
         tls.ifPresent(builder::sslContext);
+        source.drain().ifPresent(builder::addService);
         failpoints.ifPresent(armed -> builder.addService(new FailpointService(armed, source.nodeName())));
         rebalancer.ifPresent(it -> builder.addService(new RebalanceService(it, source.nodeName())));
         Server server = builder.build();

@@ -18,6 +18,11 @@ public interface AdminSource {
     /** This node's name. */
     String nodeName();
 
+    /** Empty if the node cannot be drained. */
+    default Optional<DrainService> drain() {
+        return Optional.empty();
+    }
+
     /** The nodes, by name; this one is among them while its session lasts. */
     List<MemberView> members();
 

@@ -9,6 +9,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
 import io.millrace.api.http.Credentials;
+import io.millrace.api.rpc.proto.DrainerGrpc;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.login.Verdict;
 import io.millrace.values.error.ErrorCode;
@@ -31,8 +32,10 @@ final class CallerCheck implements ServerInterceptor {
     private static final String REFLECTION = "grpc.reflection.";
 
     private final Authentication authentication;
+    private final Optional<DrainService> drain;
 
-    CallerCheck(Authentication authentication) {
+    CallerCheck(Authentication authentication, Optional<DrainService> drain) {
+        this.drain = drain;
         this.authentication = authentication;
     }
 
@@ -40,7 +43,9 @@ final class CallerCheck implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
             ServerCallHandler<Q, A> next) {
         MethodDescriptor<Q, A> method = call.getMethodDescriptor();
-        if (HealthGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+        boolean isOwnDrain = DrainerGrpc.SERVICE_NAME.equals(method.getServiceName())
+                && drain.filter(service -> service.isSecretIn(headers.get(AUTHORIZATION))).isPresent();
+        if (isOwnDrain || HealthGrpc.SERVICE_NAME.equals(method.getServiceName())) {
             return next.startCall(call, headers);
         }
         Verdict verdict;

@@ -2,7 +2,13 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.admin.AdminCli;
 import io.millrace.ingest.consume.EmbeddedBroker;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -13,8 +19,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Consumers on two shards with a real broker. */
+/** Consumers on two shards with a real broker, through restarts and drains. */
 final class PinsIT {
+    private static final String QUICK = "kafka: {session_timeout_ms: 1500, heartbeat_interval_ms: 100";
     private static final String READ = "SELECT arraySort(arrayFilter((p, s) -> s = 'RUNNING', assignments.partition_id, assignments.state))"
             + " FROM system.kafka_consumers WHERE table = ";
 
@@ -26,7 +33,9 @@ final class PinsIT {
     @BeforeAll
     static void start() throws Exception {
         broker = new EmbeddedBroker(Map.of("group.min.session.timeout.ms", "100"));
-        cluster = ShardedCluster.of(dir, "kafka: {session_timeout_ms: 1500, heartbeat_interval_ms: 100}\n", 1, 1);
+        cluster = new ShardedCluster(dir, "");
+        cluster.add("s1r1", "01", QUICK + "}\n");
+        cluster.add("s2r1", "02", QUICK + ", group_member: kafka_consumer}\n"); // both kinds of members
     }
 
     @AfterAll
@@ -82,6 +91,73 @@ final class PinsIT {
         cluster.start("s2r1")
                 .await(READ.replace("SELECT ", "SELECT length(").replace(" FROM", ") FROM") + "'keyed'", "2");
         a.run("DROP TABLE feed");
+    }
+
+    @Test
+    void aDrainedNodeHandsItsWorkToAnotherReplicaAndTheLastOneSaysSo() throws Exception {
+        TestNode a = cluster.node("s1r1");
+        broker.createTopic("drained", 4);
+        TestNode replica = cluster.add("s1r2", "01",
+                QUICK + "}\nusers: {default: {profile: ro}}\nprofiles: {ro: {readonly: 2}}\n");
+        a.run(kafka("drained"), "CREATE TABLE rows (k UInt32) ENGINE = MergeTree ORDER BY k",
+                "CREATE MATERIALIZED VIEW handed TO rows AS SELECT k FROM drained");
+        replica.await("SELECT sum(length(assignments.topic)) > 0 FROM system.kafka_consumers", "1");
+        assertThat(cluster.admin("s1r2", "drain").exitCode()).as("a read-only user").isEqualTo(1);
+        assertThat(a.ask(
+                "async_insert=1&wait_for_async_insert=0&async_insert_use_adaptive_busy_timeout=0&async_insert_busy_timeout_ms=60000",
+                "INSERT INTO rows VALUES (7)")).isEmpty();
+
+        ShardedCluster.AdminRun first = cluster.admin("s1r1", "drain");
+        assertThat(first.text()).contains("Done: Another replica has each of its parts", "safe to stop");
+        assertThat(first.exitCode()).isZero();
+        assertThat(replica.ask("SELECT k FROM rows")).isEqualTo("7");
+        assertThat(ready(a)).contains("drained");
+        assertThat(a.ask("SELECT count() FROM system.kafka_consumers")).isEqualTo("0");
+        replica.await("SELECT value LIKE '%s1r2%' FROM system.zookeeper WHERE path = '/leases' AND name = 'chores-01'",
+                "1");
+        replica.await("SELECT sum(length(assignments.topic)) FROM system.kafka_consumers", "2");
+
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+        assertThat(AdminCli.run(new String[] {"drain", "--data-directory", dir.resolve("s1r2").toString()}, out, out))
+                .isEqualTo(4);
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("last replica of shard 01",
+                "s1r1 is drained too");
+
+        assertThat(cluster.admin("s1r1", "drain", "--undo").text()).contains("at work again");
+        assertThat(ready(a)).startsWith("Ok.");
+        a.await("SELECT sum(length(assignments.topic)) FROM system.kafka_consumers", "2");
+        cluster.stop("s1r2");
+        a.run("DROP TABLE handed", "SYSTEM DROP REPLICA 's1r2'");
+    }
+
+    @Test
+    void aDrainSaysWhatItWaitsForWhenItsTimeIsUp() throws Exception {
+        TestNode b = cluster.node("s2r1");
+        var running = b.client()
+                .sendAsync(b.request("query_id=slow")
+                        .POST(HttpRequest.BodyPublishers
+                                .ofString("SELECT sleepEachRow(0.05) FROM numbers(2000) SETTINGS max_block_size = 1"))
+                        .build(),
+                        HttpResponse.BodyHandlers.discarding());
+        b.await("SELECT count() FROM system.processes WHERE query_id = 'slow'", "1");
+
+        ShardedCluster.AdminRun run = cluster.admin("s2r1", "drain", "--timeout", "1");
+        b.ask("KILL QUERY WHERE query_id = 'slow'");
+        running.handle((_, _) -> true).get();
+
+        assertThat(run.exitCode()).as(run.text()).isEqualTo(3);
+        assertThat(run.text()).contains("It waits for");
+        assertThat(cluster.admin("s2r1", "drain").text()).contains("last live replica of shard 02",
+                "topic partitions wait");
+        assertThat(cluster.admin("s2r1", "drain", "--undo").exitCode()).isZero();
+    }
+
+    private static String ready(TestNode node) throws Exception {
+        return node.client()
+                .send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + "/ready")).build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 
     @Test
