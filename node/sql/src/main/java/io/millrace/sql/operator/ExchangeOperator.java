@@ -10,7 +10,6 @@ import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.LimitNode;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.ReadLimits;
 import io.millrace.sql.table.TableSpread;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,20 +22,19 @@ import org.jspecify.annotations.Nullable;
 final class ExchangeOperator implements Operator {
     private final ExchangeNode node;
     private final Run run;
-    private final ReadLimits limits;
+
     private final TableSpread.Answers answers;
     private final Supplier<@Nullable Batch> rows;
     private final @Nullable StreamMerge merge;
     /** The streams that have not ended, the one whose turn it is first. */
     private final Deque<Integer> open = new ArrayDeque<>();
     private final long[] rowsBeforeLimit;
-    private boolean isEnough;
 
     ExchangeOperator(ExchangeNode node, Run run) {
         QueryContext context = run.context();
         this.node = node;
         this.run = run;
-        this.limits = ReadLimits.ofAllShards(context);
+
         this.answers = node.spread()
                 .open(FragmentWriter.write(node.fragment(), context.showsRowsBeforeLimit()), node.decidingScan(),
                         context);
@@ -60,7 +58,7 @@ final class ExchangeOperator implements Operator {
     }
 
     private @Nullable Batch nextOfAny(boolean isInTurn) {
-        while (!open.isEmpty() && !isEnough) {
+        while (!open.isEmpty()) {
             Integer stream = isInTurn ? open.getFirst() : Integer.valueOf(answers.awaitAny());
             open.remove(stream);
             Batch batch = nextOf(stream);
@@ -73,12 +71,9 @@ final class ExchangeOperator implements Operator {
     }
 
     private @Nullable Batch nextOf(int stream) {
-        if (isEnough) {
-            return null;
-        }
+
         ShardBatch batch = ShardBatch.read(() -> answers.next(stream), node.layout());
-        // Also at the end: a shard may have read much, and found nothing.
-        isEnough = !limits.allowMore();
+
         if (batch == null) {
             return null;
         }

@@ -8,6 +8,7 @@ import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.GroupingNode;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.LimitByNode;
 import io.millrace.sql.plan.LimitNode;
@@ -18,8 +19,12 @@ import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.plan.SortNode;
 import io.millrace.sql.plan.UnaryNode;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Moves steps from above the scan of a spread table to its shards, from the bottom up. A step that needs the rows of all shards leaves
@@ -36,6 +41,14 @@ final class ShardCut {
             return scan.table().spread().isPresent() ? new ExchangeNode(scan.table(), scan) : node;
         }
         Rewrite inner = node instanceof SettingsNode clause ? rewrite.below(clause) : rewrite;
+        if (node instanceof GroupingNode sets) {
+            // It merges the states of its aggregation, which must therefore end here.
+            AggregateNode groups = sets.input();
+            PlanNode rows = apply(groups.input(), rewrite);
+            return sets
+                    .withInput(rows instanceof ExchangeNode below && !below.isSorted() ? grouped(groups, below, rewrite)
+                            : groups.withInput(rows));
+        }
         PlanNode step = node.withInputs(node.inputs().stream().map(input -> apply(input, inner)).toList());
         return !step.inputs().isEmpty() && step.inputs().getFirst() instanceof ExchangeNode below
                 ? above(step, below, rewrite)
@@ -56,11 +69,12 @@ final class ShardCut {
                 yield new ProjectNode(sent.from(below), outputs, node.layout());
             }
             case ArrayJoinNode node when portability.allows(node) -> moved(node, below);
-            case AggregateNode node -> grouped(node, below, rewrite);
+            case AggregateNode node ->
+                whole(node, node.keys(), below, rewrite).orElseGet(() -> grouped(node, below, rewrite));
             case SortNode node -> sorted(node, below, pushesLimit ? node.limit() : Long.MAX_VALUE);
             case LimitNode node when pushesLimit && node.reach() < Long.MAX_VALUE ->
                 node.withInput(below.withFragment(new LimitNode(below.fragment(), node.reach(), 0)));
-            case LimitByNode node -> limitedBy(node, below);
+            case LimitByNode node -> whole(node, node.keys(), below, rewrite).orElseGet(() -> limitedBy(node, below));
             case JoinNode node -> joined(node, below);
             default -> step;
         };
@@ -68,6 +82,25 @@ final class ShardCut {
 
     private static ExchangeNode moved(UnaryNode step, ExchangeNode below) {
         return below.withFragment(step.withInput(below.fragment()));
+    }
+
+    /** Where the keys have the columns of the sharding key, each shard has whole groups. Further steps can then follow. */
+    private Optional<PlanNode> whole(UnaryNode step, List<? extends Bound> keys, ExchangeNode below, Rewrite rewrite) {
+        SettingValues settings = rewrite.context().settings();
+        if (!settings.get(QuerySettings.OPTIMIZE_SKIP_UNUSED_SHARDS)
+                || !settings.get(QuerySettings.OPTIMIZE_DISTRIBUTED_GROUP_BY_SHARDING_KEY)
+                || !portability.allows(step)) {
+            return Optional.empty();
+        }
+        Set<String> columns = keys.stream()
+                .filter(key -> Keys.isExact(key.type()))
+                .flatMap(key -> below.columnOf(key).stream())
+                .collect(Collectors.toSet());
+        return columns.isEmpty() ? Optional.empty()
+                : below.spread()
+                        .keepingTogether(columns)
+                        .map(placed -> new ExchangeNode(below.table(), placed, step.withInput(below.fragment()),
+                                List.of()));
     }
 
     /** A condition that may fail does not pass one that stays. */
@@ -105,7 +138,8 @@ final class ShardCut {
             return sort;
         }
         PlanNode rows = new SortNode(below.fragment(), sort.keys(), limit);
-        return new ExchangeNode(below.table(), limit == Long.MAX_VALUE ? rows : new LimitNode(rows, limit, 0),
+        return new ExchangeNode(below.table(), below.spread(),
+                limit == Long.MAX_VALUE ? rows : new LimitNode(rows, limit, 0),
                 sort.keys());
     }
 

@@ -246,6 +246,9 @@ public final class QuerySettings {
     public static final SettingKey<Double> MAX_SKIP_UNAVAILABLE_SHARDS_RATIO = real(
             "max_skip_unavailable_shards_ratio", "0",
             "The part of all shards that skip_unavailable_shards may leave out; 0 is no limit.");
+    public static final SettingKey<Boolean> OPTIMIZE_DISTRIBUTED_GROUP_BY_SHARDING_KEY = bool(
+            "optimize_distributed_group_by_sharding_key", true,
+            "With optimize_skip_unused_shards, groups of the sharding key are finished on their shards.");
     public static final SettingKey<Boolean> OPTIMIZE_SKIP_UNUSED_SHARDS = bool("optimize_skip_unused_shards", false,
             "Ask only the shards that have the values to which WHERE binds the sharding key.");
     public static final SettingKey<Long> OPTIMIZE_SKIP_UNUSED_SHARDS_LIMIT = unsigned(

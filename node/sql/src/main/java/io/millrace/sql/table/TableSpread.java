@@ -3,6 +3,7 @@ package io.millrace.sql.table;
 import io.millrace.values.column.Column;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,14 @@ public interface TableSpread {
     int shardCount();
 
     /**
+     * The same shards, if rows with equal values in these columns are known to be on one shard. Their {@link #open} fails if that is no
+     * longer so.
+     */
+    default Optional<TableSpread> keepingTogether(Set<String> columns) {
+        return Optional.empty();
+    }
+
+    /**
      * Starts a fragment on all shards at once. It may read other tables of a shard besides the {@link #source}, or instead of it.
      *
      * @param scan what the fragment wants of the source, for skipping shards; empty if none may be skipped
@@ -29,7 +38,8 @@ public interface TableSpread {
 
     /**
      * One stream of batches for each shard that was asked, in the order of the shards' numbers. No two have the same number. Each shard
-     * works ahead of its reader by a few batches. What the shards read is counted with {@link QueryContext#addRead}. A wait ends
+     * works ahead of its reader by a few batches. What the shards read is counted with {@link QueryContext#addRead}, and
+     * checked with {@link ReadLimits#ofAllShards}. A wait ends
      * with the error of any shard, and when the query has to stop. Owned by the thread that opened it.
      */
     interface Answers extends AutoCloseable {

@@ -3,6 +3,7 @@ package io.millrace.sql.execution;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ReadLimits;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Shards in one thread. Each has its rows of a table {@code t}; {@code all_t} is spread over them, and {@code one_t} has all rows on the
@@ -101,6 +103,12 @@ final class MemoryShards implements TableResolver {
             return shards.size();
         }
 
+        /** No two rows of the tests have the same id. */
+        @Override
+        public Optional<TableSpread> keepingTogether(Set<String> columns) {
+            return columns.contains("id") ? Optional.of(this) : Optional.empty();
+        }
+
         @Override
         public TableSpread.Answers open(byte[] fragment, Optional<ScanRequest> scan, QueryContext asker) {
             fragments.add(fragment);
@@ -117,6 +125,7 @@ final class MemoryShards implements TableResolver {
                 }
                 asker.addRead(context.readRows(), context.readBytes());
             }
+            var _ = ReadLimits.ofAllShards(asker).allowMore();
             return new Finished(streams, new BitSet());
         }
     }

@@ -97,6 +97,24 @@ class SpreadQueriesTest {
     }
 
     @Test
+    void groupsOfTheShardingKeyEndOnTheirShards() {
+        String trusting = " SETTINGS optimize_skip_unused_shards = 1";
+        String top = "SELECT id, varPop(x) AS v FROM $t ARRAY JOIN [k, 2] AS x GROUP BY id, s HAVING v > 0 ORDER BY v, id LIMIT 2";
+        assertThat(sentFor(top + trusting)).isEqualTo(6);
+        assertThat(sentFor(top)).isEqualTo(600);
+        assertThat(sentFor(top + trusting + ", optimize_distributed_group_by_sharding_key = 0")).isEqualTo(600);
+        assertThat(sentFor("SELECT count() FROM (SELECT DISTINCT id, k FROM $t)" + trusting)).isEqualTo(3);
+        assertThat(sentFor("SELECT id, count() FROM $few GROUP BY id WITH ROLLUP ORDER BY ALL" + trusting))
+                .isEqualTo(6);
+        assertThat(sentFor("SELECT id, count() FROM (SELECT k AS id FROM $t) GROUP BY id ORDER BY id" + trusting))
+                .isEqualTo(12);
+        assertThat(rows(
+                "SELECT a.id, count() FROM all_t AS a RIGHT JOIN few AS b ON a.id = b.id GROUP BY a.id ORDER BY 1 LIMIT 1"
+                        + trusting))
+                .containsExactly("0|2");
+    }
+
+    @Test
     void theSumInAnAverageDoesNotWrapAroundOnItsWay() {
         sentFor("SELECT avg(1700000000000000000 + id), avg(-1700000000000000000 - id), avgIf(bitNot(id), k = 1) FROM $t");
     }

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -68,7 +69,22 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
     }
 
     @Override
+    public Optional<TableSpread> keepingTogether(Set<String> columns) {
+        return key.get()
+                .filter(keyed -> reach == Reach.SHARDS && keyed.key().isDeterministic()
+                        && columns.containsAll(keyed.key().columns())
+                        && columnsOf(keyed).isPresent() && enforcedPlacement(keyed).isPresent())
+                .map(keyed -> new PlacedSpread(this, keyed));
+    }
+
+    @Override
     public Answers open(byte[] fragment, Optional<ScanRequest> scan, QueryContext context) {
+        return open(fragment, scan, context, (round, _) -> round);
+    }
+
+    /** @param stricter may add to what a round demands, given the number of the attempt */
+    Answers open(byte[] fragment, Optional<ScanRequest> scan, QueryContext context,
+            BiFunction<ShardAnswers.Round, Integer, ShardAnswers.Round> stricter) {
         SettingValues settings = context.settings();
         long maxDepth = settings.get(QuerySettings.MAX_DISTRIBUTED_DEPTH);
         if (maxDepth > 0 && context.depth() >= maxDepth) {
@@ -81,7 +97,8 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
                 context.parameters(), context.currentDatabase(), context.now(), context.serverZone(),
                 context.depth() + 1, context.mayBePartial());
         Optional<ScanPredicate> filter = scan.flatMap(ScanRequest::predicate);
-        return ShardAnswers.open(reads.asker(), attempt -> round(filter, attempt, settings), work,
+        return ShardAnswers.open(reads.asker(), attempt -> stricter.apply(round(filter, attempt, settings), attempt),
+                work,
                 settings.isSet(QuerySettings.SKIP_UNAVAILABLE_SHARDS)
                         ? settings.get(QuerySettings.SKIP_UNAVAILABLE_SHARDS)
                         : skipsAbsent,
@@ -151,8 +168,7 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
         if (columns.isEmpty()) {
             return unable(force > 0, "a stored row does not tell the value of its sharding key " + text);
         }
-        Optional<Versioned<Placement>> placement = placementOf(keyed.storing().uuid())
-                .filter(found -> found.value().isEnforced() && found.value().key().equals(text));
+        Optional<Versioned<Placement>> placement = enforcedPlacement(keyed);
         if (placement.isEmpty()) {
             return unable(force > 0, "the rows of " + keyed.storing().name() + " are not known to be placed by " + text
                     + ". `millrace admin rebalance` places them");
@@ -183,6 +199,11 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
                     .ifPresent(seen -> fields.add(new Field(name, seen.declaredType())));
         }
         return fields.size() == keyed.key().columns().size() ? Optional.of(new Schema(fields)) : Optional.empty();
+    }
+
+    Optional<Versioned<Placement>> enforcedPlacement(KeyedTable keyed) {
+        return placementOf(keyed.storing().uuid())
+                .filter(found -> found.value().isEnforced() && found.value().key().equals(keyed.key().text()));
     }
 
     private Optional<Versioned<Placement>> placementOf(UUID stored) {
