@@ -30,7 +30,33 @@ final class ExchangeOperator implements Operator {
     private final Deque<Integer> open = new ArrayDeque<>();
     private final long[] rowsBeforeLimit;
 
-    ExchangeOperator(ExchangeNode node, Run run) {
+    /** Whether the client will see the rows before the limit is known only when it asks for the first batch. */
+    static Operator open(ExchangeNode node, Run run) {
+        return !isTop(node) ? new ExchangeOperator(node, run) : new Operator() {
+            private @Nullable Operator started;
+
+            @Override
+            public @Nullable Batch next() {
+                if (started == null) {
+                    started = new ExchangeOperator(node, run);
+                }
+                return started.next();
+            }
+
+            @Override
+            public void close() {
+                if (started != null) {
+                    started.close();
+                }
+            }
+        };
+    }
+
+    private static boolean isTop(ExchangeNode node) {
+        return node.isSorted() && node.fragment() instanceof LimitNode;
+    }
+
+    private ExchangeOperator(ExchangeNode node, Run run) {
         QueryContext context = run.context();
         this.node = node;
         this.run = run;
@@ -77,7 +103,7 @@ final class ExchangeOperator implements Operator {
         if (batch == null) {
             return null;
         }
-        if (node.isSorted() && node.fragment() instanceof LimitNode) {
+        if (isTop(node)) {
             rowsBeforeLimit[stream] = batch.rowsBeforeLimit();
             run.countBeforeLimit(LongStream.of(rowsBeforeLimit).sum());
         }

@@ -40,7 +40,7 @@ public interface Operator extends AutoCloseable {
             case LimitByNode node -> DistinctOperator.open(node, run).orElseGet(() -> new LimitByOperator(node, run));
             case LimitNode node -> new LimitOperator(node, run);
             case ProjectNode node -> GranuleOperator.open(node, run).orElseGet(() -> new ProjectOperator(node, run));
-            case ExchangeNode node -> new ExchangeOperator(node, run);
+            case ExchangeNode node -> ExchangeOperator.open(node, run);
             case ScanNode node when node.table().spread().isPresent() ->
                 open(new ExchangeNode(node.table(), node), run);
             case ScanNode node -> GranuleOperator.open(node, run).orElseGet(() -> new ScanOperator(node, run));
