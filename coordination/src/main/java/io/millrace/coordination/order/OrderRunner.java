@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +125,21 @@ public final class OrderRunner implements AutoCloseable {
         return Optional.of(first.isPresent()
                 ? "first runs the ON CLUSTER statements that its shard has missed (see system.distributed_ddl_queue)"
                 : "was stopped or cut off from ZooKeeper, and has not looked for ON CLUSTER statements since");
+    }
+
+    /**
+     * Waits until there is no {@link #backlog}, and returns it if there still is.
+     *
+     * @param goesOn asked now and then; may throw
+     */
+    public Optional<String> awaitBacklog(Duration patience, BooleanSupplier goesOn) {
+        Deadline deadline = Deadline.after(orders.fence().ticker(), patience);
+        Retry retry = Retry.doubling(Duration.ofMillis(2), BUSY);
+        Optional<String> why = backlog();
+        while (why.isPresent() && goesOn.getAsBoolean() && retry.pause(deadline)) {
+            why = backlog();
+        }
+        return why;
     }
 
     /**

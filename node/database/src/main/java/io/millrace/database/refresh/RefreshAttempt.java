@@ -12,6 +12,7 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.statement.insert.BackgroundInsert;
 import io.millrace.database.system.RefreshStatus;
+import io.millrace.database.table.distributed.RefreshShare;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.StagedInsert;
 import io.millrace.sql.syntax.Query;
@@ -81,17 +82,24 @@ final class RefreshAttempt {
     private boolean refresh(Commit commit) {
         Failpoints failpoints = shared.node().failpoints();
         failpoints.reach(RefreshFailpoints.AFTER_CLAIM);
+        RefreshShare share = RefreshShare.of(view, shared.catalog().applied().get(),
+                shared.storage().topologies().current());
+        if (share == RefreshShare.NOTHING) {
+            return commit.send(List::of);
+        }
         InsertPlan plan = shared.tables().inserts().planner().planRefresh(view);
         TableEntry target = plan.table().entry();
         boolean isSwap = !view.refresh().orElseThrow().isAppend();
         Optional<TableMerges> merges = shared.storage().merging().merges().find(target.uuid());
         try (StagedInsert insert = new StagedInsert(plan, isSwap, BackgroundInsert.options(query, context),
                 shared.tables().inserts().shards(), context.allowance())) {
-            BackgroundInsert.read(query, context, new CaughtUpTables(shared.tables()), block -> { // step 2
-                insert.write(block);
-                writtenRows.addAndGet(block.rowCount());
-                writtenBytes.addAndGet(block.sizeBytes());
-            });
+            if (share == RefreshShare.ROWS) {
+                BackgroundInsert.read(query, context, new CaughtUpTables(shared.tables()), block -> { // step 2
+                    insert.write(block);
+                    writtenRows.addAndGet(block.rowCount());
+                    writtenBytes.addAndGet(block.sizeBytes());
+                });
+            }
             failpoints.reach(RefreshFailpoints.AFTER_QUERY);
             if (isSwap) {
                 shared.storage().replicas().find(target.uuid()).ifPresent(this::awaitPeers);

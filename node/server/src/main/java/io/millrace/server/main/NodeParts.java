@@ -201,6 +201,9 @@ final class NodeParts {
      */
     private void serve(StatementRunner statements, ClusterParts cluster, StorageParts storage, TableParts tables) {
         BooleanSupplier isInVain = () -> start.isStopping() || cluster.rescue.isOn();
+        // Its tables still have rows that the cluster has deleted.
+        tables.orders.awaitBacklog(LEARNING_PATIENCE, () -> !isInVain.getAsBoolean())
+                .ifPresent(why -> LOG.warn("Taking queries, although this node {}", why));
         BooleanSupplier learn = () -> start.readiness()
                 .learn(tables.log, tables.catalog, storage.replicas(), Deadline.after(ticker, LEARNING_PATIENCE),
                         isInVain);

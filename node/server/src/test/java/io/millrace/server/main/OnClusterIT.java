@@ -2,7 +2,11 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -182,5 +186,88 @@ final class OnClusterIT {
                 .endsWith("s2r1");
         slow.join();
         assertThat(answer.get()).contains("Code: 394");
+    }
+
+    @Test
+    void aSubqueryOfADistributedTableIsComputedOnce() throws Exception {
+        create("q");
+        one().run("CREATE TABLE q_all AS q ENGINE = Distributed(default, default, q)");
+        inBothShards("DELETE FROM q ON CLUSTER default WHERE k = (SELECT max(k) FROM q_all)");
+        assertThat(ofBoth("k", "q")).isEqualTo("[1,2][3]");
+        assertThat(one().ask("DELETE FROM q ON CLUSTER default WHERE k IN (SELECT k FROM q WHERE k IN q_all)"))
+                .contains("Code: 48", "own table");
+        assertThat(one().ask("ALTER TABLE q_all ON CLUSTER default DELETE WHERE 1"))
+                .contains("Code: 48", "default.q with ON CLUSTER");
+        one().run("TRUNCATE TABLE q_all ON CLUSTER default");
+        assertThat(one().ask("SELECT count() FROM q_all")).isEqualTo("3");
+    }
+
+    @Test
+    void aDictionaryHasTheRowsOfAllShards() throws Exception {
+        create("d");
+        one().run("CREATE VIEW d_view AS SELECT k, x FROM d",
+                "CREATE MATERIALIZED VIEW d_inner ENGINE = MergeTree ORDER BY k AS SELECT k, x FROM d",
+                "CREATE TABLE d_merge AS d ENGINE = Merge(default, '^d$')", "INSERT INTO d VALUES (5, 0)");
+        Map<String, String> counts = Map.of("TABLE 'd'", "5", "TABLE 'd_view'", "5", "TABLE 'd_merge'", "5",
+                "TABLE 'd_inner'", "1", "QUERY 'SELECT d.k AS k, x FROM d WHERE k > 1'", "4");
+        for (Map.Entry<String, String> source : counts.entrySet()) {
+            one().run("CREATE OR REPLACE DICTIONARY names (k UInt64, x UInt32) PRIMARY KEY k SOURCE(CLICKHOUSE("
+                    + source.getKey() + ")) LAYOUT(HASHED()) LIFETIME(0)");
+            assertThat(two().ask("SELECT countIf(dictHas(names, number)) FROM numbers(9)")).as(source.getKey())
+                    .isEqualTo(source.getValue());
+        }
+    }
+
+    @Test
+    void aLookupInATableThatOnlyOtherShardsHaveFilledIsRefused() throws Exception {
+        one().run("CREATE TABLE j (k UInt8, v String) ENGINE = Join(ANY, LEFT, k)",
+                "CREATE TABLE j_in (k UInt8) ENGINE = Null",
+                "CREATE MATERIALIZED VIEW j_out ENGINE = Log AS SELECT joinGet(j, 'v', k) AS v FROM j_in",
+                "INSERT INTO j VALUES (1, 'one')");
+        assertThat(two().ask("INSERT INTO j_in VALUES (1)")).contains("Code: 48", "not in this node's shard 02");
+        two().run("INSERT INTO j SELECT * FROM cluster(default, default.j)", "INSERT INTO j_in VALUES (1)");
+        assertThat(two().ask("SELECT v FROM j_out")).isEqualTo("one");
+    }
+
+    @Test
+    void aFillThatWouldMissShardsIsRefused() throws Exception {
+        create("o");
+        assertThat(one().ask("CREATE MATERIALIZED VIEW o2 ENGINE = Log POPULATE AS SELECT * FROM o"))
+                .contains("Code: 48");
+        assertThat(one().ask("CREATE TABLE o2 ON CLUSTER default ENGINE = Log AS SELECT * FROM o"))
+                .contains("Code: 48");
+        one().run("CREATE TABLE o2 ON CLUSTER default ENGINE = Log AS SELECT * FROM cluster(default, default.o)");
+        assertThat(ofBoth("k", "o2")).isEqualTo("[1,2,3,4][]");
+    }
+
+    @Test
+    void aRefreshMakesNoRowTwice() throws Exception {
+        create("r");
+        one().run("CREATE TABLE r_all AS r ENGINE = Distributed(default, default, r)", "CREATE TABLE r_own AS r",
+                "CREATE TABLE r_copy AS r", "CREATE TABLE r_once AS r", "CREATE TABLE r_more AS r",
+                "CREATE TABLE r_once_all AS r ENGINE = Distributed(default, default, r_once)",
+                "CREATE TABLE r_more_all AS r ENGINE = Distributed(default, default, r_more, k)");
+        for (String view : List.of("TO r_own AS SELECT * FROM r", "TO r_copy AS SELECT * FROM r_all",
+                "TO r_once AS SELECT * FROM r_all", "APPEND TO r_more_all AS SELECT * FROM r_all")) {
+            one().run("CREATE MATERIALIZED VIEW r_view REFRESH EVERY 1 YEAR " + view);
+            assertThat(one().ask("SYSTEM WAIT VIEW ON CLUSTER default r_view")).as(view).doesNotContain("Code");
+            one().run("DROP VIEW r_view");
+        }
+        assertThat(ofBoth("k", "r_own")).isEqualTo("[1,2][3,4]");
+        assertThat(ofBoth("k", "r_copy")).isEqualTo("[1,2,3,4][1,2,3,4]");
+        assertThat(ofBoth("k", "r_once")).isEqualTo("[1,2,3,4][]");
+        assertThat(ofBoth("k", "r_more")).isEqualTo("[2,4][1,3]");
+    }
+
+    @Test
+    void deadLettersAreReadAndReplayedInAllShards() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            one().run("CREATE TABLE topic (k UInt8) ENGINE = Kafka('127.0.0.1:" + silent.getLocalPort()
+                    + "', 't', 'g', 'CSV') SETTINGS kafka_handle_error_mode = 'dead_letter_queue'");
+            assertThat(one().ask("SELECT count() FROM cluster(default, system.dead_letter_queue)")).isEqualTo("0");
+            assertThat(one().ask("SYSTEM REPLAY DEAD LETTERS ON CLUSTER default topic"))
+                    .isEqualTo("0\t0\t\ts1r1\n0\t0\t\ts2r1");
+            one().run("DROP TABLE topic");
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.sql.table;
 
+import io.millrace.sql.syntax.QualifiedName;
 import java.util.UUID;
 
 /** The tables of other nodes, for table functions. Thread-safe. */
@@ -11,6 +12,9 @@ public interface ClusterTables {
 
     /** The {@linkplain TableSource#snapshotCheck check} of a query that reads one shard as the whole cluster. */
     void requireUnmoved(UUID table);
+
+    /** Refuses a lookup in an empty Set or Join table that was filled only in other shards. */
+    void requireFilled(QualifiedName table);
 
     /**
      * A table with a {@link TableSpread}.

@@ -1,9 +1,6 @@
 package io.millrace.database.statement.oncluster;
 
 import io.millrace.coordination.order.OrderRunner;
-import io.millrace.coordination.time.Deadline;
-import io.millrace.coordination.time.Retry;
-import io.millrace.coordination.time.Ticker;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
@@ -11,10 +8,9 @@ import io.millrace.sql.syntax.Statement;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
-import java.util.Optional;
 
 /** Holds a statement until this node's shard has run the orders that it missed, so that none of them hits later rows. */
-public record AfterBacklog<S extends Statement>(OrderRunner orders, Ticker ticker, StatementTask<S> task)
+public record AfterBacklog<S extends Statement>(OrderRunner orders, StatementTask<S> task)
         implements
             StatementTask<S> {
 
@@ -22,15 +18,13 @@ public record AfterBacklog<S extends Statement>(OrderRunner orders, Ticker ticke
 
     @Override
     public QueryResult run(S statement, StatementCall call) {
-        Deadline deadline = Deadline.after(ticker, PATIENCE);
-        Retry retry = Retry.doubling(Duration.ofMillis(2), Duration.ofMillis(100));
-        for (Optional<String> why = orders.backlog(); why.isPresent(); why = orders.backlog()) {
+        orders.awaitBacklog(PATIENCE, () -> {
             call.context().checkRunning();
-            if (!retry.pause(deadline)) {
-                throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
-                        "Nothing was changed; the statement may be sent again. This node " + why.get());
-            }
-        }
+            return true;
+        }).ifPresent(why -> {
+            throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
+                    "Nothing was changed; the statement may be sent again. This node " + why);
+        });
         return task.run(statement, call);
     }
 }

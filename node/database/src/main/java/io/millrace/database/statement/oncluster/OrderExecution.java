@@ -46,7 +46,7 @@ public final class OrderExecution implements OrderWork {
             .with(QuerySettings.LIGHTWEIGHT_DELETES_SYNC, "0")
             .with(QuerySettings.ALTER_SYNC, "0");
     private static final Set<ErrorCode> PASSING = Set.of(ErrorCode.ABORTED, ErrorCode.TABLE_IS_READ_ONLY,
-            ErrorCode.KEEPER_EXCEPTION, ErrorCode.UNFINISHED, ErrorCode.MEMORY_LIMIT_EXCEEDED);
+            ErrorCode.KEEPER_EXCEPTION, ErrorCode.MEMORY_LIMIT_EXCEEDED);
     private static final long ALL_LIVE = 3;
 
     private final ShardChanges changes;
@@ -126,7 +126,8 @@ public final class OrderExecution implements OrderWork {
             QueryContext context) {
         if (ShardChanges.isMutation(statement) && table.kind().has(TableKind.Feature.PARTS)) {
             awaitMutation(table, logged, OrderedStatement.mutationsSync(statement, context));
-        } else if (ShardChanges.alterSync(context) >= 2 || OrderedStatement.mutationsSync(statement, context) >= 2) {
+        } else if (table.kind().has(TableKind.Feature.REPLICA)
+                && (ShardChanges.alterSync(context) >= 2 || OrderedStatement.mutationsSync(statement, context) >= 2)) {
             changes.awaitReplicas(table);
             OrderedStatement.otherTablesOf(statement)
                     .forEach(other -> storing(terms, other).ifPresent(changes::awaitReplicas));

@@ -59,7 +59,9 @@ final class SourceReader {
                     .get()
                     .forTask(meaning.sourceDatabase(), allowance)
                     .withSettings(meaning.settings());
-            T result = work.apply(new DictionarySource.Reading(context, tables, storage));
+            T result = work.apply(new DictionarySource.Reading(context, source instanceof DictionaryQuery
+                    ? WholeTables.of(tables, storage, meaning.clauses().source().option("TABLE"))
+                    : tables, storage));
             if (allowance.isTimeUp()) { // timeout_overflow_mode = 'break' cuts scans short
                 throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "Timeout exceeded");
             }

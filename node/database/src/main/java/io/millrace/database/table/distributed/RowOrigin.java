@@ -8,6 +8,7 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SyntaxTrees;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Where rows come from that a query reads. Rows of no origin, such as those of {@code numbers}, are the same everywhere. */
 public enum RowOrigin {
@@ -40,6 +42,30 @@ public enum RowOrigin {
         Search search = new Search(catalog, new HashSet<>(), EnumSet.noneOf(RowOrigin.class));
         search.tree(tree, database);
         return search.found();
+    }
+
+    /** Those of the tables that give a query its rows, rather than filter them or add columns: the first in each FROM. */
+    public static Set<RowOrigin> ofRows(Query query, String database, Catalog catalog) {
+        return in(firstSources(query).toList(), database, catalog);
+    }
+
+    private static Stream<Object> firstSources(Query query) {
+        return switch (query) {
+            case Query.Union union ->
+                union.sharedWith().isEmpty() ? union.members().stream().flatMap(RowOrigin::firstSources)
+                        : Stream.of(query);
+            case Query.Select select -> select.from() == null || !select.with().isEmpty() ? Stream.of(query)
+                    : firstSources(select.from());
+        };
+    }
+
+    private static Stream<Object> firstSources(FromItem from) {
+        return switch (from) {
+            case FromItem.Join join -> firstSources(join.left());
+            case FromItem.ArrayJoin join -> firstSources(join.left());
+            case FromItem.QuerySource source -> firstSources(source.query());
+            case FromItem.Table _,FromItem.Function _ -> Stream.of(from);
+        };
     }
 
     /** Whether each shard has other rows in this very table. */

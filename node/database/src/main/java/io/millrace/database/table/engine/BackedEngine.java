@@ -14,6 +14,7 @@ import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableResolver;
 import io.millrace.storage.background.OptimizeRequest;
 import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.merge.MergeRule;
@@ -34,11 +35,13 @@ final class BackedEngine implements SmallEngine {
     private final TableEntry entry;
     private final ServerDefaults server;
     private final StorageServices storage;
+    private final TableResolver resolver;
     private volatile @Nullable Open open;
 
     private record Open(MergeTreeEngine parts, BackedSource source) {}
 
-    BackedEngine(TableEntry entry, ServerDefaults server, StorageServices storage) {
+    BackedEngine(TableEntry entry, ServerDefaults server, StorageServices storage, TableResolver resolver) {
+        this.resolver = resolver;
         this.entry = entry;
         this.server = server;
         this.storage = storage;
@@ -69,7 +72,8 @@ final class BackedEngine implements SmallEngine {
     public void open(@Nullable TableEngine previous) {
         MergeTreeEngine parts = parts();
         parts.open(previous instanceof BackedEngine before ? before.parts() : null);
-        open = new Open(parts, BackedSource.of(describe(), BackingTable.of(entry), parts.rows()));
+        open = new Open(parts, BackedSource.of(describe(), BackingTable.of(entry), parts.rows(),
+                () -> resolver.cluster("cluster").requireFilled(entry.name())));
     }
 
     @Override

@@ -38,7 +38,7 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
         return switch (entry.kind()) {
             case MERGE_TREE -> new MergeTreeEngine(entry, server, storage);
             case MEMORY -> new MemoryEngine(entry, server);
-            case LOG, SET, JOIN, KEY_VALUE -> new BackedEngine(entry, server, storage);
+            case LOG, SET, JOIN, KEY_VALUE -> new BackedEngine(entry, server, storage, resolver);
             case DICTIONARY -> new DictionaryEngine(entry, server, storage, resolver);
             case KEEPER_MAP -> new KeeperMapEngine(entry, server, storage);
             case REDIS -> new RedisEngine(entry, server, storage.ticker());

@@ -40,8 +40,10 @@ public sealed class BackedSource implements TableSource {
         this.parts = parts;
     }
 
-    public static BackedSource of(TableDefinition definition, BackingTable backing, MergeTreeSource parts) {
-        return backing.purpose().isPresent() ? new Indexed(definition, backing, parts)
+    /** @param beforeEmptyLookup may refuse it */
+    public static BackedSource of(TableDefinition definition, BackingTable backing, MergeTreeSource parts,
+            Runnable beforeEmptyLookup) {
+        return backing.purpose().isPresent() ? new Indexed(definition, backing, parts, beforeEmptyLookup)
                 : new BackedSource(definition, backing, parts);
     }
 
@@ -111,10 +113,12 @@ public sealed class BackedSource implements TableSource {
     private static final class Indexed extends BackedSource implements LookupTable {
         private record Cached(long changeCount, KeyedRows rows) {}
 
+        private final Runnable beforeEmptyLookup;
         private volatile SoftReference<@Nullable Cached> cache = new SoftReference<>(null);
 
-        Indexed(TableDefinition definition, BackingTable backing, MergeTreeSource parts) {
+        Indexed(TableDefinition definition, BackingTable backing, MergeTreeSource parts, Runnable beforeEmptyLookup) {
             super(definition, backing, parts);
+            this.beforeEmptyLookup = beforeEmptyLookup;
         }
 
         @Override
@@ -125,6 +129,9 @@ public sealed class BackedSource implements TableSource {
         @Override
         public KeyedRows lookup(QueryContext context) {
             long changeCount = super.parts.replica().storage().index().changeCount(); // first, so the rows are at least as new
+            if (super.parts.replica().storage().index().mostPartsInPartition() == 0) {
+                beforeEmptyLookup.run();
+            }
             Cached cached = cache.get();
             if (cached == null || cached.changeCount() < changeCount) {
                 List<String> columns = super.parts.meaning()

@@ -14,6 +14,7 @@ import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ForwardedSource;
 import io.millrace.database.table.distributed.ShardingKey;
+import io.millrace.database.table.distributed.UnfilledLookup;
 import io.millrace.database.table.remote.ClusterSpread.KeyedTable;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
@@ -136,6 +137,11 @@ public final class ShardReads implements ClusterTables {
             case ALL_NODES -> nodesOf(topology()).size() == 1;
             case ADDRESSES, SECURE_ADDRESSES -> false;
         };
+    }
+
+    @Override
+    public void requireFilled(QualifiedName table) {
+        new UnfilledLookup(storage, catalog.get()).refuse(table);
     }
 
     @Override

@@ -1,0 +1,54 @@
+package io.millrace.database.statement.oncluster;
+
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.statement.define.LoggedDdl;
+import io.millrace.database.table.distributed.RowOrigin;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+
+/**
+ * Refuses a statement that would create a table in all shards, and fill it from the rows of only one, where its text promises more:
+ * POPULATE, and CREATE TABLE … AS SELECT with ON CLUSTER or OR REPLACE.
+ */
+public record PartialFill(LoggedDdl logged) implements StatementTask<DdlStatement> {
+
+    @Override
+    public boolean takes(DdlStatement statement, QueryContext context) {
+        return switch (statement) {
+            case DdlStatement.CreateMaterializedView s -> s.populate() && s.target() == null
+                    && (s.orReplace() || !exists(s.name(), context)) && missesShards(s.query(), context);
+            case DdlStatement.CreateTable s when s.as() instanceof DdlStatement.CreateSource.OfQuery source ->
+                source.withRows()
+                        && (exists(s.name(), context) ? s.mode() != DdlStatement.CreateMode.CREATE && !s.ifNotExists()
+                                : s.cluster() != null)
+                        && missesShards(source.query(), context);
+            default -> false;
+        };
+    }
+
+    private boolean exists(QualifiedName name, QueryContext context) {
+        return logged.catalog().catalog().entry(name.inDatabase(context.currentDatabase())).isPresent();
+    }
+
+    private boolean missesShards(Query query, QueryContext context) {
+        return !new OrderDesk(logged).isOneShard()
+                && RowOrigin.ofRows(query, context.currentDatabase(), logged.catalog().catalog())
+                        .contains(RowOrigin.OWN_SHARD);
+    }
+
+    @Override
+    public QueryResult run(DdlStatement statement, StatementCall call) {
+        boolean isView = statement instanceof DdlStatement.CreateMaterializedView;
+        throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                (isView ? "POPULATE" : "CREATE TABLE … AS SELECT with ON CLUSTER or OR REPLACE")
+                        + " from a shard's own table is not supported on several shards, because only this shard's rows"
+                        + " would be copied. Create the " + (isView ? "view" : "table")
+                        + " empty, then send INSERT … SELECT to one node of each shard");
+    }
+}

@@ -1,0 +1,83 @@
+package io.millrace.database.table.distributed;
+
+import io.millrace.coordination.shard.ShardState;
+import io.millrace.coordination.shard.Topology;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.sql.settings.RefreshSettings;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.RefreshClause;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What one shard does when a refresh of a view is due, so that no row is made twice in the cluster. Pure. */
+public enum RefreshShare {
+    /** It runs the query. */
+    ROWS,
+    /** Another shard has all rows, so this one replaces its own by none. */
+    NO_ROWS,
+    /** Another shard does the refresh. */
+    NOTHING;
+
+    /** @throws UserException NOT_IMPLEMENTED (48) if the shards would replace each other's rows */
+    public static RefreshShare of(TableEntry view, Catalog catalog, Topology topology) {
+        RefreshClause clause = view.refresh().orElseThrow();
+        TableEntry target = view.target().flatMap(catalog::attached).orElse(null);
+        if (topology.isOneShard() || target == null || target.kind() == TableKind.MEMORY) {
+            return ROWS;
+        }
+        if (topology.isOwnEmptied()) {
+            return NOTHING;
+        }
+        Set<RowOrigin> origins = RowOrigin.ofRows(view.query().orElseThrow(), view.database(), catalog);
+        boolean differs = origins.contains(RowOrigin.OWN_SHARD) || origins.contains(RowOrigin.OWN_NODE)
+                || RefreshSettings.of(clause).isOnAllReplicas();
+        if (!clause.isAppend() && (target.kind() == TableKind.DISTRIBUTED || (differs && isOfAllShards(target)))) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "On several shards, a refresh of " + view.name() + " cannot replace the rows of " + target.name()
+                            + ", which all shards share. Use APPEND, or a table of each shard as the target");
+        }
+        if (differs || topology.ownShard().equals(firstActive(topology))) {
+            return ROWS;
+        }
+        if (clause.isAppend() || isOfAllShards(target)) {
+            return NOTHING;
+        }
+        return isReadAsOne(target, catalog) ? NO_ROWS : ROWS;
+    }
+
+    private static String firstActive(Topology topology) {
+        return topology.shards()
+                .stream()
+                .filter(shard -> shard.state() == ShardState.ACTIVE)
+                .findFirst()
+                .orElse(topology.shards().getFirst())
+                .name();
+    }
+
+    private static boolean isOfAllShards(TableEntry table) {
+        return switch (table.kind()) {
+            case DISTRIBUTED, KEEPER_MAP, REDIS, KAFKA -> true;
+            default -> ShardPaths.isOneLog(table);
+        };
+    }
+
+    /** Whether copies of its rows in several shards would meet: in a Distributed table over it, or behind its views. */
+    private static boolean isReadAsOne(TableEntry target, Catalog catalog) {
+        Set<QualifiedName> spread = catalog.tables()
+                .filter(table -> table.kind() == TableKind.DISTRIBUTED)
+                .flatMap(table -> TableArguments.destination(table).stream())
+                .collect(Collectors.toSet());
+        List<TableEntry> reached = new KeyedTables(catalog).reachedFrom(target);
+        Stream<TableEntry> shownBy = catalog.tables().filter(view -> view.target().equals(Optional.of(target.name())));
+        return Stream.concat(reached.stream(), shownBy)
+                .anyMatch(table -> spread.contains(table.name()) || isOfAllShards(table));
+    }
+}
