@@ -140,16 +140,19 @@ public final class TableLog {
 
     /**
      * Operations that fail if an entry is appended after this call. They create the next entry's znode and delete it again, so the log
-     * passes over that number. Put them before the entries of the same multi.
+     * passes over that number. Put them before the entries of the same multi. They would miss an entry before which the sequence skips.
      */
     public List<ZnodeOp> requireNoLaterEntry() {
         Znode head = znodes.read(table.log()).orElseThrow(this::gone);
         LogHead now = requireHead(Optional.of(head));
-        int markVersion = znodes.read(table.truncated()).orElseThrow(this::gone).version();
-        String next = now.directory(table) + "/"
-                + LogIndexes.name(LogIndexes.of(now.generation(), counts(now, now.generation()).createdEver()));
+        Znode mark = znodes.read(table.truncated()).orElseThrow(this::gone);
+        // The count is too low if the sequence has ever skipped, and the last entry tells nothing after a truncation or a roll.
+        long counted = LogIndexes.of(now.generation(), counts(now, now.generation()).createdEver());
+        long listed = Math.max(lastIndex().orElse(START) + 1,
+                TruncationMark.decode(mark.text(), table.truncated()).firstKeptIndex());
+        String next = now.directory(table) + "/" + LogIndexes.name(Math.max(counted, listed));
         return List.of(new ZnodeOp.Check(table.log(), head.version()),
-                new ZnodeOp.Check(table.truncated(), markVersion),
+                new ZnodeOp.Check(table.truncated(), mark.version()),
                 new ZnodeOp.Create(next, "", ZnodeOp.CreateMode.PERSISTENT),
                 new ZnodeOp.Delete(next, Znodes.ANY_VERSION));
     }

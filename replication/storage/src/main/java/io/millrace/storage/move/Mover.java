@@ -38,6 +38,8 @@ final class Mover implements AutoCloseable {
     /** After so many rounds the mover freezes however much is left: the writers are faster than it is. */
     private static final int CALM_ROUNDS = 8;
     private static final int FEW_PARTS = 100;
+    /** A report may cost a round trip to another node. */
+    private static final int REPORT_BYTES = 1 << 20;
 
     private final MoveContext context;
     private final MovedTable table;
@@ -50,6 +52,8 @@ final class Mover implements AutoCloseable {
     private final PlacementTurn placement;
     private final Orders orders;
     private Deadline nextLook;
+    private Deadline nextReport;
+    private long untoldBytes;
     /** The part of the source's rows that is expected to move. */
     private double share = 1;
     /** Rows from later blocks are sent without a limit on the rate. */
@@ -68,6 +72,7 @@ final class Mover implements AutoCloseable {
         this.placement = new PlacementTurn(context, table, route, rows);
         this.orders = new Orders(context.node().znodes(), context.node().fence());
         this.nextLook = context.deadline(Duration.ZERO);
+        this.nextReport = nextLook;
     }
 
     List<PartFact> run() {
@@ -128,6 +133,7 @@ final class Mover implements AutoCloseable {
             awaitSource();
             copy(receivers, bytesLeft()); // step 2
             var _ = receivers.hold(plan.copies()); // so that no freeze waits for a large fetch
+            reportNow();
             awaitOrders();
             catchUp();
             boolean isLittleLeft = bytesLeft() <= context.limits().littleBytes() && plan.left().size() <= FEW_PARTS;
@@ -293,7 +299,8 @@ final class Mover implements AutoCloseable {
         catchUp(); // step 5
         boolean stands = plan.left().isEmpty() && plan.copies().equals(copies) && rekeying().isEmpty()
                 && (rows instanceof MovedRows.OfSlots || !plan.parts().isEmpty());
-        report(0);
+        placement.thawIfLate();
+        reportNow();
         return stands && commit.send(guard, others, plan.parts(), copies.stream().map(PartRecord::fact).toList());
     }
 
@@ -324,8 +331,17 @@ final class Mover implements AutoCloseable {
 
     private void report(long sentBytes) {
         placement.thawIfLate();
+        untoldBytes += sentBytes;
+        if (untoldBytes >= REPORT_BYTES || nextReport.isPassed()) {
+            reportNow();
+        }
+    }
+
+    private void reportNow() {
         if (!placement.isFrozen()) {
-            progress.accept(sentBytes);
+            progress.accept(untoldBytes);
+            untoldBytes = 0;
+            nextReport = context.deadline(LOOK_PAUSE);
         }
     }
 

@@ -31,7 +31,9 @@ final class PlacementTurn {
     private final MovedRows rows;
     private Optional<Versioned<Placement>> placement = Optional.empty();
     /** Null unless this move may have frozen the placement. */
-    private @Nullable Deadline thawAt;
+    private @Nullable Freeze freeze;
+
+    private record Freeze(Versioned<Placement> written, Deadline thawAt) {}
 
     PlacementTurn(MoveContext context, MovedTable table, MoveRoute route, MovedRows rows) {
         this.context = context;
@@ -77,7 +79,7 @@ final class PlacementTurn {
         Versioned<Placement> before = placement.orElseThrow();
         Versioned<Placement> frozen = new Versioned<>(before.value().frozen(context.node().fence().node()),
                 before.version() + 1);
-        thawAt = context.deadline(context.limits().freeze());
+        freeze = new Freeze(frozen, context.deadline(context.limits().freeze()));
         try {
             placement = Optional.of(context.node().fence().write(new FencedWrite<Versioned<Placement>>() {
                 @Override
@@ -97,7 +99,7 @@ final class PlacementTurn {
             }, context.patience()));
             return true;
         } catch (ZnodeConflictException e) {
-            thawAt = null;
+            freeze = null;
             return false;
         } catch (UnknownOutcomeException e) {
             throw new RetriableException(
@@ -106,11 +108,11 @@ final class PlacementTurn {
     }
 
     boolean isFrozen() {
-        return thawAt != null;
+        return freeze != null;
     }
 
     void thawIfLate() {
-        if (thawAt != null && thawAt.isPassed()) {
+        if (freeze != null && freeze.thawAt().isPassed()) {
             thaw();
         }
     }
@@ -130,17 +132,19 @@ final class PlacementTurn {
 
     /** The commit has thawed it. */
     void committed() {
-        thawAt = null;
+        freeze = null;
     }
 
+    /** Leaves a later freeze alone, which may be that of another move of this node. */
     void thaw() {
-        if (thawAt == null) {
+        Freeze own = freeze;
+        if (own == null) {
             return;
         }
-        thawAt = null;
+        freeze = null;
         try {
             placements.read(tableId)
-                    .filter(now -> now.value().frozenBy().equals(Optional.of(context.node().fence().node())))
+                    .filter(own.written()::equals)
                     .ifPresent(now -> placements.thaw(tableId, now));
         } catch (RetriableException e) {
             LOG.info("The placement of table {} is left to its writers to thaw: {}", table.name(), e.getMessage());

@@ -78,7 +78,6 @@ final class MoveCluster implements AutoCloseable {
     static final UUID TABLE = new UUID(7, 7);
     static final String KEY = "k";
     static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final MoveLimits LIMITS = new MoveLimits(Duration.ofSeconds(2), Duration.ofMillis(500), 0, 60);
 
     final MemoryZooKeeper zooKeeper = new MemoryZooKeeper(InstantSource.system());
     final MemoryCalls calls = new MemoryCalls();
@@ -86,6 +85,8 @@ final class MoveCluster implements AutoCloseable {
     final List<Row> model = new ArrayList<>();
     /** Is told the failpoints of all nodes, on their threads. */
     volatile Failpoints failpoints = Failpoints.NONE;
+    /** Of the nodes that start from now on. */
+    Duration movePatience = PATIENCE;
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
     private final List<Throwable> faults = new CopyOnWriteArrayList<>();
     private long lastValue;
@@ -132,7 +133,8 @@ final class MoveCluster implements AutoCloseable {
             allMerges = new Merges(context, MergeLimits.of(1, 1 << 28), new MemoryBudget(1 << 30));
             merges = allMerges.register(table, () -> recipe);
             ownCalls = calls.start(name);
-            moves = new ShardMoves(context, ownCalls, replicas.placements(), allMerges::newAllowance, LIMITS);
+            moves = new ShardMoves(context, ownCalls, replicas.placements(), allMerges::newAllowance,
+                    new MoveLimits(movePatience, Duration.ofMillis(500), 0, 60));
             moves.serve(_ -> moved());
         }
 

@@ -9,6 +9,8 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.memory.MultiFault;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.Tables;
 import io.millrace.storage.background.MergeFailpoints;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.merge.MergeRule;
@@ -17,6 +19,7 @@ import io.millrace.storage.table.PartSnapshot;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -162,6 +165,17 @@ final class ShardMovesTest {
         cluster.verifyNothingIsLeft();
     }
 
+    @Test
+    void aLogWhoseSequenceHasSkippedIsGuardedToo() {
+        TablePath path = mover.table.path();
+        cluster.zooKeeper.skipSequence(new Tables(mover.znodes).head(path).orElseThrow().value().directory(path), 2);
+        mover.merges.stop();
+        List.of(0, 8, 16).forEach(cluster::insert);
+        once(MoveFailpoints.BEFORE_COMMIT, () -> cluster.insert(0));
+        mover.move(slotZero());
+        cluster.verifyNothingIsLeft();
+    }
+
     @ParameterizedTest
     @EnumSource(value = MultiFault.class, names = {"LOST_BEFORE_APPLY", "LOST_AFTER_APPLY", "DELAYED"})
     void aLostReplyIsResolved(MultiFault fault) {
@@ -283,6 +297,7 @@ final class ShardMovesTest {
     void aSourceThatLacksAPartMovesNothing() {
         MemoryDisk disk = cluster.kill("a1");
         disk.parts().forEach(disk::lose);
+        cluster.movePatience = Duration.ofSeconds(1);
         cluster.start("a1", disk);
         assertThatThrownBy(() -> cluster.node("a1").move(slotZero())).isInstanceOf(RetriableException.class)
                 .hasMessageContaining("part p0_0_0_0 is not on this node");
