@@ -6,9 +6,6 @@ import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
-import io.millrace.sql.syntax.SyntaxTrees;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -39,10 +36,6 @@ public final class TableArguments {
 
     /** Writes the names in the arguments of Buffer, Distributed and Merge as strings, with the session's database filled in. */
     public static DdlStatement qualify(DdlStatement statement, String database) {
-        if (SyntaxTrees.any(statement, node -> node instanceof Expression.FunctionCall call && hasPassword(call))) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "A definition cannot have a password in table function remote, because everybody may read it. Leave it out: nodes of one cluster need none");
-        }
         return switch (statement) {
             case DdlStatement.CreateTable s -> {
                 DdlStatement.Storage storage = qualify(s.storage(), database);
@@ -60,23 +53,6 @@ public final class TableArguments {
                         s.comment());
             default -> statement;
         };
-    }
-
-    /** It follows the user, who follows the table. That takes one argument or two. */
-    private static boolean hasPassword(Expression.FunctionCall call) {
-        List<Expression> arguments = call.arguments();
-        if (!call.name().matches("remote(Secure)?") || arguments.size() < 4) {
-            return false;
-        }
-        boolean isWhole = switch (arguments.get(1)) {
-            case Literal.StringLiteral name -> name.value().contains(".");
-            case Expression.Identifier name -> name.parts().size() > 1;
-            case Expression.FunctionCall function -> !function.name().equals("currentDatabase");
-            default -> true;
-        };
-        return arguments.stream()
-                .skip(isWhole ? 3 : 4)
-                .anyMatch(each -> each instanceof Literal.StringLiteral text && !text.value().isEmpty());
     }
 
     private static DdlStatement.@Nullable CreateSource sourceOfColumns(DdlStatement.Storage storage) {

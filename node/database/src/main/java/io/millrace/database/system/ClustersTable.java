@@ -44,7 +44,8 @@ final class ClustersTable {
                             .orElse(0);
                     sink.row(CLUSTER, shard.number(), shard.name(), shard.weight(), true, ++replicaNumber,
                             host.orElse(node.name()), host.orElse(""), port, node.name().equals(facts.nodeName()),
-                            "default", "", 0, 0, shard.name(), node.name(), node.live().isPresent(), CLUSTER);
+                            "default", "", facts.errorsOf(node.name()), facts.slowdownsOf(node.name()), shard.name(),
+                            node.name(), node.live().isPresent(), CLUSTER);
                 }
             }
         });

@@ -76,6 +76,12 @@ public interface NodeFacts {
     /** Without ZooKeeper, as it was seen last; empty if it never was. */
     Optional<Topology> topology();
 
+    /** How often another node has lately failed the queries of this one. */
+    int errorsOf(String node);
+
+    /** How often it has lately lacked rows for them. */
+    int slowdownsOf(String node);
+
     Map<String, String> macros();
 
     /** Settings of the default profile. */

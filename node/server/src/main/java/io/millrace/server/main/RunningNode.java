@@ -158,6 +158,16 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     }
 
     @Override
+    public int errorsOf(String node) {
+        return tables.reads().health().errors(node);
+    }
+
+    @Override
+    public int slowdownsOf(String node) {
+        return tables.reads().health().slowdowns(node);
+    }
+
+    @Override
     public Optional<String> rescueMessage() {
         return tables.services().storage().rescue().message();
     }

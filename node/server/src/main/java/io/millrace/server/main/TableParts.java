@@ -137,7 +137,6 @@ final class TableParts {
             shards.wake();
         });
         activity = Activity.of(() -> start.inForce().get().database());
-        new FragmentService(live.reads(), resources, activity, () -> start.inForce().get().database()).serve();
         history = new MeterHistory(meters);
         live.systemTables(new SystemTables(running, meters,
                 new StorageFacts(start.store(), storage.merges().history(), cluster.inspector,
@@ -184,7 +183,10 @@ final class TableParts {
         cluster.znodes.addSessionListener(applier::sessionChanged);
         var _ = cluster.unlessRescued(orders::lookForBacklog);
         applier.applyUpTo(orders::lastDdlIndex);
-        storage.calls().addGate(_ -> orders.backlog());
+        storage.calls()
+                .addGate(service -> FragmentService.NAMES.contains(service) ? Optional.empty() : orders.backlog());
+        new FragmentService(live.reads(), resources, activity, () -> start.inForce().get().database(), orders::backlog)
+                .serve();
         live.consumption().holdBlocksUnless(() -> applier.hasCaughtUp() && orders.backlog().isEmpty());
         // The disk may be full, and opening puts right what the last run has left.
         start.patiently().untilDone("the tables cannot be opened yet", () -> {

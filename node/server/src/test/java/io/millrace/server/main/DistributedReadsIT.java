@@ -13,10 +13,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Queries over two shards, of which the first has two replicas. Each test leaves all nodes running. */
+/** Queries over two shards, of which the first has two replicas. Each test but the last leaves all running. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DistributedReadsIT {
     private static final String ENDLESS = "SELECT sum(sleepEachRow(0.001)) FROM cluster(default, system.numbers)"
             + " SETTINGS max_block_size = 10";
@@ -133,8 +137,8 @@ final class DistributedReadsIT {
         assertThat(first().ask("SELECT count() FROM clusterAllReplicas(default, system.query_log)"
                 + " WHERE query LIKE '%hu' || 'sh%'")).isEqualTo("0");
         assertThat(first().ask("SELECT * FROM remote('s2r1', default.t, 'other', '')")).contains("Code: 497");
-        assertThat(first().ask("CREATE VIEW leak AS SELECT * FROM remote('s2r1', default.t, 'default', 'hush')"))
-                .contains("Code: 36");
+        first().run("CREATE VIEW leak AS SELECT * FROM remote('s2r1', default.t, 'default', 'hush')");
+        assertThat(first().ask("SHOW CREATE leak")).contains("[HIDDEN]").doesNotContain("hush");
         assertThat(first().ask("SELECT * FROM remoteSecure('s2r1', default.t)")).contains("Code: 344", "TLS");
         assertThat(first().ask("INSERT INTO FUNCTION remote('s2r1', default.t) VALUES (7, 'x')")).contains("Code: 48");
         try (ServerSocket foreign = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -217,6 +221,18 @@ final class DistributedReadsIT {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE)
+    void withoutZooKeeperAnAnswerSaysThatItMayBeStale() throws Exception {
+        cluster.zooKeeper().close();
+        for (int i = 0; i < 2; i++) { // the first may come before the nodes have noticed
+            assertNotice(second().send("", "SELECT count() FROM d"), "5", "ZooKeeper");
+        }
+        assertThat(second().ask("fallback_to_stale_replicas_for_distributed_queries=0", "SELECT count() FROM d"))
+                .contains("Code: 369", "ZooKeeper");
+        assertThat(second().ask("SELECT count() FROM clusterAllReplicas(default, system.one)")).isEqualTo("3");
+    }
+
+    @Test
     void aShardThatIsAwayOrStaleIsNeverLeftOutSilently() throws Exception {
         first().run("CREATE TABLE late (n UInt32) ENGINE = MergeTree ORDER BY n",
                 "CREATE TABLE all_late AS late ENGINE = Distributed(default, default, late)",
@@ -246,6 +262,7 @@ final class DistributedReadsIT {
         assertThat(second().ask(impatient + "&fallback_to_stale_replicas_for_distributed_queries=0",
                 "SELECT count() FROM all_late")).contains("Code: 369", "s1r2");
         assertThat(second().ask(impatient, "INSERT INTO copy SELECT * FROM all_late")).contains("Code: 369", "stored");
+        assertThat(second().ask("SELECT sum(slowdowns_count) > 0 FROM system.clusters")).isEqualTo("1");
         cluster.start("s1r1");
         assertThat(second().ask("SELECT count() FROM all_late")).isEqualTo("3");
     }

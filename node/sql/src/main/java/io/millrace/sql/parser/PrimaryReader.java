@@ -48,6 +48,7 @@ import io.millrace.sql.syntax.Expression.Subquery;
 import io.millrace.sql.syntax.Expression.TupleExpression;
 import io.millrace.sql.syntax.Literal.NullLiteral;
 import io.millrace.sql.syntax.Literal.StringLiteral;
+import io.millrace.sql.syntax.SecretText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -148,7 +149,9 @@ final class PrimaryReader {
         List<ArgumentsContext> lists = context.arguments();
         List<Expression> parameters = lists.size() == 2 ? expressions.list(lists.getFirst().expressionList())
                 : List.of();
-        List<Expression> arguments = new ArrayList<>(expressions.list(lists.getLast().expressionList()));
+        List<Expression> written = expressions.list(lists.getLast().expressionList());
+        List<Expression> arguments = new ArrayList<>(
+                name.equals("remote") || name.equals("remoteSecure") ? SecretText.shownOfRemote(written) : written);
         if (lists.size() == 2 && lists.getFirst().DISTINCT() != null) {
             throw new UserException(ErrorCode.SYNTAX_ERROR,
                     "Syntax error: DISTINCT must be in the second parentheses of " + name + ", before its arguments");

@@ -68,6 +68,29 @@ public final class SecretText {
         return new DdlStatement.Engine(engine.name(), arguments);
     }
 
+    /**
+     * The arguments of {@code remote} without its password, which is never used. So no message, log or definition can have it. It follows
+     * the user, who follows the table, and that takes one argument or two.
+     */
+    public static List<Expression> shownOfRemote(List<Expression> arguments) {
+        if (arguments.size() < 4) {
+            return arguments;
+        }
+        boolean isTableWhole = switch (arguments.get(1)) {
+            case Literal.StringLiteral name -> name.value().contains(".");
+            case Expression.Identifier name -> name.parts().size() > 1;
+            case Expression.FunctionCall function -> !function.name().equals("currentDatabase");
+            default -> true;
+        };
+        List<Expression> shown = new ArrayList<>(arguments);
+        for (int i = isTableWhole ? 3 : 4; i < shown.size(); i++) {
+            if (shown.get(i) instanceof Literal.StringLiteral) {
+                shown.set(i, new Literal.StringLiteral("[HIDDEN]"));
+            }
+        }
+        return shown;
+    }
+
     /** An HTTP source may have a password, also in its URL, and tokens in its headers. */
     public static DictionaryClauses shown(DictionaryClauses dictionary) {
         return dictionary.withSource(shown(dictionary.source()));

@@ -31,6 +31,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -43,6 +45,7 @@ public final class FragmentService {
     public static final String NAME = "fragment";
     /** The same, when no other node can answer. A node that is being drained still serves it. */
     public static final String OF_NODE = "fragment-of-node";
+    public static final Set<String> NAMES = Set.of(NAME, OF_NODE);
 
     private static final Logger LOG = LoggerFactory.getLogger(FragmentService.class);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
@@ -53,10 +56,13 @@ public final class FragmentService {
     private final QueryResources resources;
     private final Activity activity;
     private final Supplier<DatabaseConfig> config;
+    private final Supplier<Optional<String>> backlog;
     private final Instant startedAt = Instant.now();
 
+    /** @param backlog why the node's tables may lack ON CLUSTER statements. No gate asks that, since system tables must stay readable */
     public FragmentService(ShardReads reads, QueryResources resources, Activity activity,
-            Supplier<DatabaseConfig> config) {
+            Supplier<DatabaseConfig> config, Supplier<Optional<String>> backlog) {
+        this.backlog = backlog;
         this.reads = reads;
         this.storage = reads.storage();
         this.resources = resources;
@@ -67,8 +73,7 @@ public final class FragmentService {
     /** From now on the node answers, and its own queries tell other nodes who has sent them. */
     public void serve() {
         reads.findQueriesIn(activity);
-        storage.calls().serve(NAME, this::run);
-        storage.calls().serve(OF_NODE, this::run);
+        NAMES.forEach(name -> storage.calls().serve(name, this::run));
     }
 
     private void run(PeerCall call) {
@@ -120,7 +125,7 @@ public final class FragmentService {
             PeerCall call) {
         Bell ended = storage.context().threads().newBell();
         var _ = storage.context().threads().startLight("fragment-progress", () -> report(context, call, ended));
-        try (WholeSnapshots snapshots = new WholeSnapshots(storage, request, context)) {
+        try (WholeSnapshots snapshots = new WholeSnapshots(storage, backlog, request, context)) {
             TableResolver tables = new FragmentTables(reads.tables(), reads,
                     request.work().readsAsItIs() ? UnaryOperator.identity() : snapshots::of);
             try (Fragments.Batches batches = Fragments.run(request.work().fragment(), request.shardNumber(), context,

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -33,9 +34,10 @@ import java.util.stream.Collectors;
  * thread.
  */
 final class WholeSnapshots implements AutoCloseable {
-    private static final String UNCERTAIN = ", so it may lack the latest rows, or have rows that have just moved to another shard";
+    private static final String UNCERTAIN = ", so it may lack the latest changes, or have rows that have just moved to another shard";
 
     private final StorageServices storage;
+    private final Supplier<Optional<String>> backlog;
     private final FragmentRequest request;
     private final QueryContext context;
     private final Deadline deadline;
@@ -43,7 +45,9 @@ final class WholeSnapshots implements AutoCloseable {
     private final Map<UUID, PlacementMark> marks = new HashMap<>();
     private boolean hasPassedLeader;
 
-    WholeSnapshots(StorageServices storage, FragmentRequest request, QueryContext context) {
+    WholeSnapshots(StorageServices storage, Supplier<Optional<String>> backlog, FragmentRequest request,
+            QueryContext context) {
+        this.backlog = backlog;
         this.storage = storage;
         this.request = request;
         this.context = context;
@@ -58,7 +62,7 @@ final class WholeSnapshots implements AutoCloseable {
      * The table as it is now, for all later reads.
      *
      * @throws StaleReplicaException unless the request accepts that
-     * @throws RetriableException    the replica is new, and still being filled
+     * @throws RetriableException    the replica is new and still being filled, or has orders to run
      */
     MergeTreeSource of(MergeTreeSource table) {
         return taken.computeIfAbsent(table.replica().tableId(), _ -> take(table));
@@ -71,6 +75,9 @@ final class WholeSnapshots implements AutoCloseable {
         }
         if (storage.rescue().isOn() || !storage.context().znodes().sessionState().isConnected()) {
             return despite(new Stale("has no connection to ZooKeeper" + UNCERTAIN, Long.MAX_VALUE), table);
+        }
+        if (!await(() -> backlog.get().isEmpty())) {
+            throw new RetriableException("it " + backlog.get().orElse("had ON CLUSTER statements to run"));
         }
         try {
             return takeBetweenMoves(table);

@@ -33,10 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/**
- * The arguments of {@code cluster}, {@code clusterAllReplicas}, {@code remote} and {@code remoteSecure}. No message quotes them, since one
- * may be a password.
- */
+/** The arguments of {@code cluster}, {@code clusterAllReplicas}, {@code remote} and {@code remoteSecure}. */
 final class ClusterFunction {
     private final FromItem.Function function;
     private final ExpressionBinder binder;

@@ -59,8 +59,8 @@ final class ServerFunctions implements FunctionFamily {
         text(r, "hostName", List.of("hostname"), FunctionContext::hostName, Trait.PER_QUERY);
         text(r, "fqdn", List.of("fullHostName", "FQDN"), FunctionContext::hostName, Trait.PER_QUERY);
         text(r, "displayName", List.of(), FunctionContext::hostName, Trait.PER_QUERY);
-        text(r, "queryID", List.of("query_id", "initialQueryID", "initial_query_id"), FunctionContext::queryId,
-                Trait.PER_QUERY);
+        text(r, "queryID", List.of("query_id"), FunctionContext::queryId, Trait.PER_QUERY);
+        text(r, "initialQueryID", List.of("initial_query_id"), FunctionContext::initialQueryId, Trait.PER_QUERY);
         text(r, "buildId", List.of(), c -> "");
         r.add("uptime", (a, c) -> Kernels.constantLong(NumberType.UINT32, c.uptimeSeconds()), Trait.PER_QUERY);
         // Analysis gives them other values over a Distributed table.
