@@ -89,7 +89,13 @@ public final class ShardReads implements ClusterTables {
                 throw unknown; // it can still be described
             });
         }
-        boolean skipsAbsent = SettingValues.ofLenient(destination.distributed().storage().settings())
+        boolean skipsAbsent = SettingValues
+                .ofLenient(destination.passed()
+                        .stream()
+                        .flatMap(each -> each.storage().settings().stream())
+                        .filter(setting -> setting.name().equals(QuerySettings.SKIP_UNAVAILABLE_SHARDS.name()))
+                        .limit(1)
+                        .toList())
                 .get(QuerySettings.SKIP_UNAVAILABLE_SHARDS);
         return new SpreadTable(local.definition(),
                 new ClusterSpread(this, local.definition(), () -> SqlText.name(sourceOf(name, local, destination)),
