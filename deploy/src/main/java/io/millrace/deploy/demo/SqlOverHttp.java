@@ -36,9 +36,9 @@ public final class SqlOverHttp implements AutoCloseable {
         return response.body();
     }
 
-    /** Rows of a query, each a list of its values as TabSeparated has them. */
+    /** Rows of a query, each a list of its values as TabSeparated has them. It may run before the tutorial's database is made. */
     List<List<String>> rows(URI node, String query, Duration timeout) throws IOException, InterruptedException {
-        return run(node, DATABASE, query + " FORMAT TabSeparated", timeout).lines()
+        return run(node, "default", query + " FORMAT TabSeparated", timeout).lines()
                 .map(line -> List.of(line.split("\t", -1)))
                 .toList();
     }

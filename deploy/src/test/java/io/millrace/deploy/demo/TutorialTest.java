@@ -23,4 +23,13 @@ class TutorialTest {
         assertThat(statements.get(3).sql())
                 .isEqualTo("CREATE MATERIALIZED VIEW github_mv TO github AS\nSELECT *\nFROM github_queue");
     }
+
+    @Test
+    void onShardsTheViewWritesThroughADistributedTable() throws IOException {
+        assertThat(Tutorial.with("127.0.0.1:19092").sharded().statements()).extracting(Tutorial.Statement::sql)
+                .hasSize(5)
+                .endsWith(
+                        "CREATE TABLE github_all AS github ENGINE = Distributed(default, KafkaEngine, github, cityHash64(repo_name))",
+                        "CREATE MATERIALIZED VIEW github_mv TO github_all AS\nSELECT *\nFROM github_queue");
+    }
 }
