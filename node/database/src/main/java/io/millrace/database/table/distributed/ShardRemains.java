@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -81,9 +82,10 @@ public final class ShardRemains {
 
     /** What would be lost with the shard, as the end of a sentence that begins with its name; empty if nothing. */
     public Optional<String> loss() {
+        Set<UUID> present = catalog.tables().map(TableEntry::uuid).collect(Collectors.toSet());
         List<String> losses = new ArrayList<>();
         named(logs.stream()
-                .filter(log -> catalog.tables().anyMatch(log.table()::equals) && mayHaveRows(log))
+                .filter(log -> present.contains(log.table().uuid()) && mayHaveRows(log))
                 .map(Log::table))
                 .ifPresent(tables -> losses.add("has rows of " + tables));
         named(catalog.tables().filter(table -> withSlots(table).isPresent()))
