@@ -12,6 +12,7 @@ import io.millrace.database.deadletter.ViewErrorMode;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.DistributedRules;
+import io.millrace.database.table.distributed.RefreshShare;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlanner;
@@ -104,6 +105,7 @@ record StepCheck(TableServices services, LiveTables tables) {
         }
         if (entry.refresh().isPresent()) {
             RefreshCheck.run(entry, after, before);
+            var _ = services.storage().topologies().known().map(topology -> RefreshShare.of(entry, after, topology));
         }
         // A materialized view must fit its source and its target, which may be made by the same statement.
         ViewSources.of(entry)

@@ -22,7 +22,7 @@ final class OnClusterIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = ShardedCluster.of(dir, "", 2, 1);
+        cluster = ShardedCluster.of(dir, "test: {failpoints: true}\n", 2, 1);
     }
 
     @AfterAll
@@ -95,7 +95,11 @@ final class OnClusterIT {
         create("a");
         create("b");
         create("gone");
+        create("kept");
+        one().run("CREATE DICTIONARY whole (k UInt64, x UInt32) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE 'kept'))"
+                + " LAYOUT(HASHED()) LIFETIME(0)");
         cluster.stop("s2r1");
+        assertThat(one().ask("SELECT dictHas(whole, 3)")).as("no partial dictionary").contains("Code: ", "02");
         assertThat(one().ask("ALTER TABLE a ON CLUSTER default UPDATE x = x + 1 WHERE 1"))
                 .contains("s2r1\t0\t\\N\tShard 02 is stopped, and will run the statement when it returns");
         one().run("ALTER TABLE a RENAME COLUMN x TO y", "ALTER TABLE a MODIFY COLUMN y String",
@@ -113,6 +117,17 @@ final class OnClusterIT {
         assertThat(ofBoth("k", "a") + ofBoth("k", "gone")).isEqualTo("[][5][][6]");
         assertThat(ofBoth("toString(k) || y", "b")).isEqualTo("['11','21']['41']");
         assertThat(two().ask("SELECT command FROM system.mutations WHERE table = 'b'")).contains("MODIFY COLUMN");
+    }
+
+    @Test
+    void aChangeThatIsInterruptedAfterItsCommitIsNotMadeAgain() throws Exception {
+        create("e");
+        create("e2");
+        assertThat(cluster.admin("s2r1", "failpoint", "arm", "mutate.1.after=error").exitCode()).isZero();
+        inBothShards("ALTER TABLE e ON CLUSTER default UPDATE x = x + 1 WHERE 1 SETTINGS mutations_sync = 1");
+        assertThat(cluster.admin("s2r1", "failpoint", "arm", "order.3.after=error").exitCode()).isZero();
+        inBothShards("ALTER TABLE e ON CLUSTER default ATTACH PARTITION 0 FROM e2, ATTACH PARTITION 1 FROM e2");
+        assertThat(ofBoth("k * 10 + x", "e")).isEqualTo("[10,11,20,21][30,31,40,41]");
     }
 
     @Test
@@ -253,6 +268,8 @@ final class OnClusterIT {
             assertThat(one().ask("SYSTEM WAIT VIEW ON CLUSTER default r_view")).as(view).doesNotContain("Code");
             one().run("DROP VIEW r_view");
         }
+        assertThat(one().ask("CREATE MATERIALIZED VIEW r_view REFRESH EVERY 1 YEAR TO r_more_all AS SELECT * FROM r"))
+                .contains("Code: 48", "APPEND");
         assertThat(ofBoth("k", "r_own")).isEqualTo("[1,2][3,4]");
         assertThat(ofBoth("k", "r_copy")).isEqualTo("[1,2,3,4][1,2,3,4]");
         assertThat(ofBoth("k", "r_once")).isEqualTo("[1,2,3,4][]");
