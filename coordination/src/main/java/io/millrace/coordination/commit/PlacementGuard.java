@@ -90,6 +90,11 @@ public final class PlacementGuard implements CommitGuard {
                         && then.get().slots().equals(now.slots()))) {
             throw new StaleBlockException("the placement of table " + table + " has changed");
         }
+        // Nobody looks at the slots of rows while that would change nothing.
+        if (use.hasStrays && now.isGuarded()
+                && use.assumed.stream().flatMap(Optional::stream).noneMatch(Placement::isGuarded)) {
+            throw new StaleBlockException("the placement of table " + table + " is enforced again");
+        }
         return use.hasStrays && now.isGuarded() ? Placements.write(table, now.withEnforced(false), found.version())
                 : Placements.check(table, found.version());
     }

@@ -1,9 +1,12 @@
 package io.millrace.database.table;
 
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.shard.Placements;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.CatalogStep.Effect;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
 import io.millrace.database.ddl.TableHost;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.system.StorageNames;
@@ -191,6 +194,14 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
         TableEngine table = engines.remove(entry.uuid());
         tables.failures().remove(entry.uuid());
         Objects.requireNonNullElseGet(table, () -> engineOf(entry)).drop();
+        Placements placements = tables.services().storage().placements();
+        if (!entry.kind().has(TableKind.Feature.REPLICA) && placements.known(entry.uuid()).isPresent()) {
+            try {
+                placements.delete(entry.uuid()); // that of a table with a replica goes with its log
+            } catch (RetriableException e) {
+                LOG.warn("The placement of dropped table {} stays in ZooKeeper: {}", entry.name(), e.getMessage());
+            }
+        }
     }
 
     private void alter(TableEntry after) {

@@ -378,6 +378,14 @@ final class HoldersTest {
         insertDirectly(a, Optional.empty(), false);
         insertDirectly(b, Optional.empty(), false);
 
-        assertThat(place(a).value().isEnforced()).isFalse();
+        Versioned<Placement> made = place(a);
+        assertThat(made.value().isEnforced()).isFalse();
+
+        b.rig.znodes.multi(List.of(Placements.write(ReplicaRig.TABLE, made.value().onTrial(), made.version())));
+        assertThatThrownBy(() -> insertDirectly(a, Optional.of(made.value()), true))
+                .as("rows that nobody has looked at")
+                .isInstanceOf(StaleBlockException.class);
+        insertDirectly(a, Optional.of(made.value().onTrial()), true);
+        assertThat(place(a).value().isGuarded()).isFalse();
     }
 }

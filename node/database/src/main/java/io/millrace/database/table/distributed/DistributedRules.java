@@ -48,7 +48,8 @@ public final class DistributedRules {
     private Stream<Pair> pairs() {
         return catalog.tables()
                 .filter(each -> each.kind() == TableKind.DISTRIBUTED && !each.isDetached())
-                .flatMap(each -> ShardingKey.tableBehind(catalog, each).map(table -> new Pair(each, table)).stream());
+                .flatMap(each -> ShardingKey.tableBehind(catalog, each).map(table -> new Pair(each, table)).stream())
+                .filter(pair -> pair.table().kind() != TableKind.KAFKA); // its views see what is consumed
     }
 
     private Stream<TableEntry> keyedBehind(Pair pair) {

@@ -4,6 +4,7 @@ import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.UserException;
@@ -52,7 +53,11 @@ public final class DistributedTarget {
         Behind known = behind;
         if (known == null) {
             known = new Behind(ShardingKey.of(catalog, entry, contexts),
-                    new KeyedTables(catalog).reachedFrom(table).stream().filter(ShardPaths::isSharded).toList());
+                    table.kind() == TableKind.KAFKA ? List.of() // its views see what is consumed
+                            : new KeyedTables(catalog).reachedFrom(table)
+                                    .stream()
+                                    .filter(ShardPaths::isSharded)
+                                    .toList());
             behind = known;
         }
         return known;

@@ -76,14 +76,14 @@ public final class ShardRouter {
             return Map.of(new Route.Chosen(topology.shards().get((int) choice.shardNumber() - 1).name()), rows);
         }
         Optional<ShardingKey> key = target.key().filter(ShardingKey::isDeterministic);
-        if (placement.isEmpty()) {
-            placement = key.isPresent() ? Optional.of(ensure(target, key.get()))
-                    : withKey(storage.placements().cached(target.table().uuid()));
+        if (placement.isEmpty() && key.isPresent()) {
+            placement = Optional.of(ensure(target, key.get()));
         }
         if (placement.isPresent() && key.isPresent() && key.get().text().equals(placement.get().key())) {
             return byPlacement(target, rows, key.get(), placement.get());
         }
         if (target.keyed().isPresent()) {
+            placement = withKey(storage.placements().read(target.table().uuid())); // no commit would correct a refusal
             return placement.isPresent() ? byPlacement(target, rows, keyOf(target, placement.get()), placement.get())
                     : Map.of(new Route.Chosen(homeOf(target, topology)), rows);
         }

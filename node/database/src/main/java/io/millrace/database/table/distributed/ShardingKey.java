@@ -172,8 +172,10 @@ public final class ShardingKey {
     public int[] slotsOf(Block rows, int slotCount) {
         LongColumn keys = (LongColumn) ColumnShapes.flat(values.apply(rows).getFirst());
         int[] slots = new int[Allowance.arrayLength(rows.rowCount(), Integer.BYTES)];
+        boolean isPowerOfTwo = Integer.bitCount(slotCount) == 1;
         for (int row = 0; row < slots.length; row++) {
-            slots[row] = (int) Long.remainderUnsigned(keys.valueAt(row), slotCount);
+            long key = keys.valueAt(row);
+            slots[row] = (int) (isPowerOfTwo ? key & (slotCount - 1) : Long.remainderUnsigned(key, slotCount));
         }
         return slots;
     }

@@ -97,7 +97,7 @@ public record ShipmentIntake(Function<UUID, Optional<TableEngine>> engines, Serv
     }
 
     /** An ALTER may have come since the writer planned its insert. Then the columns are matched by their ids, and converted. */
-    private Block rowsFor(TableEngine table, Shipment.Load load, List<List<Column>> pieces) {
+    Block rowsFor(TableEngine table, Shipment.Load load, List<List<Column>> pieces) {
         TableDefinition definition = table.describe();
         Schema stored = new Schema(definition.columns()
                 .stream()
