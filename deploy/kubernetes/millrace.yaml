@@ -224,8 +224,14 @@ spec:
           lifecycle:
             preStop:
               exec:
-                # The others take its clients: the node still answers until no service sends it any. SIGTERM follows, and they take its topic partitions.
-                command: [sleep, "5"]
+                # The others take its work, and it answers for at least 5 s, until no service sends it clients. SIGTERM follows, also if the drain fails.
+                command:
+                  - sh
+                  - -c
+                  - >-
+                    sleep 5 & MILLRACE_HEAP= MILLRACE_JAVA_OPTS= millrace admin drain
+                    --timeout 30
+                    --data-directory "/var/lib/millrace"; wait
           resources:
             limits:
               memory: 2Gi

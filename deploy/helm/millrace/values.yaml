@@ -87,5 +87,5 @@ priorityClassName: ""
 podAnnotations: {}
 podLabels: {}
 
-# From SIGTERM to kill -9. A node needs some seconds, to commit the blocks that it has.
+# Until kill -9. Up to a third of it is for the drain, and the rest for the node to stop.
 terminationGracePeriodSeconds: 90

@@ -149,8 +149,14 @@ spec:
           lifecycle:
             preStop:
               exec:
-                # The others take its clients: the node still answers until no service sends it any. SIGTERM follows, and they take its topic partitions.
-                command: [sleep, "5"]
+                # The others take its work, and it answers for at least 5 s, until no service sends it clients. SIGTERM follows, also if the drain fails.
+                command:
+                  - sh
+                  - -c
+                  - >-
+                    sleep 5 & MILLRACE_HEAP= MILLRACE_JAVA_OPTS= millrace admin drain
+                    --timeout {{ div $.Values.terminationGracePeriodSeconds 3 | max 1 | min 3600 }}
+                    --data-directory {{ $.Values.config.path | default "/var/lib/millrace" | quote }}; wait
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:

@@ -10,9 +10,11 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.refresh.Refreshes;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
+import io.millrace.database.table.remote.FragmentService;
 import io.millrace.server.rpc.DrainControl;
 import io.millrace.storage.background.Merges;
 import io.millrace.storage.call.NodeCalls;
+import io.millrace.storage.hold.Holding;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Drain implements DrainControl, AutoCloseable {
     /** The calls that any replica of the shard can serve. */
-    static final Set<String> REPLACEABLE = Set.of("fragment", "hold");
+    static final Set<String> REPLACEABLE = Set.of(FragmentService.NAME, Holding.SERVICE);
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
     private static final Duration BUSY_PAUSE = Duration.ofMillis(100);
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);

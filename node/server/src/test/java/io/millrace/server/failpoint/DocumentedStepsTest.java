@@ -91,6 +91,7 @@ final class DocumentedStepsTest {
             Map.entry("coordination/rescue", "it only reads, and its outcome is not stored"),
             Map.entry("kafka-ingest/budget", "it only counts memory"),
             Map.entry("coordination/shard", "each change is one write, and harmless to repeat"),
+            Map.entry("kafka-ingest/pin", "its writes are consume.1 and commit.3"),
             Map.entry("coordination/ledger", "its writes are consume.1 and commit.3"),
             Map.entry("coordination/ddl", "told from the node's side as ddl"),
             Map.entry("coordination/table", "a drop: one write, then deletions that are repeated"),

@@ -117,6 +117,14 @@ final class PinsIT {
                 "1");
         replica.await("SELECT sum(length(assignments.topic)) FROM system.kafka_consumers", "2");
 
+        TestNode b = cluster.node("s2r1");
+        b.run("CREATE TABLE everywhere AS rows ENGINE = Distributed(default, default, rows, k)",
+                "INSERT INTO everywhere SELECT number FROM numbers(100)");
+        assertThat(b.ask(
+                "SELECT DISTINCT hostName() FROM everywhere WHERE _shard_num = 1 SETTINGS load_balancing = 'in_order'"))
+                .isEqualTo("s1r2");
+        assertThat(b.ask("SELECT count() FROM everywhere")).isEqualTo("101");
+
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
         assertThat(AdminCli.run(new String[] {"drain", "--data-directory", dir.resolve("s1r2").toString()}, out, out))

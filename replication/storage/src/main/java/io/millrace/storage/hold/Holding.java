@@ -24,7 +24,7 @@ import java.util.Map;
 
 /** The holder's side of one call: steps 2, 4 and 6. Owned by the call's thread. */
 public final class Holding {
-    static final String SERVICE = "hold";
+    public static final String SERVICE = "hold";
 
     /** A writer that is gone is found by the call itself. One that lives may wait for ZooKeeper, or be a long refresh. */
     private static final Duration SILENCE = Duration.ofDays(1);
