@@ -138,9 +138,8 @@ public final class AdminClient implements AutoCloseable {
         return call(stub -> stub.listQueue(request));
     }
 
-    /** Waits up to an hour, since the shards may have to count the rows of large tables. */
     public ListRebalancePlanResponse rebalancePlan(ListRebalancePlanRequest request) {
-        return callRebalancer(stub -> stub.withDeadlineAfter(1, TimeUnit.HOURS).listRebalancePlan(request));
+        return callRebalancer(stub -> stub.listRebalancePlan(request));
     }
 
     public RebalanceStatus rebalanceStatus() {

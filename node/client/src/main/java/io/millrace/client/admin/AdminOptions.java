@@ -116,6 +116,9 @@ public final class AdminOptions {
         }
         options.words = given.unmatched();
         options.check();
+        if (options.command() == Command.REBALANCE && !given.hasMatchedOption("--timeout")) {
+            options.timeout = options.rebalance().verb().usualTimeout();
+        }
         options.checkDrain(given);
         return options;
     }

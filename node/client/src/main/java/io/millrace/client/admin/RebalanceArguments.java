@@ -4,6 +4,7 @@ import io.millrace.api.rpc.proto.RebalanceScope;
 import io.millrace.api.rpc.proto.StartRebalanceRequest;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.client.admin.AdminOptions.TableName;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,6 +22,11 @@ record RebalanceArguments(Verb verb, List<String> removed, List<String> kept, Li
 
     enum Verb {
         PLAN, START, STOP, STATUS;
+
+        /** For a plan the shards may have to count the rows of large tables. */
+        Duration usualTimeout() {
+            return this == PLAN ? Duration.ofHours(1) : Duration.ofMinutes(1);
+        }
 
         static Verb of(List<String> arguments) {
             return arguments.isEmpty() ? PLAN : switch (arguments.getFirst()) {

@@ -68,6 +68,10 @@ final class RebalanceCommand {
     }
 
     private int plan() {
+        if (!options.isJson) {
+            err.println("Asking the shards what they have. Large tables can take minutes.");
+            err.flush();
+        }
         ListRebalancePlanResponse plan = ask(client -> client
                 .rebalancePlan(ListRebalancePlanRequest.newBuilder().setScope(options.rebalance().scope()).build()));
         print(plan, RebalanceText.plan(plan, options.rebalance().startCommand()));

@@ -41,6 +41,12 @@ final class RebalanceCommandTest {
     }
 
     @Test
+    void aPlanMayTakeLongUnlessTheUserSaysOtherwise() {
+        assertThat(AdminOptions.parse("rebalance").timeout).hasHours(1);
+        assertThat(AdminOptions.parse("rebalance", "--timeout", "5").timeout).hasSeconds(5);
+    }
+
+    @Test
     void theBarTellsTheTimeLeftUnlessTheRebalanceWaits() {
         RebalanceStatus status = RebalanceStatus.newBuilder()
                 .setMovedBytes(200)
