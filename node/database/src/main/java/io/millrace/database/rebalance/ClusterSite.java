@@ -72,9 +72,13 @@ final class ClusterSite implements RebalanceSite {
     private void place(RebalanceStep step) {
         Catalog now = catalog.get();
         TableEntry table = tableOf(step, now);
-        new TablePlacements(storage, now).ensure(table,
-                new MoveRules(now, storage.macros(), tables.services().contexts()).newKeyOf(table)
-                        .orElseThrow(ClusterSite::changed));
+        MoveRules rules = new MoveRules(now, tables.services().contexts());
+        Versioned<Placement> found = new TablePlacements(storage, now).ensure(table,
+                rules.newKeyOf(table).orElseThrow(ClusterSite::changed));
+        Placement named = rules.withNamedKey(table, found.value());
+        if (!named.equals(found.value())) {
+            write(step.table(), found, named);
+        }
     }
 
     private static TableEntry tableOf(RebalanceStep step, Catalog now) {

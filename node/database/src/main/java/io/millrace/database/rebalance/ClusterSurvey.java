@@ -41,7 +41,7 @@ final class ClusterSurvey {
             WorkCalls calls, MoveWatch watch) {
         this.services = services;
         this.catalog = catalog;
-        this.rules = new MoveRules(catalog, services.storage().macros(), services.contexts());
+        this.rules = new MoveRules(catalog, services.contexts());
         this.shards = shards;
         this.isLeaving = isLeaving;
         this.calls = calls;
@@ -167,7 +167,7 @@ final class ClusterSurvey {
     }
 
     private SurveyedTable movable(TableEntry table, Optional<Placement> stored, Map<String, TableShare> shares) {
-        Optional<Placement> placement = stored
+        Optional<Placement> placement = stored.map(it -> rules.withNamedKey(table, it))
                 .or(() -> rules.newKeyOf(table).flatMap(key -> firstPlacement(key, shares)));
         Optional<RefusedTable> obstacle = rules.obstacle(table, placement);
         SurveyedTable.Moving moving = new SurveyedTable.ByParts();
@@ -182,7 +182,7 @@ final class ClusterSurvey {
                 countSlots(calls, shards, table.uuid(), placement.get(), watch)
                         .forEach((shard, counts) -> rowsBySlot.put(shard, counts.rowsBySlot()));
             }
-            moving = new SurveyedTable.BySlots(placement.get(), stored.isPresent(), rowsBySlot,
+            moving = new SurveyedTable.BySlots(placement.get(), stored.equals(placement), rowsBySlot,
                     rules.strayObstacle(table));
         }
         return new SurveyedTable(table.uuid(), table.name().toString(), moving, shares, obstacle);

@@ -1,19 +1,16 @@
 package io.millrace.database.rebalance;
 
 import io.millrace.coordination.shard.Placement;
-import io.millrace.database.catalog.BackingTable;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.EngineArguments;
+import io.millrace.database.catalog.MergeVariant;
 import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
-import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.distributed.DistributedRules;
 import io.millrace.database.table.distributed.KeyedTables;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.distributed.ShardingKey;
-import io.millrace.database.table.mergetree.MergeTreeDefinition;
-import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.SqlText;
@@ -33,7 +30,6 @@ import java.util.stream.Stream;
 /** What the catalog says about moving each table: by which key, and what forbids it. Pure; owned by one thread. */
 final class MoveRules {
     private final Catalog catalog;
-    private final Macros macros;
     private final Supplier<QueryContext> contexts;
     private final KeyedTables graph;
     /** The materialized views that write to a table without passing a Distributed table. */
@@ -43,9 +39,8 @@ final class MoveRules {
     private final Map<UUID, TableEntry> joinedBy = new HashMap<>();
     private final Map<UUID, List<TableEntry>> distributedOver = new HashMap<>();
 
-    MoveRules(Catalog catalog, Macros macros, Supplier<QueryContext> contexts) {
+    MoveRules(Catalog catalog, Supplier<QueryContext> contexts) {
         this.catalog = catalog;
-        this.macros = macros;
         this.contexts = contexts;
         this.graph = new KeyedTables(catalog);
         catalog.tables().filter(table -> !table.isDetached()).forEach(this::note);
@@ -109,6 +104,20 @@ final class MoveRules {
         return isOnlyRead ? Optional.empty() : keysOf(table).stream().filter(ShardingKey::isDeterministic).findFirst();
     }
 
+    /**
+     * The placement as it is to be. If the Distributed tables name another key now, it gets that one, and rows are strays until they have
+     * moved.
+     */
+    Placement withNamedKey(TableEntry table, Placement stored) {
+        if (keysOf(table).stream().anyMatch(key -> key.text().equals(stored.key()))) {
+            return stored;
+        }
+        boolean isEnforced = stored.isEnforced() && stored.slots().stream().distinct().count() == 1;
+        return newKeyOf(table)
+                .map(key -> new Placement(key.text(), stored.slots(), isEnforced, stored.moves(), Optional.empty()))
+                .orElse(stored);
+    }
+
     private List<ShardingKey> keysOf(TableEntry table) {
         return distributedOver.containsKey(table.uuid()) ? ShardingKey.namedFor(catalog, table, contexts) : List.of();
     }
@@ -157,7 +166,7 @@ final class MoveRules {
                     "Its rows are placed by " + key + ", and no Distributed table names that key any more",
                     List.of(createDistributed(table, key)));
         }
-        if (isKeyed && !follows(named.getFirst().expression(), sortingKey(table))) {
+        if (isKeyed && !DistributedRules.followsSortingKey(named.getFirst(), table)) {
             return refusal(table,
                     "Its sharding key " + key + " uses columns outside the sorting key, so rows that replace each other"
                             + " could be separated. Name a key that is computed from the sorting key",
@@ -168,20 +177,6 @@ final class MoveRules {
                             .toList());
         }
         return Optional.empty();
-    }
-
-    /** Whether rows with equal values of the sorting key have equal values of the expression. */
-    private static boolean follows(Expression expression, List<Expression> sortingKey) {
-        return sortingKey.contains(expression) || switch (expression) {
-            case Literal _ -> true;
-            case Expression.FunctionCall call -> call.arguments().stream().allMatch(each -> follows(each, sortingKey));
-            case Expression.TupleExpression tuple ->
-                tuple.elements().stream().allMatch(each -> follows(each, sortingKey));
-            case Expression.ArrayExpression array ->
-                array.elements().stream().allMatch(each -> follows(each, sortingKey));
-            case Expression.Cast cast -> follows(cast.value(), sortingKey);
-            default -> false;
-        };
     }
 
     /** A direct view puts a key's new rows where their source rows are, whatever has become of its old ones. */
@@ -230,20 +225,23 @@ final class MoveRules {
             case REPLACING -> !engine.ofVariant().isEmpty();
             case FIRST_ROW, COLLAPSING, COALESCING -> false;
         };
+        if (isOrderKnown) {
+            return Optional.empty();
+        }
         String copy = SqlText.name(QualifiedName.of(table.database(), table.name().name() + "_copy"));
-        return isOrderKnown ? Optional.empty()
-                : refusal(table,
-                        "Some rows are on other shards than its sharding key says, and without a version column nothing tells"
-                                + " which row of a key is the newest. Stop its writers and insert the rows again. Add an ORDER BY that puts"
-                                + " the newest last",
-                        writableOver(table).stream()
-                                .flatMap(all -> Stream.of(
-                                        "CREATE TABLE " + copy
-                                                + " ENGINE = MergeTree ORDER BY tuple() AS SELECT * FROM " + sql(all)
-                                                + " FINAL",
-                                        "TRUNCATE TABLE " + sql(table) + " ON CLUSTER default",
-                                        "INSERT INTO " + sql(all) + " SELECT * FROM " + copy, "DROP TABLE " + copy))
-                                .toList());
+        // FINAL would leave out a row that cancels one in another shard.
+        String finality = engine.variant() == MergeVariant.COLLAPSING ? "" : " FINAL";
+        return refusal(table,
+                "Some rows are on other shards than its sharding key says, and without a version column nothing tells"
+                        + " which row of a key is the newest. Stop its writers and insert the rows again, with an ORDER BY that puts the newest"
+                        + " last. Its views will see them again. If the key has changed, run the rebalance before the INSERT",
+                writableOver(table).stream()
+                        .flatMap(all -> Stream.of(
+                                "CREATE TABLE " + copy + " ENGINE = MergeTree ORDER BY tuple() AS SELECT * FROM "
+                                        + sql(all) + finality,
+                                "TRUNCATE TABLE " + sql(table) + " ON CLUSTER default",
+                                "INSERT INTO " + sql(all) + " SELECT * FROM " + copy, "DROP TABLE " + copy))
+                        .toList());
     }
 
     /** Not a view with its own engine: to replace it would drop its rows. */
@@ -285,12 +283,11 @@ final class MoveRules {
                 + SqlText.string(table.name().name()) + ", " + key + ")";
     }
 
-    private String suggestedKey(TableEntry table) {
-        return sortingKey(table).stream().map(SqlText::format).collect(Collectors.joining(", ", "cityHash64(", ")"));
-    }
-
-    private List<Expression> sortingKey(TableEntry table) {
-        return MergeTreeDefinition.of(BackingTable.entryOf(table), macros).sortingKey();
+    private static String suggestedKey(TableEntry table) {
+        return DistributedRules.sortingKey(table)
+                .stream()
+                .map(SqlText::format)
+                .collect(Collectors.joining(", ", "cityHash64(", ")"));
     }
 
     private static String sql(TableEntry table) {

@@ -12,7 +12,7 @@ import java.util.UUID;
 public record RebalanceStep(Kind kind, UUID table, String tableName, String from, String to, List<Integer> slots,
         long sizeBytes) {
     public enum Kind {
-        /** Make the table's placement. */
+        /** Make the table's placement, or give it the key that is named now. */
         PLACE,
         /** Move slots with their rows. */
         SLOTS,
@@ -35,7 +35,7 @@ public record RebalanceStep(Kind kind, UUID table, String tableName, String from
     /** What moves, for people. */
     public String what() {
         return switch (kind) {
-            case PLACE -> "record where its rows are";
+            case PLACE -> "record its sharding key";
             case SLOTS, REASSIGN -> slots.size() + (slots.size() == 1 ? " slot" : " slots");
             case STRAYS -> "misplaced rows";
             case PARTS -> "whole parts";

@@ -21,7 +21,7 @@ record SurveyedTable(UUID uuid, String name, Moving moving, Map<String, TableSha
     sealed interface Moving {}
 
     /**
-     * @param isStored      false if the placement is still to be made, and will be this one
+     * @param isStored      false if the placement is still to be made or to get another key, and will be this one
      * @param rowsBySlot    by shard; counted only if the placement is not enforced
      * @param strayObstacle why strays may not move
      */
@@ -62,7 +62,7 @@ record SurveyedTable(UUID uuid, String name, Moving moving, Map<String, TableSha
     /** Whether the shard may have rows or slots of it. */
     boolean needs(String shard) {
         return on(shard).rowCount() > 0 || moving instanceof Unknown
-                || (moving instanceof BySlots keyed && keyed.isStored() && keyed.placement().slots().contains(shard))
+                || (moving instanceof BySlots keyed && keyed.placement().slots().contains(shard))
                 || (moving instanceof OnlySlots passing && passing.placement().slots().contains(shard));
     }
 }

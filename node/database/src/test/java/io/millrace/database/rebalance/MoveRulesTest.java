@@ -6,11 +6,9 @@ import io.millrace.coordination.shard.Placement;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.insert.TableFixture;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +33,7 @@ final class MoveRulesTest {
     }
 
     private static MoveRules rules(Catalog catalog) {
-        return new MoveRules(catalog, new Macros(Map.of("shard", "1", "replica", "n")), TableFixture.CONTEXTS);
+        return new MoveRules(catalog, TableFixture.CONTEXTS);
     }
 
     private Optional<RefusedTable> obstacle(String name) {
@@ -96,6 +94,17 @@ final class MoveRulesTest {
         run(over("b", "raw", "v"));
         assertRefused("raw", "different sharding keys: id and v",
                 "CREATE OR REPLACE TABLE default.b AS default.raw ENGINE = Distributed(default, 'default', 'raw', id)");
+    }
+
+    @Test
+    void aNewKeyKeepsTheEnforcementOnlyIfOneShardHasAllSlots() {
+        run(KEYED, over("d", "t", "id"));
+        Catalog catalog = catalog();
+        Placement whole = Placement.allOn("v", "1").withMoves(3);
+        assertThat(rules(catalog).withNamedKey(Catalogs.table(catalog, "t"), whole))
+                .isEqualTo(Placement.allOn("id", "1").withMoves(3));
+        assertThat(rules(catalog).withNamedKey(Catalogs.table(catalog, "t"), whole.withSlots(List.of(0), "2"))
+                .isEnforced()).isFalse();
     }
 
     @Test

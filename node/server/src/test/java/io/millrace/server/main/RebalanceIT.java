@@ -37,6 +37,7 @@ final class RebalanceIT {
             aRefusedTableStaysWhileTheOthersMove();
             theRemedyLetsItMove();
             straysAreMended();
+            aNewKeyMovesTheRows();
             aRemovalCanBeStoppedAndUndone();
             aShardIsRemovedOnceNothingIsLeft();
         }
@@ -80,6 +81,15 @@ final class RebalanceIT {
         assertThat(placementOfUsers().isEnforced()).isFalse();
         assertThat(admin(0, "rebalance --table users")).containsPattern("misplaced rows +02 +01");
         admin(0, "rebalance start --table users");
+        assertThat(placementOfUsers().isEnforced()).isTrue();
+        assertThat(first.ask(USERS)).isEqualTo("4096\t8292");
+    }
+
+    private void aNewKeyMovesTheRows() throws Exception {
+        first.run(
+                "CREATE OR REPLACE TABLE users_all AS users ENGINE = Distributed(default, default, users, intDiv(id, 2))");
+        admin(0, "rebalance start --table users");
+        assertThat(placementOfUsers().key()).isEqualTo("intDiv(id, 2)");
         assertThat(placementOfUsers().isEnforced()).isTrue();
         assertThat(first.ask(USERS)).isEqualTo("4096\t8292");
     }

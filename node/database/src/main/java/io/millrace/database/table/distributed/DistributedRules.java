@@ -103,7 +103,7 @@ public final class DistributedRules {
                 keyedBehind(pair)
                         .forEach(keyed -> warnings.add(ShardWarning.of(NOT_DETERMINISTIC, name, keyed.name())));
             } else if (KeyedTables.isKeyed(pair.table()) && ShardPaths.isSharded(pair.table())
-                    && !follows(key.get().expression(), sortingKey(pair.table()))) {
+                    && !followsSortingKey(key.get(), pair.table())) {
                 warnings.add(ShardWarning.of(OUTSIDE_SORTING_KEY, key.get().text(), name, pair.table().name()));
             }
             tables.readFrom(pair.table())
@@ -114,7 +114,12 @@ public final class DistributedRules {
         return warnings;
     }
 
-    private static List<Expression> sortingKey(TableEntry table) {
+    /** Whether rows with equal values of the table's sorting key have equal values of this key. */
+    public static boolean followsSortingKey(ShardingKey key, TableEntry table) {
+        return follows(key.expression(), sortingKey(table));
+    }
+
+    public static List<Expression> sortingKey(TableEntry table) {
         DdlStatement.Storage storage = BackingTable.entryOf(table).storage();
         DdlStatement.Key key = storage.orderBy() != null ? storage.orderBy() : storage.primaryKey();
         return key == null ? List.of() : key.expressions();
