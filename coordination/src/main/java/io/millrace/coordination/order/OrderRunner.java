@@ -224,7 +224,9 @@ public final class OrderRunner implements AutoCloseable {
         Optional<OrderClaim> taken = OrderClaim.take(orders, entry, this::isLive);
         taken.ifPresent(claim -> attempt(claim, () -> {
             failpoints.reach(OrderFailpoints.AFTER_CLAIM);
-            OrderProgress before = claim.progress();
+            // What a replica that died has done to its files says nothing about this one's.
+            OrderProgress before = order.isForEachReplica() ? claim.progress().at(0, OptionalLong.empty())
+                    : claim.progress();
             AtomicReference<OrderProgress> made = new AtomicReference<>(before);
             if (before.nextChange() != OrderProgress.ALL_CHANGED && !before.doneBy().contains(node)) {
                 work().change(order, changes -> made.set(make(changes, claim, before)));

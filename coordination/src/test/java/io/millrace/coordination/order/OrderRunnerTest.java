@@ -323,6 +323,22 @@ final class OrderRunnerTest {
     }
 
     @Test
+    void aReplicaBeginsItsTurnAtTheFirstChange() {
+        Node first = new Node("b1", "b");
+        Node second = new Node("b2", "b");
+        log("x y", 0, true, "");
+        first.atFailpoint = point -> {
+            if (point.equals(OrderFailpoints.AFTER_CHANGE)) {
+                throw new Killed();
+            }
+        };
+        assertThatThrownBy(first::runAll).isInstanceOf(Killed.class);
+        first.kill();
+        second.runAll();
+        assertThat(effects()).containsExactly("x", "x", "y");
+    }
+
+    @Test
     void oldOrdersStayOnlyForAShardThatIsStillThere() {
         IntStream.range(0, Orders.KEPT + 3).forEach(_ -> log("x"));
         initiator.orders.sweep(() -> Set.of("a", "b"));
