@@ -77,6 +77,9 @@ final class PreviousReleaseTest {
             CREATE DATABASE d ENGINE = Shared                                                | the engine Shared
             CREATE VIEW v AS SELECT * FROM merge(REGEXP('d'), 'r')                           | REGEXP
             CREATE VIEW v AS SELECT * FROM merge('r') FINAL                                  | FINAL
+            CREATE VIEW v AS SELECT * FROM cluster(c, d.t) FINAL                             | cluster with FINAL
+            CREATE VIEW v AS SELECT * FROM cluster(c, view(SELECT 1))                        | with view
+            CREATE VIEW v AS SELECT * FROM remote('n', d.t)                                  | remote
             ALTER TABLE t MODIFY SETTING clean_deleted_rows = 'Always'                       | clean_deleted_rows
             CREATE TABLE t (d Date) ORDER BY toMonday(d) TTL d GROUP BY toMonday(d) SET d = min(d) | key column d
             CREATE TABLE t (a Array(TIME)) ENGINE = Null                                     | the type TIME
