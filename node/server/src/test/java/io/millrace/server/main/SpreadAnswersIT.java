@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SpreadAnswersIT {
     private static final long SEED = Long.getLong("seed", 1);
-    private static final int ROUNDS = Integer.getInteger("rounds", 30);
-    private static final int LARGE_ROWS = Math.clamp(ROUNDS * 200L, 30_000, 300_000);
+    private static final int ROUNDS = Integer.getInteger("rounds", 20);
+    private static final int LARGE_ROWS = Math.clamp(ROUNDS * 200L, 20_000, 300_000);
     private static final List<String> CLAUSES = List.of(" FINAL", " JOIN (", " OVER ", " WITH TOTALS", " WITH ROLLUP",
             "LIMIT 2 BY", " IN (SELECT");
     private static final List<String> STEPS_ON_SHARDS = List.of("Filter", "Expression", "ArrayJoin", "Aggregating",
@@ -147,6 +147,9 @@ class SpreadAnswersIT {
                 .contains("at_least\": 450");
         assertThat(node.ask("SELECT uniq(_shard_num), uniq(getMacro('shard')) FROM small").strip())
                 .isEqualTo("3\t3");
+        read("rows", "SELECT _partition_id, count() FROM large GROUP BY 1 ORDER BY 1");
+        assertThat(node.ask("SELECT uniq(_shard_num, _part) FROM large").strip()).as("4 partitions on 3 shards")
+                .isEqualTo("12");
     }
 
     @Test

@@ -14,9 +14,10 @@ import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The columns of a scan: stored ones, and the virtual columns {@code _part} and {@code _partition_id}. Immutable. */
-final class ScannedColumns {
+public final class ScannedColumns {
     private static final DataType TEXT = new LowCardinalityType(StringType.STRING);
     private static final String PART = "_part";
     static final List<String> VIRTUAL = List.of(PART, "_partition_id");
@@ -33,10 +34,10 @@ final class ScannedColumns {
     }
 
     /** Only for scans: a materialized view gets its rows before they are in a part. */
-    static TableDefinition withVirtual(TableDefinition table) {
-        List<Field> virtual = VIRTUAL.stream()
-                .filter(name -> table.column(name).isEmpty())
-                .map(name -> new Field(name, TEXT))
+    public static TableDefinition withVirtual(TableDefinition table) {
+        List<Field> virtual = Stream.concat(table.virtualColumns().stream(),
+                VIRTUAL.stream().filter(name -> table.column(name).isEmpty()).map(name -> new Field(name, TEXT)))
+                .distinct()
                 .toList();
         return new TableDefinition(table.database(), table.name(), table.uuid(), table.engine(), table.columns(),
                 virtual, table.sortingKey(), table.primaryKey(), table.partitionKey());

@@ -1,6 +1,7 @@
 package io.millrace.database.table.remote;
 
 import io.millrace.database.table.distributed.ForwardedSource;
+import io.millrace.database.table.mergetree.ScannedColumns;
 import io.millrace.sql.execution.Fragments;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.BlockStream;
@@ -19,6 +20,12 @@ import java.util.Optional;
  */
 record SpreadTable(TableDefinition definition, TableSpread nodes, Optional<ForwardedSource> local,
         boolean takesFinal) implements TableSource {
+    SpreadTable {
+        if (local.isPresent()) {
+            definition = ScannedColumns.withVirtual(definition); // a shard whose table has no parts refuses them
+        }
+    }
+
     @Override
     public Optional<TableSpread> spread() {
         return Optional.of(nodes);
