@@ -110,7 +110,7 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
         requireCurrentLevel(topology);
         List<AskedShard> all = shards.apply(topology);
         List<AskedShard> numbered = filter.filter(_ -> table.column(SHARD_NUMBER).isEmpty())
-                .map(each -> ShardChoice.byNumber(all, each))
+                .map(each -> WantedShards.byNumber(all, each))
                 .orElse(all);
         Optional<Chosen> chosen = reach == Reach.SHARDS && attempt < ATTEMPTS_BY_KEY
                 && settings.get(QuerySettings.OPTIMIZE_SKIP_UNUSED_SHARDS) ? byKey(filter, settings) : Optional.empty();
@@ -177,7 +177,7 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
         Optional<Set<String>> names;
         try {
             names = filter.flatMap(
-                    each -> ShardChoice.byKey(keyed.key(), columns.get(), placement.get().value(), each, maxValues));
+                    each -> WantedShards.byKey(keyed.key(), columns.get(), placement.get().value(), each, maxValues));
         } catch (UserException e) {
             return unable(force > 0, "its sharding key fails for the wanted values: " + e.getMessage());
         }

@@ -19,10 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Which shards can have rows that a filter wants. Pure. */
-final class ShardChoice {
+final class WantedShards {
     private static final int MAX_VALUES = 1 << 20;
 
-    private ShardChoice() {}
+    private WantedShards() {}
 
     /** By what it says of {@code _shard_num}. */
     static List<AskedShard> byNumber(List<AskedShard> shards, ScanPredicate filter) {
