@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class ExchangeOperator implements Operator {
     private final ExchangeNode node;
     private final Run run;
-
     private final TableSpread.Answers answers;
     private final Supplier<@Nullable Batch> rows;
     private final @Nullable StreamMerge merge;
@@ -60,7 +59,6 @@ final class ExchangeOperator implements Operator {
         QueryContext context = run.context();
         this.node = node;
         this.run = run;
-
         this.answers = node.spread()
                 .open(FragmentWriter.write(node.fragment(), context.showsRowsBeforeLimit()), node.decidingScan(),
                         context);
@@ -97,9 +95,7 @@ final class ExchangeOperator implements Operator {
     }
 
     private @Nullable Batch nextOf(int stream) {
-
         ShardBatch batch = ShardBatch.read(() -> answers.next(stream), node.layout());
-
         if (batch == null) {
             return null;
         }

@@ -71,7 +71,7 @@ final class ShardCut {
             case ArrayJoinNode node when portability.allows(node) -> moved(node, below);
             case AggregateNode node ->
                 whole(node, node.keys(), below, rewrite).orElseGet(() -> grouped(node, below, rewrite));
-            case SortNode node -> sorted(node, below, pushesLimit ? node.limit() : Long.MAX_VALUE);
+            case SortNode node when pushesLimit || node.limit() == Long.MAX_VALUE -> sorted(node, below);
             case LimitNode node when pushesLimit && node.reach() < Long.MAX_VALUE ->
                 node.withInput(below.withFragment(new LimitNode(below.fragment(), node.reach(), 0)));
             case LimitByNode node -> whole(node, node.keys(), below, rewrite).orElseGet(() -> limitedBy(node, below));
@@ -133,10 +133,8 @@ final class ShardCut {
                 : new PartialGroups(overValues, portability, rewrite).over(values)).orElse(overValues);
     }
 
-    private static PlanNode sorted(SortNode sort, ExchangeNode below, long limit) {
-        if (limit != sort.limit()) {
-            return sort;
-        }
+    private static PlanNode sorted(SortNode sort, ExchangeNode below) {
+        long limit = sort.limit();
         PlanNode rows = new SortNode(below.fragment(), sort.keys(), limit);
         return new ExchangeNode(below.table(), below.spread(),
                 limit == Long.MAX_VALUE ? rows : new LimitNode(rows, limit, 0),

@@ -26,7 +26,7 @@ public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflo
         READ(QuerySettings.MAX_ROWS_TO_READ, QuerySettings.MAX_BYTES_TO_READ, QuerySettings.READ_OVERFLOW_MODE,
                 "rows or bytes to read", ErrorCode.TOO_MANY_ROWS,
                 ErrorCode.TOO_MANY_BYTES),
-        /** The same for the part of a query that one server runs, which here is all of it. */
+        /** The same for the part of a query that one shard runs. */
         READ_LEAF(QuerySettings.MAX_ROWS_TO_READ_LEAF, QuerySettings.MAX_BYTES_TO_READ_LEAF,
                 QuerySettings.READ_OVERFLOW_MODE_LEAF, "rows or bytes to read on leaf node", ErrorCode.TOO_MANY_ROWS,
                 ErrorCode.TOO_MANY_BYTES),
