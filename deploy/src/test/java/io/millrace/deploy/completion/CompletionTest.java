@@ -36,6 +36,6 @@ final class CompletionTest {
                 """);
         Process bash = new ProcessBuilder("bash", script.toString()).redirectErrorStream(true).start();
         assertThat(new String(bash.getInputStream().readAllBytes(), UTF_8).lines()).containsExactly("zookeeper",
-                "--query --queries-file --query_id", "resume replicas", "--watch", "--apply-acl", "--nodes");
+                "--query --queries-file --query_id", "resume replicas rebalance", "--watch", "--apply-acl", "--nodes");
     }
 }
