@@ -51,6 +51,7 @@ public final class Topologies {
     private final ShardSearch search;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isWatching = new AtomicBoolean();
+    private final AtomicBoolean isRenewing = new AtomicBoolean();
     private final AtomicLong events = new AtomicLong();
     /** Counted apart, since the roster is large and changes less often than nodes come and go. */
     private final AtomicLong rosterEvents = new AtomicLong();
@@ -105,6 +106,11 @@ public final class Topologies {
         if (seen != null && (isCurrent(seen) || !znodes.sessionState().isConnected())) {
             return seen.topology();
         }
+        // One caller renews a look that is merely old: the consumers of all idle tables ask at the same moment.
+        boolean isOnlyOld = seen != null && seen.events() == events.get();
+        if (seen != null && isOnlyOld && isRenewing.getAndSet(true)) {
+            return seen.topology();
+        }
         try {
             return look().topology();
         } catch (RetriableException e) {
@@ -113,6 +119,10 @@ public final class Topologies {
             }
             LOG.debug("The topology cannot be read now: {}", e.getMessage());
             return seen.topology();
+        } finally {
+            if (isOnlyOld) {
+                isRenewing.set(false);
+            }
         }
     }
 
