@@ -3,6 +3,7 @@ package io.millrace.database.rebalance;
 import io.millrace.coordination.shard.Placement;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -64,21 +65,22 @@ final class FairShares {
         return gifts;
     }
 
-    /**
-     * Slots of a shard that lie evenly over the slot numbers, since keys are often small numbers or multiples of one. They are taken by
-     * their remainder modulo a stride, which keeps the placement's znode short, and the remainders in the order of Fibonacci hashing.
-     */
     static List<Integer> slotsToGive(Placement placement, String shard, int count) {
-        int slotCount = placement.slotCount();
+        return inGivingOrder(placement.slotsOf(shard), placement.slotCount()).stream().limit(count).sorted().toList();
+    }
+
+    /**
+     * The first ones lie evenly over the slot numbers, since keys are often small numbers or multiples of one. They are taken by their
+     * remainder modulo a stride, which keeps the placement's znode short, and the remainders in the order of Fibonacci hashing.
+     */
+    static List<Integer> inGivingOrder(Collection<Integer> slots, int slotCount) {
         int stride = IntStream.rangeClosed(Math.min(LEAST_STRIDE, slotCount), slotCount)
                 .filter(divisor -> slotCount % divisor == 0)
                 .findFirst()
                 .orElseThrow();
-        return placement.slotsOf(shard)
-                .stream()
-                .sorted(Comparator.comparingInt(slot -> slot % stride * GOLDEN))
-                .limit(count)
-                .sorted()
+        return slots.stream()
+                .sorted(Comparator.<Integer> comparingInt(slot -> slot % stride * GOLDEN)
+                        .thenComparingInt(slot -> slot))
                 .toList();
     }
 }

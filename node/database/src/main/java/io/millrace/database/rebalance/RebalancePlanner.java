@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Makes a plan (step 2). Pure. */
 final class RebalancePlanner {
@@ -22,6 +24,11 @@ final class RebalancePlanner {
     private static final int TOLERATED_PART = 10;
     /** A target keeps a twentieth of its disk free, or this if that is less. */
     private static final long LARGEST_RESERVE_BYTES = 1L << 30;
+    /** A stop or a crash loses the move under way, so a large one is cut into pieces. But each makes the source write its parts anew. */
+    private static final int MOST_PIECES = 8;
+    private static final long LEAST_PIECE_BYTES = 4L << 30;
+    /** A piece is at least this part of its source, so that a source with many targets is not rewritten for each piece of each. */
+    private static final int LEAST_PIECE_PART = 16;
 
     private final List<ShardRoom> shards;
     private final List<RebalanceStep> steps = new ArrayList<>();
@@ -74,8 +81,26 @@ final class RebalancePlanner {
             refusals.add(refusal.get());
             return;
         }
-        steps.addAll(wanted);
-        wanted.forEach(step -> gainedBytes.merge(step.to(), step.sizeBytes(), Long::sum));
+        List<RebalanceStep> pieces = wanted.stream().flatMap(step -> cut(table, step)).toList();
+        // A source that gives all its rows at once needs no room to write the rest anew.
+        List<RebalanceStep> taken = lackOfRoom(table, pieces).isEmpty() ? pieces : wanted;
+        steps.addAll(taken);
+        taken.forEach(step -> gainedBytes.merge(step.to(), step.sizeBytes(), Long::sum));
+    }
+
+    /** In the order in which slots are given, so that a plan after any piece gives the same ones. */
+    private static Stream<RebalanceStep> cut(SurveyedTable table, RebalanceStep whole) {
+        if (whole.slots().isEmpty() || !(table.moving() instanceof BySlots keyed)) {
+            return Stream.of(whole);
+        }
+        List<Integer> slots = FairShares.inGivingOrder(whole.slots(), keyed.placement().slotCount());
+        long leastBytes = Math.max(LEAST_PIECE_BYTES, table.on(whole.from()).sizeBytes() / LEAST_PIECE_PART);
+        int count = Math.clamp(whole.sizeBytes() / leastBytes, 1, Math.min(MOST_PIECES, slots.size()));
+        return count == 1 ? Stream.of(whole)
+                : IntStream.range(0, count)
+                        .mapToObj(i -> slots.subList(i * slots.size() / count, (i + 1) * slots.size() / count))
+                        .map(piece -> step(whole.kind(), table, whole.from(), whole.to(), piece,
+                                bytesOf(table, keyed, whole.from(), piece)));
     }
 
     /** A leaving shard has rows that no step moves. */

@@ -114,6 +114,40 @@ final class RebalancePlannerTest {
         return end;
     }
 
+    /** Each slot has the same share of these bytes. */
+    private static SurveyedTable large(Placement placement, long sizeBytes) {
+        Map<String, Long> bytes = new HashMap<>();
+        placement.slots().forEach(shard -> bytes.merge(shard, sizeBytes / placement.slotCount(), Long::sum));
+        return table(new BySlots(placement, true, Map.of(), Optional.empty()), bytes);
+    }
+
+    @Test
+    void aLargeMoveIsCutIntoAFewAndEndsAlikeAfterAnyOfThem() {
+        Placement start = Placement.allOn("k", "1");
+        List<ShardRoom> two = active("1", "2");
+        assertThat(plan(two, large(start, 15 * GIB)).steps()).hasSize(1);
+        assertThat(plan(two, large(start, 32 * GIB)).steps()).extracting(RebalanceStep::sizeBytes)
+                .containsExactly(4 * GIB, 4 * GIB, 4 * GIB, 4 * GIB);
+        assertThat(plan(two, large(start, 800 * GIB)).steps()).hasSize(8);
+
+        List<ShardRoom> four = active("1", "2", "3", "4");
+        List<RebalanceStep> steps = plan(four, large(start, 800 * GIB)).steps();
+        assertThat(steps).hasSize(12);
+        Placement end = after(start, plan(four, placed(start)).steps());
+        for (int done = 0; done <= steps.size(); done++) {
+            Placement stopped = after(start, steps.subList(0, done));
+            assertThat(after(stopped, plan(four, large(stopped, 800 * GIB)).steps())).isEqualTo(end);
+        }
+    }
+
+    @Test
+    void aFullShardThatLeavesGivesAllAtOnce() {
+        SurveyedTable table = large(Placement.allOn("k", "1"), 800 * GIB);
+        assertThat(plan(List.of(shard("1", 1, true), shard("2", 1, false)), table).steps()).hasSize(8);
+        assertThat(plan(List.of(new ShardRoom("1", 1, true, GIB, 801 * GIB), shard("2", 1, false)), table).steps())
+                .hasSize(1);
+    }
+
     @Test
     void straysEndOnTheShardsOfTheirSlotsAndMoveOnce() {
         for (long seed = 0; seed < 20; seed++) {
