@@ -2,6 +2,7 @@ package io.millrace.database.table.distributed;
 
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.database.catalog.EngineArguments;
 import io.millrace.database.catalog.EngineClause;
 import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.catalog.TableEntry;
@@ -42,6 +43,7 @@ public final class ShardingKey {
     private final String unsigned;
     private final CompiledExpressions values;
     private final boolean isDeterministic;
+    private final boolean outlastsMerges;
 
     /**
      * @param source has the columns that the key is computed of
@@ -65,6 +67,8 @@ public final class ShardingKey {
                         .allMatch(name -> stored.indexOf(name) >= 0
                                 && typeOf(stored, name).equals(typeOf(schema, name))
                                 && keepsValue(name, source, destination));
+        this.outlastsMerges = isDeterministic
+                && values.requiredColumns().stream().noneMatch(name -> changesInMerges(name, destination));
     }
 
     /**
@@ -130,6 +134,26 @@ public final class ShardingKey {
                         && ExpressionTraits.find(computed, Trait.VOLATILE, Trait.PER_QUERY).isEmpty());
     }
 
+    private static boolean changesInMerges(String column, TableEntry table) {
+        if (table.kind() != TableKind.MERGE_TREE) {
+            return false;
+        }
+        Expression name = Expression.Identifier.of(column);
+        boolean combinesValues = switch (EngineArguments.of(table.engine().orElseThrow()).variant()) {
+            case SUMMING, AGGREGATING, COALESCING -> true;
+            case PLAIN, FIRST_ROW, REPLACING, COLLAPSING, VERSIONED_COLLAPSING -> false;
+        };
+        return table.column(column).orElseThrow().written().ttl() != null
+                || table.storage()
+                        .ttl()
+                        .stream()
+                        .anyMatch(rule -> !rule.groupBy().isEmpty() && !rule.groupBy().contains(name))
+                || (combinesValues && DistributedRules.sortingKey(table)
+                        .stream()
+                        .flatMap(ExpressionTraits::parts)
+                        .noneMatch(name::equals));
+    }
+
     private static Schema storedColumns(TableEntry table) {
         return new Schema(table.columns()
                 .stream()
@@ -157,11 +181,16 @@ public final class ShardingKey {
     }
 
     /**
-     * Whether a stored row tells its slot, now and later. Not if the key calls {@code rand()} or {@code now()}, or reads a column that
+     * Whether a stored row tells its slot. Not if the key calls {@code rand()} or {@code now()}, or reads a column that
      * the table behind does not store with the same type.
      */
     public boolean isDeterministic() {
         return isDeterministic;
+    }
+
+    /** Whether it is deterministic, and no merge can give a row another slot: by a TTL, or by combining the values of several rows. */
+    public boolean outlastsMerges() {
+        return outlastsMerges;
     }
 
     /**

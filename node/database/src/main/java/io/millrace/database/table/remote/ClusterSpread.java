@@ -71,7 +71,7 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
     @Override
     public Optional<TableSpread> keepingTogether(Set<String> columns) {
         return key.get()
-                .filter(keyed -> reach == Reach.SHARDS && keyed.key().isDeterministic()
+                .filter(keyed -> reach == Reach.SHARDS && keyed.key().outlastsMerges()
                         && columns.containsAll(keyed.key().columns())
                         && columnsOf(keyed).isPresent() && enforcedPlacement(keyed).isPresent())
                 .map(keyed -> new PlacedSpread(this, keyed));
@@ -164,9 +164,10 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
             return unable(force > 1, "it has no sharding key");
         }
         String text = keyed.key().text();
-        Optional<Schema> columns = columnsOf(keyed).filter(_ -> keyed.key().isDeterministic());
+        Optional<Schema> columns = columnsOf(keyed).filter(_ -> keyed.key().outlastsMerges());
         if (columns.isEmpty()) {
-            return unable(force > 0, "a stored row does not tell the value of its sharding key " + text);
+            return unable(force > 0,
+                    "a stored row does not tell the value of its sharding key " + text + ", or merges can change it");
         }
         Optional<Versioned<Placement>> placement = enforcedPlacement(keyed);
         if (placement.isEmpty()) {

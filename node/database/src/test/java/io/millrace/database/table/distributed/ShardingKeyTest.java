@@ -48,6 +48,19 @@ final class ShardingKeyTest {
     }
 
     @Test
+    void doesNotOutlastMergesThatChangeItsColumns() {
+        String summing = "CREATE TABLE t" + COLUMNS + "SummingMergeTree ORDER BY s";
+        String expiring = "CREATE TABLE t (n Int64 TTL d, s String, d Date) ENGINE = MergeTree ORDER BY s";
+        String grouping = "CREATE TABLE t (n Int64, s String, d Date) ENGINE = MergeTree ORDER BY s TTL d GROUP BY s SET n = sum(n)";
+        for (String table : List.of(summing, expiring, grouping)) {
+            assertThat(key(table, "cityHash64(s)").outlastsMerges()).as(table).isTrue();
+            assertThat(key(table, "n").outlastsMerges()).as(table).isFalse();
+        }
+        assertThat(key(TABLE, "cityHash64(s)").outlastsMerges()).isTrue();
+        assertThat(key(TABLE, "rand()").outlastsMerges()).isFalse();
+    }
+
+    @Test
     void findsTheKeysOfATableAlsoThroughABuffer() {
         Catalog catalog = Catalogs.after(TABLE,
                 "CREATE TABLE b" + COLUMNS + "Buffer('default', 't', 1, 1, 1, 1, 1, 1, 1)",
