@@ -74,7 +74,7 @@ final class ClusterSite implements RebalanceSite {
         TableEntry table = tableOf(step, now);
         MoveRules rules = new MoveRules(now, tables.services().contexts());
         Versioned<Placement> found = new TablePlacements(storage, now).ensure(table,
-                rules.newKeyOf(table).orElseThrow(ClusterSite::changed));
+                rules.namedKeyOf(table).orElseThrow(ClusterSite::changed));
         Placement named = rules.withNamedKey(table, found.value());
         if (!named.equals(found.value())) {
             write(step.table(), found, named);

@@ -101,7 +101,11 @@ final class MoveRules {
      */
     Optional<ShardingKey> newKeyOf(TableEntry table) {
         boolean isOnlyRead = !KeyedTables.isKeyed(table) && directViews.containsKey(table.uuid());
-        return isOnlyRead ? Optional.empty() : keysOf(table).stream().filter(ShardingKey::isDeterministic).findFirst();
+        return isOnlyRead ? Optional.empty() : namedKeyOf(table);
+    }
+
+    Optional<ShardingKey> namedKeyOf(TableEntry table) {
+        return keysOf(table).stream().filter(ShardingKey::isDeterministic).findFirst();
     }
 
     /**
@@ -113,7 +117,7 @@ final class MoveRules {
             return stored;
         }
         boolean isEnforced = stored.isEnforced() && stored.slots().stream().distinct().count() == 1;
-        return newKeyOf(table)
+        return namedKeyOf(table)
                 .map(key -> new Placement(key.text(), stored.slots(), isEnforced, stored.moves(), Optional.empty()))
                 .orElse(stored);
     }
@@ -158,6 +162,17 @@ final class MoveRules {
                     distributedOver.getOrDefault(table.uuid(), List.of())
                             .stream()
                             .filter(each -> keyOf(each).filter(it -> others.contains(it.text())).isPresent())
+                            .map(each -> "CREATE OR REPLACE TABLE " + sql(each) + distributedAs(table, key))
+                            .toList());
+        }
+        List<TableEntry> unfit = distributedOver.getOrDefault(table.uuid(), List.of())
+                .stream()
+                .filter(each -> keyOf(each).filter(it -> it.text().equals(key)).isPresent())
+                .toList();
+        if (named.isEmpty() && !unfit.isEmpty()) {
+            return refusal(table,
+                    "The columns of its sharding key " + key + " are not the same in its Distributed tables",
+                    unfit.stream()
                             .map(each -> "CREATE OR REPLACE TABLE " + sql(each) + distributedAs(table, key))
                             .toList());
         }

@@ -108,6 +108,25 @@ final class MoveRulesTest {
     }
 
     @Test
+    void aTableThatViewsFillTooFollowsANewKey() {
+        run(PLAIN, KAFKA, over("d", "raw", "id"), "CREATE MATERIALIZED VIEW mv TO raw AS SELECT id, v FROM q");
+        Catalog catalog = catalog();
+        assertThat(rules(catalog).withNamedKey(Catalogs.table(catalog, "raw"), Placement.allOn("v", "1")).key())
+                .isEqualTo("id");
+    }
+
+    @Test
+    void aDistributedTableThatHasMissedAnAlterIsToBeReplaced() {
+        run(PLAIN, over("d", "raw", "v"), "ALTER TABLE raw MODIFY COLUMN v UInt64");
+        Catalog catalog = catalog();
+        assertThat(rules(catalog).obstacle(Catalogs.table(catalog, "raw"), Optional.of(Placement.allOn("v", "1")))
+                .orElseThrow()
+                .statements())
+                .containsExactly(
+                        "CREATE OR REPLACE TABLE default.d AS default.raw ENGINE = Distributed(default, 'default', 'raw', v)");
+    }
+
+    @Test
     void aTableThatViewsJoinStays() {
         run(PLAIN, KAFKA, "CREATE TABLE names" + COLUMNS + "MergeTree ORDER BY id", over("raw_all", "raw", "id"),
                 "CREATE MATERIALIZED VIEW mv TO raw AS SELECT id, v FROM q WHERE id IN (SELECT id FROM names)");
