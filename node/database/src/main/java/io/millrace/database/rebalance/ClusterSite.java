@@ -60,6 +60,9 @@ final class ClusterSite implements RebalanceSite {
             case REASSIGN -> reassign(step, watch);
             case ENFORCE -> enforce(step.table(), watch);
             case SLOTS, STRAYS -> {
+                if (step.kind() == RebalanceStep.Kind.STRAYS) {
+                    endEnforcement(step.table());
+                }
                 return move(step, new MoveOrder.Slots(Set.copyOf(step.slots())), watch);
             }
             case PARTS, ALL_PARTS -> {
@@ -102,6 +105,14 @@ final class ClusterSite implements RebalanceSite {
     private Versioned<Placement> write(UUID table, Versioned<Placement> before, Placement after) {
         storage.context().fence().writeOnce(List.of(Placements.write(table, after, before.version())));
         return new Versioned<>(after, before.version() + 1);
+    }
+
+    /** A mover takes an enforced placement to mean that there are no strays. */
+    private void endEnforcement(UUID table) {
+        Versioned<Placement> found = placementOf(table);
+        if (found.value().isEnforced()) {
+            write(table, found, found.value().withEnforced(false));
+        }
     }
 
     /** The freeze keeps rows from arriving between the look and the write. */

@@ -173,7 +173,7 @@ final class ClusterSurvey {
         SurveyedTable.Moving moving = new SurveyedTable.ByParts();
         if (placement.isPresent()) {
             Map<String, Map<Integer, Long>> rowsBySlot = new HashMap<>();
-            if (!placement.get().isEnforced() && obstacle.isEmpty()) {
+            if (obstacle.isEmpty() && (!placement.get().isEnforced() || hasRowsWithoutSlots(placement.get(), shares))) {
                 if (shares.values().stream().anyMatch(TableShare::isMutating)) {
                     // To count reads the whole table, and the placement cannot be enforced before the end anyway.
                     return unknown(table,
@@ -182,10 +182,20 @@ final class ClusterSurvey {
                 countSlots(calls, shards, table.uuid(), placement.get(), watch)
                         .forEach((shard, counts) -> rowsBySlot.put(shard, counts.rowsBySlot()));
             }
-            moving = new SurveyedTable.BySlots(placement.get(), stored.equals(placement), rowsBySlot,
+            SurveyedTable.BySlots bySlots = new SurveyedTable.BySlots(placement.get(), stored.equals(placement),
+                    rowsBySlot,
                     rules.strayObstacle(table));
+            moving = bySlots.hasStrays() ? bySlots.unenforced() : bySlots;
         }
         return new SurveyedTable(table.uuid(), table.name().toString(), moving, shares, obstacle);
+    }
+
+    /** A merge that changes a column of the key, as a TTL does, makes strays without ending the enforcement. */
+    private static boolean hasRowsWithoutSlots(Placement placement, Map<String, TableShare> shares) {
+        return shares.entrySet()
+                .stream()
+                .anyMatch(share -> share.getValue().rowCount() > 0 && !share.getValue().isMutating()
+                        && !placement.slots().contains(share.getKey()));
     }
 
     /** The placement that a writer would make now. A table without rows gets it from its first writer. */

@@ -22,11 +22,15 @@ record SurveyedTable(UUID uuid, String name, Moving moving, Map<String, TableSha
 
     /**
      * @param isStored      false if the placement is still to be made or to get another key, and will be this one
-     * @param rowsBySlot    by shard; counted only if the placement is not enforced
+     * @param rowsBySlot    by shard; counted only if there may be strays
      * @param strayObstacle why strays may not move
      */
     record BySlots(Placement placement, boolean isStored, Map<String, Map<Integer, Long>> rowsBySlot,
             Optional<RefusedTable> strayObstacle) implements Moving {
+        BySlots unenforced() {
+            return new BySlots(placement.withEnforced(false), isStored, rowsBySlot, strayObstacle);
+        }
+
         boolean hasStrays() {
             return rowsBySlot.entrySet()
                     .stream()

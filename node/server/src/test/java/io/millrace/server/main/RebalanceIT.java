@@ -38,7 +38,9 @@ final class RebalanceIT {
             theRemedyLetsItMove();
             straysAreMended();
             aNewKeyMovesTheRows();
+            aRepeatIsStoredOnceAfterItsSlotHasMoved();
             aRemovalCanBeStoppedAndUndone();
+            mergesMakeStrays();
             aShardIsRemovedOnceNothingIsLeft();
         }
     }
@@ -94,6 +96,28 @@ final class RebalanceIT {
         assertThat(first.ask(USERS)).isEqualTo("4096\t8292");
     }
 
+    private void aRepeatIsStoredOnceAfterItsSlotHasMoved() throws Exception {
+        String insert = "INSERT INTO once_all SETTINGS insert_deduplication_token = 't' SELECT number FROM numbers(100)";
+        first.run("CREATE TABLE once (n UInt64) ENGINE = MergeTree ORDER BY n",
+                "CREATE TABLE once_all AS once ENGINE = Distributed(default, default, once, n)",
+                "INSERT INTO once VALUES (100)", insert);
+        admin(0, "rebalance start --table once");
+        assertThat(second.ask("SELECT count() BETWEEN 40 AND 60 FROM once")).isEqualTo("1");
+        second.run(insert);
+        assertThat(first.ask("SELECT count() FROM once_all")).isEqualTo("101");
+        first.run("DROP TABLE once_all", "DROP TABLE once");
+    }
+
+    /** Two values of the first shard add up to one whose slot is in the second. */
+    private void mergesMakeStrays() throws Exception {
+        first.run("CREATE TABLE sums (k UInt8, n UInt64) ENGINE = SummingMergeTree ORDER BY k",
+                "CREATE TABLE sums_all AS sums ENGINE = Distributed(default, default, sums, intDiv(n, 4))",
+                "INSERT INTO sums_all VALUES (1, 2), (1, 3)");
+        assertThat(first.ask("SELECT n FROM sums")).isEqualTo("5");
+        assertThat(first.ask("SELECT count() FROM sums_all WHERE n = 5 SETTINGS optimize_skip_unused_shards = 1"))
+                .isEqualTo("1");
+    }
+
     private void aRemovalCanBeStoppedAndUndone() throws Exception {
         assertThat(admin(1, "rebalance start --remove 01 --remove 02")).contains("At least one shard must stay");
         assertThat(admin(0, "rebalance start --remove 01 --rate 1 --detach")).contains("Running",
@@ -112,6 +136,7 @@ final class RebalanceIT {
         first.run("TRUNCATE TABLE notes");
         assertThat(admin(0, "rebalance start")).contains("Shard 01 is empty and removed", "SYSTEM DROP REPLICA 's1r1'");
         assertThat(second.ask("SELECT count(), sum(v) FROM users FINAL")).isEqualTo("4096\t8292");
+        assertThat(second.ask("SELECT n FROM sums")).isEqualTo("5");
         assertThat(second.ask("SELECT count(), sum(id) FROM events")).isEqualTo("1000\t499500");
     }
 }
