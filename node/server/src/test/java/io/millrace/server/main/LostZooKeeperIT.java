@@ -90,7 +90,7 @@ final class LostZooKeeperIT {
         assertThat(node.ask("CREATE TABLE u (k UInt8) ORDER BY k")).startsWith("Code: 242.");
         assertThat(node.ask("TRUNCATE t")).startsWith("Code: 242.");
         assertThat(ready(node)).startsWith("Not ready").contains("rescue mode", finding);
-        //TMP        assertThat(node.ask("SELECT message FROM system.warnings")).contains(finding);
+        assertThat(node.ask("SELECT message FROM system.warnings")).contains(finding);
         assertThat(node.ask("SELECT DISTINCT is_readonly FROM system.replicas")).isEqualTo("1");
         assertThat(node.ask(ROWS)).isEqualTo(rows);
     }
@@ -222,7 +222,7 @@ final class LostZooKeeperIT {
                     node.await(ROWS, "[1,2,3,4]");
                     awaitReadiness(node, "Ok.");
                 }
-                //TMP                assertThat(b.ask("SELECT message FROM system.warnings")).contains("a, copy", "installation_id");
+                assertThat(b.ask("SELECT message FROM system.warnings")).contains("a, copy", "installation_id");
             }
         }
     }
