@@ -41,7 +41,12 @@ public record ShardRule(String own, List<Shard> shards, String pinnedBy, boolean
     }
 
     public MemberTerms terms() {
-        return new MemberTerms(own, isPinned() && hasOtherShards(), isClosed(), share);
+        return new MemberTerms(own, keepsHomes(), isClosed(), share);
+    }
+
+    /** Not beside the previous release: it reads any topic partition, and its assignor would leave the others parked. */
+    private boolean keepsHomes() {
+        return isPinned() && hasOtherShards() && !isMixed();
     }
 
     private boolean isClosed() {
@@ -128,7 +133,7 @@ public record ShardRule(String own, List<Shard> shards, String pinnedBy, boolean
         if (isClosed()) {
             return closed();
         }
-        List<String> away = others().filter(shard -> isPinned() && !isLive(shard)).map(Shard::name).toList();
+        List<String> away = others().filter(shard -> keepsHomes() && !isLive(shard)).map(Shard::name).toList();
         return share.fault()
                 .orElse(away.isEmpty() ? ""
                         : "no node of shard " + String.join(", ", away) + " is live; the topic partitions that stay"
@@ -143,11 +148,10 @@ public record ShardRule(String own, List<Shard> shards, String pinnedBy, boolean
     /** The ledger as this node writes it, once it is allowed to. */
     public LedgerState stamp(LedgerState ledger) {
         boolean isDue = isPinned()
-                && (!ledger.shard().isEmpty() || ledger.hasHadMessages() && hasOtherShards() && !isMixed());
+                && (!ledger.shard().isEmpty() || ledger.hasHadMessages() && keepsHomes());
         return isDue ? ledger.withShard(own) : ledger;
     }
 
-    /** The previous release drops the shard from a ledger. While it runs, the owner's node has to tell. */
     private boolean isMixed() {
         return shards.stream()
                 .flatMap(shard -> shard.liveNodes().stream())

@@ -4,6 +4,7 @@ import static io.millrace.ingest.consume.LoopFixture.P0;
 import static io.millrace.ingest.consume.LoopFixture.P1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MultiFault;
@@ -91,6 +92,17 @@ final class PinsTest {
         assertThat(reads(a, pinned("01", FIRST, SECOND))).isFalse();
         assertThat(reads(b, pinned("02", FIRST, SECOND))).isTrue();
         assertThat(b.ledger(P0).shard()).isEqualTo("02");
+    }
+
+    @Test
+    void besideThePreviousReleaseNothingWaits() {
+        Shard older = new Shard("02", 2, 1, ShardState.ACTIVE, List.of(new ShardNode("b",
+                Optional.of(SECOND.liveNodes().getFirst().withFormatLevel(FormatLevel.PREVIOUS)))));
+        assertThat(reads(b, ShardRule.NONE)).isTrue();
+        assertThat(reads(a, pinned("01", FIRST, older))).isTrue();
+        assertThat(a.ledger(P0).shard()).isEmpty();
+
+        assertThat(reads(b, pinned("02", FIRST, SECOND))).as("after the upgrade").isFalse();
     }
 
     @Test
