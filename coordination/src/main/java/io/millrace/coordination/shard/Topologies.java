@@ -131,6 +131,11 @@ public final class Topologies {
         return last == null ? Optional.empty() : Optional.of(current());
     }
 
+    /** What was read last. It never waits for ZooKeeper, which may hang for a while before it counts as away. */
+    public Optional<Topology> lastSeen() {
+        return Optional.ofNullable(last).map(Look::topology);
+    }
+
     /**
      * Has every change that was made before this call. It takes several requests, one of them to ZooKeeper's leader.
      *

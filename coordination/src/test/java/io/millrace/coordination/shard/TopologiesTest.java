@@ -200,6 +200,8 @@ final class TopologiesTest {
         assertThat(a.topologies.current()).isSameAs(before);
         assertThat(a.reads).isEmpty();
         new Node("b", "02").joined();
+        assertThat(a.topologies.lastSeen()).containsSame(before);
+        assertThat(a.reads).isEmpty();
         assertThat(a.sees()).isEqualTo("01:a 02:b,c,d,e");
         assertThat(a.reads).containsOnlyOnce("one of many").doesNotContain(ShardRoster.PATH);
     }

@@ -26,7 +26,7 @@ public record OwnShardNotice(StatementTask<Statement.SelectStatement> select, To
     @Override
     public QueryResult run(Statement.SelectStatement statement, StatementCall call) {
         Optional<Topology> several = call.session().knowsOfShards() ? Optional.empty()
-                : topologies.known().filter(topology -> !topology.isOneShard());
+                : topologies.lastSeen().filter(topology -> !topology.isOneShard());
         QueryResult rows = select.run(statement, call);
         several.filter(_ -> !call.context().usage().hasClusterFunction())
                 .flatMap(topology -> textOf(call.context().usage().tables(), catalog.get(), topology))
