@@ -59,7 +59,9 @@ final class PreviousRelease {
     private static final Map<String, Set<String>> NEW_COLUMNS = Map.of(
             "kafka_outboxes", Set.of("restamped_messages", "last_restamped"),
             "parts", Set.of("projections"), "query_log", Set.of("projections", "notices"),
-            "kafka_consumers", Set.of("num_dates_changed"), "kafka_ledger", Set.of("shard"));
+            "kafka_consumers", Set.of("num_dates_changed"), "kafka_ledger", Set.of("shard"),
+            "clusters",
+            Set.of("shard_name", "internal_replication", "database_shard_name", "database_replica_name", "is_active"));
     private static final Pattern EDITION = Pattern.compile("(?m)^\\s*edition\\s*=\\s*[\"']");
     private static final Pattern MAPPED = Pattern.compile("_(key|timestamp|tombstone|headers.*)");
     private static final int FORMAT_ARGUMENT = 3;

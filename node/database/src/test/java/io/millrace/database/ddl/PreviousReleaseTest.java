@@ -71,6 +71,7 @@ final class PreviousReleaseTest {
             CREATE TABLE t (a UInt8) ORDER BY a SETTINGS max_partitions_to_read = 2          | max_partitions_to_read
             ALTER TABLE t MODIFY SETTING max_partitions_to_read = 0                          | max_partitions_to_read
             CREATE VIEW v AS SELECT num_dates_changed FROM system.kafka_consumers            | num_dates_changed
+            CREATE VIEW v AS SELECT shard_name FROM system.clusters                          | shard_name
             CREATE TABLE t (a UInt8) ENGINE = SharedMergeTree ORDER BY a                     | SharedMergeTree
             CREATE TABLE t (a UInt8) ENGINE = CoalescingMergeTree ORDER BY a                 | CoalescingMergeTree
             CREATE TABLE t (a UInt8) ENGINE = Merge('d', 'r')                                | the engine Merge
