@@ -107,7 +107,8 @@ final class NodeStatements {
         tasks.add(Statement.Kill.class, new KillMutation(targets));
         tasks.add(DdlStatement.class, temporary);
         tasks.add(DdlStatement.class, new ShardedDdl(changes));
-        tasks.add(DdlStatement.class, new PartialFill(logged));
+        Population population = new Population(catalog, tables, logged);
+        tasks.add(DdlStatement.class, new PartialFill(logged, population));
         tasks.add(DdlStatement.class, new SmallTableChange(targets, tables));
         tasks.add(DdlStatement.Optimize.class, new OptimizeTable(targets, tables));
         tasks.add(DdlStatement.Truncate.class, new TruncateTable(targets, tables));
@@ -115,7 +116,7 @@ final class NodeStatements {
         tasks.add(DdlStatement.AlterTable.class, new AlterIndexes(targets, tables, logged));
         tasks.add(DdlStatement.AlterTable.class, new AlterRows(targets, logged.ddl()));
         tasks.add(DdlStatement.AlterTable.class, new AlterTable(targets, parts, logged));
-        tasks.add(DdlStatement.CreateMaterializedView.class, new Population(catalog, tables, logged));
+        tasks.add(DdlStatement.CreateMaterializedView.class, population);
         tasks.add(DdlStatement.class, logged);
     }
 

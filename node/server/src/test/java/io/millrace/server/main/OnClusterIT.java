@@ -245,12 +245,19 @@ final class OnClusterIT {
     }
 
     @Test
-    void aFillThatWouldMissShardsIsRefused() throws Exception {
+    void aFillThatMissesShardsSaysSoAndReplacesNothing() throws Exception {
         create("o");
-        assertThat(one().ask("CREATE MATERIALIZED VIEW o2 ENGINE = Log POPULATE AS SELECT * FROM o"))
-                .contains("Code: 48");
-        assertThat(one().ask("CREATE TABLE o2 ON CLUSTER default ENGINE = Log AS SELECT * FROM o"))
-                .contains("Code: 48");
+        for (String create : List.of("MATERIALIZED VIEW o2 ENGINE = Log POPULATE",
+                "TABLE o2 ON CLUSTER default ENGINE = Log")) {
+            assertThat(
+                    one().send("", "CREATE " + create + " AS SELECT * FROM o").headers().allValues("X-Millrace-Notice"))
+                    .singleElement()
+                    .asString()
+                    .contains("this node's shard only");
+            assertThat(ofBoth("k", "o2")).isEqualTo("[1,2][]");
+            one().run("DROP TABLE o2");
+        }
+        assertThat(one().ask("CREATE OR REPLACE TABLE o ENGINE = Log AS SELECT * FROM o")).contains("Code: 48");
         one().run("CREATE TABLE o2 ON CLUSTER default ENGINE = Log AS SELECT * FROM cluster(default, default.o)");
         assertThat(ofBoth("k", "o2")).isEqualTo("[1,2,3,4][]");
     }

@@ -13,11 +13,14 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 
 /**
- * Refuses a statement that would create a table in all shards, and fill it from the rows of only one, where its text promises more:
- * POPULATE, and CREATE TABLE … AS SELECT with ON CLUSTER or OR REPLACE.
+ * A statement that creates a table in all shards and fills it from the rows of only one, where its text promises more. POPULATE and
+ * CREATE TABLE … AS SELECT with ON CLUSTER say so. Replacing a table is refused, since the other shards would lose their rows of it.
+ *
+ * @param population runs POPULATE
  */
-public record PartialFill(LoggedDdl logged) implements StatementTask<DdlStatement> {
-
+public record PartialFill(LoggedDdl logged, StatementTask<DdlStatement.CreateMaterializedView> population)
+        implements
+            StatementTask<DdlStatement> {
     @Override
     public boolean takes(DdlStatement statement, QueryContext context) {
         return switch (statement) {
@@ -44,11 +47,19 @@ public record PartialFill(LoggedDdl logged) implements StatementTask<DdlStatemen
 
     @Override
     public QueryResult run(DdlStatement statement, StatementCall call) {
-        boolean isView = statement instanceof DdlStatement.CreateMaterializedView;
-        throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                (isView ? "POPULATE" : "CREATE TABLE … AS SELECT with ON CLUSTER or OR REPLACE")
-                        + " from a shard's own table is not supported on several shards, because only this shard's rows"
-                        + " would be copied. Create the " + (isView ? "view" : "table")
-                        + " empty, then send INSERT … SELECT to one node of each shard");
+        QualifiedName name = statement instanceof DdlStatement.CreateMaterializedView view ? view.name()
+                : ((DdlStatement.CreateTable) statement).name();
+        if (exists(name, call.context())) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Replacing " + name
+                    + " by the rows of a shard's own table is not"
+                    + " supported on several shards, because only this shard's rows would be copied. Create it empty, then send"
+                    + " INSERT … SELECT to one node of each shard");
+        }
+        call.context()
+                .notice(name
+                        + " is filled from the rows of this node's shard only. Send INSERT … SELECT to one node of each"
+                        + " other shard.");
+        return statement instanceof DdlStatement.CreateMaterializedView view ? population.run(view, call)
+                : logged.run(statement, call);
     }
 }
