@@ -63,8 +63,16 @@ public record ShardIdentity(Znodes znodes, WriterFence fence, ClusterMemory memo
         if (own.isEmpty() && isGone(entered)) {
             return afterDrop();
         }
-        // A guess would later lock out the right shard.
-        return former.isPresent() || tablesWithRows().isEmpty() ? () -> memory.rememberShard(shard) : () -> {};
+        boolean hasRows = tablesWithRows().isPresent();
+        boolean isBack = hasRows && !entered.isEmpty() && entered.stream().noneMatch(each -> each.name().equals(shard));
+        return () -> {
+            if (isBack) {
+                remainsOf(shard).endEnforcement();
+            }
+            if (former.isPresent() || !hasRows) { // a guess would later lock out the right shard
+                memory.rememberShard(shard);
+            }
+        };
     }
 
     /** The name's former shard may have rows, and this directory cannot tell. */

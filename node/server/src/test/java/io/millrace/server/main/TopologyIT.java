@@ -117,14 +117,53 @@ final class TopologyIT {
     }
 
     @Test
-    void theLastNodeOfAShardWithRowsOrSlotsIsDroppedOnlyByForce() throws Exception {
+    void aStoppedShardCountsUntilItsLastNodeIsDroppedWhichMayReturnWithItsRows() throws Exception {
+        cluster.add("f", "5").run("INSERT INTO t VALUES (5)");
+        cluster.stop("f");
+        a = cluster.restart("a");
+        assertThat(a.ask("SELECT * FROM whole")).contains("Code: 279", "shard 5", "f is stopped");
+        assertThat(cluster.admin("a", "members", "--all"))
+                .satisfies(run -> assertThat(run.text()).containsPattern("(?m) f +no .*shard=5"),
+                        run -> assertThat(run.exitCode()).as("stopped nodes are no failure").isZero());
+        assertThat(a.ask("SYSTEM DROP REPLICA 'typo'")).contains("Code: 251", "typo", "[f]");
+        assertThat(notices("drop", "SYSTEM DROP REPLICA 'f'")).singleElement()
+                .asString()
+                .contains("Shard 5", "rows of default.t");
+        assertThat(a.ask("SELECT count() FROM whole")).isEqualTo("0");
+
+        Placements placements = new Placements(cluster.znodes(), Ticker.SYSTEM);
+        cluster.znodes().multi(List.of(placements.create(uuidOfT(), Placement.allOn("n", "2"))));
+        cluster.start("f").run("INSERT INTO `é%\\n` VALUES (5)");
+        assertThat(a.ask("SELECT * FROM whole")).isEqualTo("5");
+        assertThat(placements.read(uuidOfT()).orElseThrow().value().isEnforced()).isFalse();
+        placements.delete(uuidOfT());
+        cluster.stop("f");
+        a.run("SYSTEM DROP REPLICA 'f' FORCE");
+    }
+
+    @Test
+    void aStoppedReplicaCountsAsANodeAndGoesWithItWhateverItsName() throws Exception {
+        try (TestNode g = TestNode.member(dir.resolve("g"), "g", cluster.zooKeeper(),
+                "macros: {shard: '2', replica: r3}\n")) {
+            g.run("INSERT INTO t VALUES (1)");
+        }
+        a.run("TRUNCATE TABLE t ON CLUSTER default");
+        assertThat(a.ask("SELECT * FROM clusterAllReplicas(default, default.t)")).contains("Code: 279", "g is stopped");
+        String replicas = "SELECT name FROM system.zookeeper WHERE path = '/tables/" + uuidOfT()
+                + "/2/replicas' ORDER BY name";
+        assertThat(a.ask(replicas)).isEqualTo("a\nr3");
+        a.run("SYSTEM DROP REPLICA 'g'");
+        assertThat(a.ask(replicas)).isEqualTo("a");
+    }
+
+    @Test
+    void theLastNodeOfAShardWithSlotsIsDroppedOnlyByForce() throws Exception {
         cluster.add("c", "3").run("INSERT INTO `é%\\n` VALUES (1)");
         cluster.stop("c");
         UUID table = uuidOfT();
         Placements placements = new Placements(cluster.znodes(), Ticker.SYSTEM);
         cluster.znodes().multi(List.of(placements.create(table, Placement.allOn("n", "3"))));
-        assertThat(a.ask("SYSTEM DROP REPLICA 'c'")).contains("Code: 305", "has rows of default.",
-                "some keys of default.t",
+        assertThat(a.ask("SYSTEM DROP REPLICA 'c'")).contains("Code: 305", "some keys of default.t",
                 "rebalance start --remove 3", "'c' FORCE");
         assertThat(a.ask("SELECT count() FROM system.clusters")).isEqualTo("2");
 

@@ -49,7 +49,8 @@ public record DropReplica(Supplier<Catalog> catalog,
                     .map(path -> new ReplicaRegistry(znodes(), path))
                     .toList();
             drop(replica, tables, command.target() == null,
-                    new ShardDeparture(storage, catalog.get(), command.modifiers().contains(FORCE)));
+                    new ShardDeparture(storage, catalog.get(), command.modifiers().contains(FORCE),
+                            call.context()::notice));
             if (command.target() == null) {
                 storage.topologies().forgetDropped();
             }

@@ -9,18 +9,20 @@ import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ShardRemains;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What SYSTEM DROP REPLICA does for a node of another shard. That shard goes with its last node. Any thread. */
-record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced) {
+record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced, Consumer<String> notices) {
     private static final Logger LOG = LoggerFactory.getLogger(ShardDeparture.class);
 
     /**
      * Call it for a stopped node, before its fence is deleted. May be repeated after any failure.
      *
-     * @throws ConflictException nothing was changed, because rows or slots would be lost
+     * @throws ConflictException nothing was changed, because the cluster needs the shard
      */
     void release(String node) {
         Topology topology = storage.topologies().fresh();
@@ -36,24 +38,42 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
             remains.removeReplicasOf(Set.of(node));
             return;
         }
-        if (topology.find(shard.name()).isPresent()) {
-            remains.loss().ifPresent(loss -> accept(shard.name(), node, loss));
-            storage.topologies().remove(shard.name()); // first, so that no new placement names it
-        }
-        remains.giveSlotsTo(topology.shards()
+        List<Shard> heirs = topology.shards()
                 .stream()
                 .filter(heir -> heir.state() == ShardState.ACTIVE && !heir.name().equals(shard.name()))
-                .toList());
+                .toList();
+        if (!shard.isEmptied()) {
+            if (heirs.isEmpty()) {
+                throw new ConflictException("its shard " + shard.name() + " is the last one that takes new rows");
+            }
+            if (!isForced) {
+                leaveLogs(shard.name(), node, remains);
+                return;
+            }
+            remains.loss().ifPresent(loss -> tell("Shard " + shard.name() + " is given up, although it " + loss));
+            storage.topologies().remove(shard.name()); // first, so that no new placement names it
+        }
+        remains.giveSlotsTo(heirs);
         remains.deleteLogs();
         LOG.info("Shard {} goes with its last node {}", shard.name(), node);
     }
 
-    private void accept(String shard, String node, String loss) {
-        if (!isForced) {
-            throw new ConflictException("it is the last node of shard " + shard + ", which " + loss
-                    + ". Start the node, and empty the shard with `millrace admin rebalance start --remove " + shard
+    /** The shard goes with the node's fence. Nothing of its tables is deleted, so the node can come back with its rows. */
+    private void leaveLogs(String shard, String node, ShardRemains remains) {
+        remains.tablesWithSlots().ifPresent(tables -> {
+            throw new ConflictException("it is the last node of shard " + shard
+                    + ", which is the place for some keys of "
+                    + tables + ". Start the node, and empty the shard with `millrace admin rebalance start --remove "
+                    + shard
                     + "`. If the node is lost, give up the shard's rows with SYSTEM DROP REPLICA '" + node + "' FORCE");
-        }
-        LOG.warn("Shard {} is dropped by force, although it {}", shard, loss);
+        });
+        remains.tablesWithRows()
+                .ifPresent(tables -> tell("Shard " + shard + " leaves the cluster with its last node " + node
+                        + ", and so do its rows of " + tables + ". They are still in that node's data directory."));
+    }
+
+    private void tell(String text) {
+        LOG.warn("{}", text);
+        notices.accept(text);
     }
 }

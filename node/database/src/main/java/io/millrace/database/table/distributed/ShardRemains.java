@@ -20,7 +20,6 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.outbox.Outbox;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -82,15 +81,21 @@ public final class ShardRemains {
 
     /** What would be lost with the shard, as the end of a sentence that begins with its name; empty if nothing. */
     public Optional<String> loss() {
+        return Stream.concat(tablesWithRows().map(tables -> "has rows of " + tables).stream(),
+                tablesWithSlots().map(tables -> "is the place for some keys of " + tables).stream())
+                .reduce((rows, slots) -> rows + ", and " + slots);
+    }
+
+    /** For a message; empty if there are none. */
+    public Optional<String> tablesWithRows() {
         Set<UUID> present = catalog.tables().map(TableEntry::uuid).collect(Collectors.toSet());
-        List<String> losses = new ArrayList<>();
-        named(logs.stream()
-                .filter(log -> present.contains(log.table().uuid()) && mayHaveRows(log))
-                .map(Log::table))
-                .ifPresent(tables -> losses.add("has rows of " + tables));
-        named(catalog.tables().filter(table -> withSlots(table).isPresent()))
-                .ifPresent(tables -> losses.add("is the place for some keys of " + tables));
-        return losses.isEmpty() ? Optional.empty() : Optional.of(String.join(", and ", losses));
+        return named(
+                logs.stream().filter(log -> present.contains(log.table().uuid()) && mayHaveRows(log)).map(Log::table));
+    }
+
+    /** For a message; empty if there are none. */
+    public Optional<String> tablesWithSlots() {
+        return named(catalog.tables().filter(table -> withSlots(table).isPresent()));
     }
 
     /** @throws io.millrace.coordination.failure.ConflictException one of them is alive */
@@ -108,14 +113,23 @@ public final class ShardRemains {
 
     /** No other shard has rows of these slots, so a placement that was enforced stays so. */
     public void giveSlotsTo(List<Shard> heirs) {
-        tablesOf(catalog).forEach(table -> withSlots(table).ifPresent(found -> {
-            try {
-                znodes.multi(List
-                        .of(Placements.write(table.uuid(), inherited(found.value(), shard, heirs), found.version())));
-            } catch (ZnodeConflictException | UnknownOutcomeException e) {
-                throw new RetriableException("the placement of table " + table.name() + " may not be written", e);
-            }
-        }));
+        tablesOf(catalog).forEach(table -> withSlots(table)
+                .ifPresent(found -> write(table, inherited(found.value(), shard, heirs), found.version())));
+    }
+
+    /** For a shard that comes back with rows: what was placed while it was away has not counted them. */
+    public void endEnforcement() {
+        tablesOf(catalog).forEach(table -> placements.read(table.uuid())
+                .filter(found -> found.value().isGuarded())
+                .ifPresent(found -> write(table, found.value().thawed().withEnforced(false), found.version())));
+    }
+
+    private void write(TableEntry table, Placement placement, int expectedVersion) {
+        try {
+            znodes.multi(List.of(Placements.write(table.uuid(), placement, expectedVersion)));
+        } catch (ZnodeConflictException | UnknownOutcomeException e) {
+            throw new RetriableException("the placement of table " + table.name() + " may not be written", e);
+        }
     }
 
     /** Each heir gets a run of the slots, by its weight. */
