@@ -14,6 +14,7 @@ import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.table.SizeLimit;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberType;
@@ -76,8 +77,13 @@ final class PartialGroups {
 
     /** For a key that only the asker can compute, as with {@code dictGet}, the shards group by the columns that it reads. */
     private boolean canGroupBy(Bound key) {
-        return portability.allows(key) || (!key.isVolatile()
+        return portability.allows(key) || (mayGroupFiner() && !key.isVolatile()
                 && Slots.readsOnly(key, slot -> Keys.isExact(slot.type()) && portability.allows(slot)));
+    }
+
+    /** A limit on the groups would count the shards' finer ones, and refuse the query or leave out rows. */
+    private boolean mayGroupFiner() {
+        return !SizeLimit.of(SizeLimit.Kind.GROUP_BY, rewrite.context()).isSet();
     }
 
     private Bound overShardKeys(Bound value) {
@@ -91,13 +97,14 @@ final class PartialGroups {
      * several columns that are counted apart, whose combinations may be as many as the rows; and a projection has only sets.
      */
     private boolean groupsByCountedValues() {
-        return !rewrite.context().settings().get(QuerySettings.FORCE_OPTIMIZE_PROJECTION) && whole.calls()
-                .stream()
-                .filter(PartialGroups::countsValues)
-                .map(call -> call.function().division() == Division.DISTINCT_VALUES ? call.arguments()
-                        : call.arguments().subList(0, call.arguments().size() - 1))
-                .distinct()
-                .count() == 1;
+        return mayGroupFiner() && !rewrite.context().settings().get(QuerySettings.FORCE_OPTIMIZE_PROJECTION)
+                && whole.calls()
+                        .stream()
+                        .filter(PartialGroups::countsValues)
+                        .map(call -> call.function().division() == Division.DISTINCT_VALUES ? call.arguments()
+                                : call.arguments().subList(0, call.arguments().size() - 1))
+                        .distinct()
+                        .count() == 1;
     }
 
     private static boolean countsValues(AggregateCall call) {

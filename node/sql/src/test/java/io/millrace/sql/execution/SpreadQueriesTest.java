@@ -97,6 +97,16 @@ class SpreadQueriesTest {
     }
 
     @Test
+    void theLimitOnGroupsCountsOnlyThoseOfTheQuery() {
+        String limited = " SETTINGS max_rows_to_group_by = 5, max_block_size = 10";
+        assertThat(sentFor("SELECT k, uniq(id) FROM $t GROUP BY k ORDER BY k" + limited)).isEqualTo(12);
+        assertThat(sentFor("SELECT uniq(id) FROM $t" + limited + ", group_by_overflow_mode = 'any'")).isEqualTo(3);
+        assertThat(sentFor(
+                "SELECT arrayReduce('max', [id]) % 2 AS odd, count() FROM $t GROUP BY odd ORDER BY odd" + limited))
+                .isEqualTo(300);
+    }
+
+    @Test
     void groupsOfTheShardingKeyEndOnTheirShards() {
         String trusting = " SETTINGS optimize_skip_unused_shards = 1";
         String top = "SELECT id, varPop(x) AS v FROM $t ARRAY JOIN [k, 2] AS x GROUP BY id, s HAVING v > 0 ORDER BY v, id LIMIT 2";
