@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 public record ShardBatch(Batch rows, long rowsBeforeLimit) {
     /** A single row may be larger than a message: the state of an exact quantile has all values. */
     private static final int MAX_MESSAGE_BYTES = 16 << 20;
+    /** The asker has a few messages of each shard at a time, so wide batches are cut to about this part of the largest. */
+    private static final int SLICES_PER_MAXIMUM = 8;
     private static final int ROW_COUNT = 0;
     private static final int ROWS_BEFORE_LIMIT = 1;
     private static final int ENCODED_BYTES = 2;
@@ -32,6 +34,19 @@ public record ShardBatch(Batch rows, long rowsBeforeLimit) {
     }
 
     List<List<Column>> toMessages(int maxBytes) {
+        int rowCount = rows.rowCount();
+        long sliceCount = Math.ceilDiv(rows.sizeBytes(), maxBytes / SLICES_PER_MAXIMUM);
+        if (sliceCount <= 1 || rowCount <= 1) {
+            return unsliced(maxBytes);
+        }
+        int step = (int) Math.ceilDiv(rowCount, sliceCount);
+        return IntStream.iterate(0, from -> from < rowCount, from -> from + step)
+                .mapToObj(from -> new ShardBatch(rows.slice(from, Math.min(rowCount, from + step)), rowsBeforeLimit))
+                .flatMap(slice -> slice.unsliced(maxBytes).stream())
+                .toList();
+    }
+
+    private List<List<Column>> unsliced(int maxBytes) {
         if (rows.sizeBytes() <= maxBytes) {
             return List.of(Stream.concat(Stream.of(header(0)), rows.columns().stream()).toList());
         }
