@@ -2,6 +2,7 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.http.NoticeHeader;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -177,6 +178,38 @@ class SpreadAnswersIT {
         node.run("INSERT INTO own.placed VALUES (4), (4)");
         assertThat(stepsOnShards(query)).contains("Aggregating").doesNotContain("Sorting");
         assertThat(node.ask(query).strip()).isEqualTo("4\t4");
+    }
+
+    @Test
+    void aJoinOnTheShardsTellsWhenItsTablesArePlacedDifferently() throws Exception {
+        for (String table : List.of("spread", "alike", "gathered")) {
+            node.run("CREATE TABLE own.$ (id Int64) ENGINE = MergeTree ORDER BY id".replace("$", table),
+                    "CREATE TABLE $ AS own.$ ENGINE = Distributed(default, own, $, id)".replace("$", table));
+        }
+        node.run("INSERT INTO own.gathered VALUES (0)", "INSERT INTO gathered VALUES (1), (2)",
+                "INSERT INTO spread VALUES (0), (1), (2)", "INSERT INTO alike VALUES (0), (1), (2)");
+        for (String query : List.of("SELECT count() FROM spread JOIN own.$ USING (id)",
+                "SELECT count() FROM spread WHERE id IN (SELECT id FROM own.$)")) {
+            assertThat(run(node, "default", query.replace("$", "alike")).headers().allValues(NoticeHeader.NAME))
+                    .isEmpty();
+            assertThat(run(node, "default", query.replace("$", "gathered")).headers().allValues(NoticeHeader.NAME))
+                    .singleElement()
+                    .asString()
+                    .contains("may miss matches");
+            assertThat(node.ask("INSERT INTO alike " + query.replace("$", "gathered"))).contains("Code: 369",
+                    "may miss matches");
+        }
+    }
+
+    @Test
+    void partsAndTheSortingKeyAreThoseOfTheShardsTables() throws Exception {
+        read("rows", "SELECT _partition_id, count(), min(_part != '') FROM small GROUP BY 1 ORDER BY 1");
+        read("rows", "SELECT count() FROM versions FINAL PREWHERE id < 50");
+        assertThat(node.ask("SELECT count() FROM cluster(default, own.versions) FINAL PREWHERE id < 50"))
+                .isEqualTo(node.ask("SELECT count() FROM whole.versions FINAL WHERE id < 50"));
+        node.run("CREATE TABLE wider (id String) ENGINE = Distributed(default, own, tiny)");
+        assertThat(node.ask("SELECT count() FROM wider WHERE _part != ''"))
+                .isEqualTo(node.ask("SELECT count() FROM tiny"));
     }
 
     @Test

@@ -56,12 +56,10 @@ final class ExchangeOperator implements Operator {
     }
 
     private ExchangeOperator(ExchangeNode node, Run run) {
-        QueryContext context = run.context();
+
         this.node = node;
         this.run = run;
-        this.answers = node.spread()
-                .open(FragmentWriter.write(node.fragment(), context.showsRowsBeforeLimit()), node.decidingScan(),
-                        context);
+        this.answers = ask(node, run.context());
         this.rowsBeforeLimit = new long[answers.count()];
         IntStream.range(0, answers.count()).forEach(open::add);
         if (node.isSorted()) {
@@ -72,6 +70,20 @@ final class ExchangeOperator implements Operator {
             boolean isInTurn = node.fragment().steps().anyMatch(AggregateNode.class::isInstance);
             this.merge = null;
             this.rows = () -> nextOfAny(isInTurn);
+        }
+    }
+
+    private static TableSpread.Answers ask(ExchangeNode node, QueryContext context) {
+        context.usage().runShardChecks();
+        TableSpread.Answers opened = node.spread()
+                .open(FragmentWriter.write(node.fragment(), context.showsRowsBeforeLimit()), node.decidingScan(),
+                        context);
+        try {
+            context.usage().runShardChecks();
+            return opened;
+        } catch (RuntimeException | Error e) {
+            opened.close();
+            throw e;
         }
     }
 

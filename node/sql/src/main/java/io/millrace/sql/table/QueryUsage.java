@@ -2,6 +2,7 @@ package io.millrace.sql.table;
 
 import io.millrace.sql.syntax.QualifiedName;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -11,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The tables that a statement uses, how much it has written, and its notices. Thread-safe. */
 public final class QueryUsage {
@@ -20,6 +22,7 @@ public final class QueryUsage {
     private final Set<String> notices = new CopyOnWriteArraySet<>();
     private final Set<QualifiedName> tables = ConcurrentHashMap.newKeySet();
     private final Set<String> projections = ConcurrentHashMap.newKeySet();
+    private final Map<List<String>, Runnable> shardChecks = new ConcurrentHashMap<>();
     private final AtomicLong expectedRows = new AtomicLong();
     private final AtomicReference<Spilled> spilled = new AtomicReference<>(Spilled.NONE);
     private volatile boolean hasClusterFunction;
@@ -99,6 +102,15 @@ public final class QueryUsage {
 
     public List<String> projections() {
         return List.copyOf(projections);
+    }
+
+    /** Keeps the first {@linkplain TableSource#checkBeside check} of two tables, however often the query is planned. */
+    public void addShardCheck(TableDefinition spread, TableDefinition other, Supplier<Runnable> check) {
+        shardChecks.computeIfAbsent(List.of(spread.fullName(), other.fullName()), _ -> check.get());
+    }
+
+    public void runShardChecks() {
+        shardChecks.values().forEach(Runnable::run);
     }
 
     void addNotice(String text) {

@@ -50,6 +50,11 @@ public interface TableSource {
         return false;
     }
 
+    /** Of the table that has the rows. */
+    default List<Expression> sortingKey() {
+        return definition().sortingKey();
+    }
+
     /** The unsigned integer after SAMPLE BY. */
     default Optional<Expression> samplingKey() {
         return Optional.empty();
@@ -102,5 +107,13 @@ public interface TableSource {
      */
     default Optional<TableSpread> spread() {
         return Optional.empty();
+    }
+
+    /**
+     * For a table with a {@link #spread}, whose rows meet only those that their shard has of another table. The check is run before and
+     * after the query asks the shards. It fails, or gives a notice, if matching rows may be on different shards.
+     */
+    default Runnable checkBeside(QualifiedName other, QueryContext context) {
+        return () -> {};
     }
 }

@@ -76,6 +76,11 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     }
 
     @Override
+    public List<Expression> sortingKey() {
+        return storing().sortingKey();
+    }
+
+    @Override
     public Optional<Expression> samplingKey() {
         return storing().samplingKey();
     }
@@ -184,9 +189,9 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
         for (String name : names) {
             Optional<ColumnDefinition> own = definition.column(name);
             Expression value = Expression.Identifier.of(INNER, name);
-            if (own.isEmpty()) {
-                value = new Literal.IntegerLiteral(BigInteger.ONE); // the shard
-            } else if (fillsMissing && chain.stream()
+            if (own.isEmpty() && name.equals(SHARD.name())) {
+                value = new Literal.IntegerLiteral(BigInteger.ONE);
+            } else if (own.isPresent() && fillsMissing && chain.stream()
                     .filter(table -> table.target().isEmpty())
                     .findFirst()
                     .flatMap(table -> table.definition().column(name))
@@ -201,6 +206,13 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     }
 
     private DataType typeOf(String column) {
-        return definition.column(column).map(ColumnDefinition::type).orElse(SHARD.type());
+        return definition.column(column)
+                .map(ColumnDefinition::type)
+                .or(() -> definition.virtualColumns()
+                        .stream()
+                        .filter(field -> field.name().equals(column))
+                        .map(Field::type)
+                        .findFirst())
+                .orElse(SHARD.type());
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.distributed.ForwardedSource;
+import io.millrace.database.table.mergetree.ScannedColumns;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
@@ -100,7 +101,8 @@ record ForwardingEngine(TableEntry entry, ServerDefaults server, TableResolver r
     public TableSource rows() {
         return TableArguments.destination(entry)
                 .<TableSource> map(
-                        name -> new ForwardedSource(describe(), name, new TableOpener(resolver, Principal.NODE),
+                        name -> new ForwardedSource(isBuffer() ? describe() : ScannedColumns.withVirtual(describe()),
+                                name, new TableOpener(resolver, Principal.NODE),
                                 isBuffer(), Optional.empty()))
                 .orElseGet(() -> new NoRows(describe(), Optional.empty()));
     }

@@ -4,12 +4,14 @@ import io.millrace.database.table.distributed.ForwardedSource;
 import io.millrace.database.table.mergetree.ScannedColumns;
 import io.millrace.sql.execution.Fragments;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.sql.table.TableSpread;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,7 +20,7 @@ import java.util.Optional;
  * @param local      what it is on one shard; empty for a table function
  * @param takesFinal of a table function
  */
-record SpreadTable(TableDefinition definition, TableSpread nodes, Optional<ForwardedSource> local,
+record SpreadTable(TableDefinition definition, ClusterSpread nodes, Optional<ForwardedSource> local,
         boolean takesFinal) implements TableSource {
     SpreadTable {
         if (local.isPresent()) {
@@ -32,6 +34,12 @@ record SpreadTable(TableDefinition definition, TableSpread nodes, Optional<Forwa
     }
 
     @Override
+    public Runnable checkBeside(QualifiedName other, QueryContext context) {
+        return new Colocation(nodes.reads(), QualifiedName.of(definition.database(), definition.name()), other,
+                context);
+    }
+
+    @Override
     public BlockStream scan(ScanRequest request, QueryContext context) {
         return Fragments.scan(this, request, context);
     }
@@ -39,6 +47,11 @@ record SpreadTable(TableDefinition definition, TableSpread nodes, Optional<Forwa
     @Override
     public boolean supportsFinal() {
         return local.map(table -> table.supportsFinal() || table.mergedTables().isPresent()).orElse(takesFinal);
+    }
+
+    @Override
+    public List<Expression> sortingKey() {
+        return local.map(ForwardedSource::sortingKey).orElseGet(definition::sortingKey);
     }
 
     @Override

@@ -18,7 +18,6 @@ import io.millrace.sql.table.ClusterCall.Reach;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
-import io.millrace.sql.table.TableSource;
 import io.millrace.sql.table.TableSpread;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -159,7 +158,7 @@ final class ClusterFunction {
     }
 
     /** The columns that the source has on this node, and the number of the shard. Each node computes those that {@code *} lacks. */
-    TableDefinition definitionLike(FromClause local) {
+    TableDefinition definitionLike(FromClause local, List<Expression> sortingKey) {
         List<ColumnDefinition> ordinary = new ArrayList<>();
         List<Field> others = new ArrayList<>();
         for (NamedColumn column : local.tables().getFirst().columns()) {
@@ -173,10 +172,7 @@ final class ClusterFunction {
             others.add(new Field(TableSpread.SHARD_NUMBER, NumberType.UINT32));
         }
         QualifiedName name = call.table().orElseGet(() -> QualifiedName.of("_table_function", function.call().name()));
-        List<Expression> sortingKey = Optional.ofNullable(local.only())
-                .map(TableSource::definition)
-                .map(TableDefinition::sortingKey)
-                .orElse(List.of());
+
         return new TableDefinition(String.valueOf(name.database()), name.name(), new UUID(0, 0), "Distributed",
                 ordinary, others, sortingKey, List.of(), null);
     }

@@ -99,10 +99,18 @@ public final class FromAnalyzer {
             return scope.asksForShard() ? function.asFirstShard(local) : local;
         }
         boolean takesFinal = function.isOfMerge() || function.call().table().filter(this::takesFinal).isPresent();
+        List<Expression> sortingKey = function.call()
+                .table()
+                .flatMap(analyzer.tables()::open)
+                .map(this::behindMaterializedViews)
+                .filter(table -> table.viewQuery().isEmpty())
+                .map(TableSource::sortingKey)
+                .orElse(List.of());
         // As the nodes will see it: without the names of this query, and without an effect on it.
         SelectScope apart = new SelectScope(analyzer, null, null);
         TableDefinition definition = function
-                .definitionLike(new FromAnalyzer(apart, new ExpressionBinder(apart)).analyze(function.source()));
+                .definitionLike(new FromAnalyzer(apart, new ExpressionBinder(apart)).analyze(function.source()),
+                        sortingKey);
         return scan(cluster.open(function.call(), definition, takesFinal), "table_function", f.alias(),
                 qualifiers(f.alias(), definition.database(), definition.name()),
                 takesFinal && (f.isFinal() || analyzer.setting(QuerySettings.FINAL)), null);

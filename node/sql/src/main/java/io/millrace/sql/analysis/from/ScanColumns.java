@@ -150,7 +150,7 @@ final class ScanColumns {
         return used.entrySet()
                 .stream()
                 .anyMatch(column -> column.getValue().id() == slot.id()
-                        && !source.definition().sortingKey().contains(Expression.Identifier.of(column.getKey())));
+                        && !source.sortingKey().contains(Expression.Identifier.of(column.getKey())));
     }
 
     PlanNode build(@Nullable Bound filter, long limit) {

@@ -14,6 +14,9 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.sql.table.TableSpread;
 import io.millrace.values.error.ErrorCode;
@@ -152,6 +155,15 @@ public final class SpreadSelect {
     }
 
     private Paired paired(PlanNode right) {
+        QueryContext context = analyzer.context();
+        right.steps().forEach(step -> {
+            if (step instanceof ScanNode scan) {
+                TableDefinition own = scan.table().definition();
+                context.usage()
+                        .addShardCheck(table.definition(), own,
+                                () -> table.checkBeside(QualifiedName.of(own.database(), own.name()), context));
+            }
+        });
         Bound.Slot shard = analyzer.newSlot(NumberType.UINT32, TableSpread.SHARD_NUMBER);
         List<Bound> values = new ArrayList<>(right.layout().slots());
         values.add(inFragment(ExchangeNode.SHARD_NUMBER, shard.type()));
