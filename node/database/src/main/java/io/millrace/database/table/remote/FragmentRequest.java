@@ -1,9 +1,11 @@
 package io.millrace.database.table.remote;
 
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.time.Deadline;
 import io.millrace.database.activity.InitialQuery;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.Principal;
+import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.part.ByteReader;
 import io.millrace.storage.part.ByteWriter;
 import java.net.InetAddress;
@@ -35,12 +37,22 @@ record FragmentRequest(Work work, int shardNumber, Duration patience, boolean ac
             ZoneId zone, int depth,
             boolean mayBePartial) {}
 
+    /** The fragment is a message of its own, so that all calls send the same array. */
+    void send(PeerCall call) {
+        call.send(encode());
+        call.send(work.fragment());
+    }
+
+    static FragmentRequest receive(PeerCall call, Deadline deadline) {
+        return decode(call.receive(deadline), call.receive(deadline));
+    }
+
+    /** All but the fragment. */
     byte[] encode() {
-        ByteWriter out = FragmentReply.begin(work.fragment().length + 1024);
+        ByteWriter out = FragmentReply.begin(1024);
         out.i32(shardNumber);
         out.i64(patience.toMillis());
         FragmentReply.flag(out, acceptsStale);
-        out.sized(work.fragment());
         FragmentReply.flag(out, work.readsAsItIs());
         out.text(work.initial().id());
         out.sized(work.initial().address().getAddress());
@@ -61,12 +73,12 @@ record FragmentRequest(Work work, int shardNumber, Duration patience, boolean ac
         return out.copyBytes();
     }
 
-    static FragmentRequest decode(byte[] message) {
+    static FragmentRequest decode(byte[] message, byte[] fragment) {
         ByteReader in = FragmentReply.begin(message);
         int shardNumber = in.count();
         Duration patience = Duration.ofMillis(in.i64());
         boolean acceptsStale = in.u8() != 0;
-        Work work = new Work(in.sized(), in.u8() != 0,
+        Work work = new Work(fragment, in.u8() != 0,
                 new InitialQuery(in.text(), address(in), instant(in), in.text(), in.u8() != 0), principal(in),
                 SettingValues.ofChecked(pairs(in)), pairs(in), in.text(), instant(in), ZoneId.of(in.text()), in.count(),
                 in.u8() != 0);

@@ -78,7 +78,7 @@ public final class FragmentService {
 
     private void run(PeerCall call) {
         FragmentRequest request = FragmentRequest
-                .decode(call.receive(Deadline.after(storage.ticker(), REQUEST_TIMEOUT)));
+                .receive(call, Deadline.after(storage.ticker(), REQUEST_TIMEOUT));
         QueryContext context = contextOf(request.work());
         AtomicBoolean isBroken = new AtomicBoolean();
         call.onBroken(() -> {

@@ -139,7 +139,7 @@ final class ReplicaCalls implements Runnable {
             isOver.set(true);
             stream.writer().ring();
         });
-        call.send(request.encode());
+        request.send(call);
         while (true) {
             awaitRoom(isOver);
             Optional<byte[]> message = call.poll(Deadline.after(asker.ticker(), LONG_WAIT));

@@ -6,7 +6,7 @@
  * replica is <i>stale</i> if it cannot show all rows that its log names. Rows are <i>handed on</i> when the rest of the plan has got them.
  *
  * <h2>Layout</h2>
- * Nothing is durable. A call of the service {@code fragment} has one {@link io.millrace.database.table.remote.FragmentRequest}, and
+ * Nothing is durable. A call of the service {@code fragment} has one {@link io.millrace.database.table.remote.FragmentRequest} in two messages, and
  * {@link io.millrace.database.table.remote.FragmentReply replies}. Each message begins with its version.
  *
  * <h2>Steps</h2>

@@ -60,7 +60,8 @@ final class FragmentMessagesTest {
     @Test
     void version1IsReadWithoutLoss() throws IOException {
         String request = golden().getFirst();
-        assertThat(HEX.formatHex(FragmentRequest.decode(HEX.parseHex(request)).encode())).isEqualTo(request);
+        assertThat(HEX.formatHex(FragmentRequest.decode(HEX.parseHex(request), new byte[0]).encode()))
+                .isEqualTo(request);
         assertThat(golden().subList(1, 6)).allSatisfy(
                 reply -> assertThat(HEX.formatHex(FragmentReply.decode(HEX.parseHex(reply)).encode()))
                         .isEqualTo(reply));

@@ -75,7 +75,7 @@ final class ShardAnswersTest {
 
     private NodeCalls replica(String name, BiConsumer<PeerCall, FragmentRequest> script) {
         Consumer<PeerCall> handler = call -> script.accept(call,
-                FragmentRequest.decode(call.receive(Deadline.after(Ticker.SYSTEM, Duration.ofMinutes(1)))));
+                FragmentRequest.receive(call, Deadline.after(Ticker.SYSTEM, Duration.ofMinutes(1))));
         NodeCalls calls = network.start(name);
         calls.serve(FragmentService.NAME, handler);
         calls.serve(FragmentService.OF_NODE, handler);
