@@ -13,13 +13,12 @@ final class ClustersTable {
 
     private ClustersTable() {}
 
+    /** The columns of earlier releases keep their places. */
     static RowTable of(NodeFacts facts) {
         return new RowTable("clusters", """
                 cluster String
                 shard_num UInt32
-                shard_name String
                 shard_weight UInt32
-                internal_replication UInt8
                 replica_num UInt32
                 host_name String
                 host_address String
@@ -29,6 +28,8 @@ final class ClustersTable {
                 default_database String
                 errors_count UInt32
                 slowdowns_count UInt32
+                shard_name String
+                internal_replication UInt8
                 database_shard_name String
                 database_replica_name String
                 is_active Nullable(UInt8)
@@ -42,9 +43,10 @@ final class ClustersTable {
                     Optional<String> host = address.map(text -> text.substring(0, text.lastIndexOf(':')));
                     int port = address.map(text -> Integer.parseInt(text.substring(text.lastIndexOf(':') + 1)))
                             .orElse(0);
-                    sink.row(CLUSTER, shard.number(), shard.name(), shard.weight(), true, ++replicaNumber,
+                    sink.row(CLUSTER, shard.number(), shard.weight(), ++replicaNumber,
                             host.orElse(node.name()), host.orElse(""), port, node.name().equals(facts.nodeName()),
                             "default", "", facts.errorsOf(node.name()), facts.slowdownsOf(node.name()), shard.name(),
+                            true, shard.name(),
                             node.name(), node.live().isPresent(), CLUSTER);
                 }
             }

@@ -82,7 +82,8 @@ record HostReport(List<Line> lines) {
     /** Throws what the output mode wants thrown. Returns whether it wants rows. */
     boolean judge(QueryContext context) {
         String mode = context.settings().get(QuerySettings.DISTRIBUTED_DDL_OUTPUT_MODE);
-        if (mode.startsWith("null_status_on_timeout")) {
+        boolean isAsynchronous = context.settings().get(QuerySettings.DISTRIBUTED_DDL_TASK_TIMEOUT) == 0;
+        if (mode.startsWith("null_status_on_timeout") || (isAsynchronous && !mode.equals("never_throw"))) {
             requireNoFailure();
         } else if (!mode.equals("never_throw")) {
             requireSuccess();
