@@ -51,6 +51,8 @@ public final class OrderRunner implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     /** Of a failure that may pass. Those during which ZooKeeper was out of reach do not count. */
     private static final int MAX_TRIES = 3;
+    /** Five minutes for an order that the shard has missed: its tables are still opening, and no client waits who could send it again. */
+    private static final int MAX_BACKLOG_TRIES = 300;
     private static final int MAX_MESSAGE_CHARS = 2000;
 
     private final Orders orders;
@@ -70,6 +72,7 @@ public final class OrderRunner implements AutoCloseable {
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
     /** The count of absences whose backlog is done. */
     private volatile long absencesMadeUp = -1;
+    private volatile long backlogEnd;
     private volatile OptionalLong firstDue = OptionalLong.empty();
     private volatile boolean isClosed;
     private volatile @Nullable Task thread;
@@ -78,7 +81,6 @@ public final class OrderRunner implements AutoCloseable {
     // Owned by the thread orders.
     private final Map<Long, String> lanes = new HashMap<>();
     private long absencesSeen = -1;
-    private long backlogEnd;
     private Runnable afterChanges = () -> {};
 
     public OrderRunner(Orders orders, String shard, Topologies topologies, Threads threads,
@@ -304,7 +306,8 @@ public final class OrderRunner implements AutoCloseable {
             throw e;
         } catch (RuntimeException | StackOverflowError e) { // as in a statement, even a bug fails only the order
             boolean wasCutOff = absences.get() != absencesBefore || !orders.znodes().sessionState().isConnected();
-            if (isClosed || wasCutOff || (work().mayPass(e) && failures.merge(number, 1, Integer::sum) < MAX_TRIES)) {
+            int maxTries = number <= backlogEnd ? MAX_BACKLOG_TRIES : MAX_TRIES;
+            if (isClosed || wasCutOff || (work().mayPass(e) && failures.merge(number, 1, Integer::sum) < maxTries)) {
                 throw new RetriableException("order " + number + " was interrupted: " + e.getMessage(), e);
             }
             DdlResult result = work().describe(e);

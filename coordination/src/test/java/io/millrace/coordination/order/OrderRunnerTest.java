@@ -302,6 +302,24 @@ final class OrderRunnerTest {
     }
 
     @Test
+    void aMissedOrderOutlastsATableThatIsNotReadyYet() {
+        long missed = log("x");
+        Node node = new Node("b1", "b");
+        node.atFailpoint = point -> {
+            if (point.equals("commit")) {
+                throw new RetriableException("the replica is cloning");
+            }
+        };
+        node.runAll();
+        assertThat(node.runner.backlog()).isPresent();
+
+        node.atFailpoint = _ -> {};
+        node.runAll();
+        assertThat(effects()).containsExactly("x");
+        assertThat(result(missed)).contains(DdlResult.OK);
+    }
+
+    @Test
     void restsOfOneLaneRunInOrder() {
         Node node = new Node("b1", "b");
         List.of("t", "t", "u").forEach(lane -> log("x", 0, false, lane));
