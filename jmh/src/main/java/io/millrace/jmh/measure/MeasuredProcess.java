@@ -74,6 +74,11 @@ public final class MeasuredProcess implements AutoCloseable {
         return process.isAlive();
     }
 
+    /** Waits until it ends by itself, and returns its status. */
+    public int awaitExit() throws InterruptedException {
+        return process.waitFor();
+    }
+
     public ProcessUsage usage() throws IOException {
         return ProcessUsage.of(process.pid());
     }
