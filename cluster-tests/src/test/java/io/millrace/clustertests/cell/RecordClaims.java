@@ -20,15 +20,15 @@ final class RecordClaims {
     private RecordClaims() {}
 
     /** Each says what to do. */
-    static List<String> contradictions(String text, List<Cell> cells) {
+    static List<String> contradictions(String text, List<String> cells) {
         Map<String, Row> rows = RecordFile.rows(text.lines().toList());
-        Map<String, List<Cell>> plans = cells.stream()
-                .collect(Collectors.groupingBy(Cell::plan, TreeMap::new, Collectors.toList()));
+        Map<String, List<String>> plans = cells.stream()
+                .collect(Collectors.groupingBy(name -> name.split("\\.", -1)[0], TreeMap::new, Collectors.toList()));
         String notRun = section(text, NOT_PASSED);
         List<String> found = new ArrayList<>();
         plans.forEach((plan, steps) -> {
             long claimed = steps.stream()
-                    .filter(step -> !notRun.contains("`" + step.name() + "`") && !notRun.contains("`" + plan + "`"))
+                    .filter(step -> !notRun.contains("`" + step + "`") && !notRun.contains("`" + plan + "`"))
                     .count();
             Row row = rows.get(plan);
             long passed = row == null ? 0 : row.runs() - row.violations();

@@ -2,6 +2,7 @@ package io.millrace.clustertests.cell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.clustertests.shard.ShardCells;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,13 +23,14 @@ final class RecordClaimsTest {
     private static final String NOT_PASSED = "## Cells that have not passed yet\n`K1.c`";
 
     private static List<String> contradictions(String text, String... names) {
-        return RecordClaims.contradictions(text,
-                Stream.of(names).map(name -> new Cell(name, "", false, (_, _) -> {})).toList());
+        return RecordClaims.contradictions(text, List.of(names));
     }
 
     @Test
     void theRecordAgreesWithItsTotalsAndWithTheCells() throws IOException {
-        assertThat(RecordClaims.contradictions(RecordFile.ofSourceTree().text(), Cells.all())).isEmpty();
+        List<String> names = Stream.concat(Cells.all().stream().map(Cell::name), ShardCells.names().stream()).toList();
+
+        assertThat(RecordClaims.contradictions(RecordFile.ofSourceTree().text(), names)).isEmpty();
     }
 
     @Test

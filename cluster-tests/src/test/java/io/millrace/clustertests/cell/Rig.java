@@ -246,6 +246,7 @@ public final class Rig implements AutoCloseable {
     Set<String> neverReached() {
         Set<String> never = new TreeSet<>(known);
         never.removeAll(reached);
+        never.removeIf(name -> name.matches("(hold|move|receive|order)[.].*")); // only several shards reach them
         return never;
     }
 
