@@ -95,6 +95,7 @@
               <skip>false</skip>
               <includes>
                 <include>**/memory/**</include>
+                <include>**/GoldenFile.class</include>
               </includes>
             </configuration>
           </execution>
