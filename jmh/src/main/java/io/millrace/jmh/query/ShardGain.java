@@ -41,7 +41,7 @@ public final class ShardGain {
             Grows a cluster from one shard to three, each a node that taskset binds to one core.
             Compares two shards with one, in ingestion and in large GROUP BYs, and routing by key
             with writing to the own shard. Then it rebalances a table from two shards to three.
-            The exit status is 1 if an answer differs or a target is missed. It takes six minutes.
+            The exit status is 1 if an answer differs or a target is missed. It takes five minutes.
             """)
     private static final class Options {
         @Option(names = "--count", paramLabel = "N", description = "GitHub events in the topic, such as 500k")
