@@ -41,12 +41,12 @@ public final class ShardGain {
             Grows a cluster from one shard to three, each a node that taskset binds to one core.
             Compares two shards with one, in ingestion and in large GROUP BYs, and routing by key
             with writing to the own shard. Then it rebalances a table from two shards to three.
-            The exit status is 1 if an answer differs or a target is missed. It takes five minutes.
+            The exit status is 1 if an answer differs or a target is missed. It takes ten minutes.
             """)
     private static final class Options {
-        @Option(names = "--count", paramLabel = "N", description = "GitHub events in the topic, such as 500k")
+        @Option(names = "--count", paramLabel = "N", description = "GitHub events in the topic, such as 2m")
         @Within(least = 500_000, most = 1_000_000_000)
-        long messageCount = 2_000_000;
+        long messageCount = 7_000_000;
 
         @Option(names = "--rows", paramLabel = "N", description = "in the table that is queried and moved")
         @Within(least = 1000, most = 100_000_000)
