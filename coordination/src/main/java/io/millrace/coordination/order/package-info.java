@@ -29,7 +29,8 @@
  * <h2>Guarantees</h2>
  * A change takes effect once: whoever claims the order fences the one before, and reads what that one has committed. A change of several
  * transactions keeps the log index up to which it takes rows, so going on with it spares later rows. A shard applies no DDL statement
- * that the initiator of its first due order did not know. A node with a backlog takes no rows and serves no calls.
+ * that the initiator of its first due order did not know. A node with a backlog takes no rows, and gives other nodes none
+ * of its MergeTree tables. They can still read its system tables.
  *
  * <h2>After a crash</h2>
  * Any replica of the shard starts again at step 2, or at step 5. So does the same node after an unknown outcome.
