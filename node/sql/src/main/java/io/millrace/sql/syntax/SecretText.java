@@ -36,6 +36,15 @@ public final class SecretText {
     /** Keys have no name before them, so in a text that may be wrong nothing after these words is safe. */
     private static final Pattern BEFORE_KEYS = Pattern.compile("(?i)\\bS3[`\"]?\\s*+(?:\\(|/[*/]|--|#)|password");
 
+    /** At the start of a statement: a literal in a definition may have these words, too. */
+    private static final Pattern ABOUT_USERS = Pattern
+            .compile("(?i)(?:^|[;\\n]|\\*/)\\h*+(?:CREATE(?:\\s++OR\\s++REPLACE)?|ALTER|ATTACH)\\s++USER\\b");
+    /** Either word is enough, since the other may be misspelled or missing. */
+    private static final Pattern NEAR_PASSWORD = Pattern.compile("(?i)\\b(?:IDENTIFIED|BY)\\b");
+    /** For text that begins in another way. A column may be called {@code identified}, but BY does not follow it. */
+    private static final Pattern IDENTIFIED_BY = Pattern
+            .compile("(?i)\\bIDENTIFIED(?=\\s++(?:WITH\\s++\\w++\\s++)?BY\\b)");
+
     private SecretText() {}
 
     private static Matcher secrets(String statement) {
@@ -43,6 +52,19 @@ public final class SecretText {
     }
 
     private static int safeLength(String statement) {
+        return Math.min(lengthBeforeKeys(statement), lengthBeforePasswords(statement));
+    }
+
+    /** A user may have several passwords, in any kind of quotes, so all that follows is hidden. */
+    private static int lengthBeforePasswords(String statement) {
+        Matcher identified = IDENTIFIED_BY.matcher(statement);
+        int length = identified.find() ? identified.end() : statement.length();
+        Matcher head = ABOUT_USERS.matcher(statement);
+        Matcher word = NEAR_PASSWORD.matcher(statement);
+        return head.find() && word.find(head.end()) ? Math.min(length, word.end()) : length;
+    }
+
+    private static int lengthBeforeKeys(String statement) {
         Matcher word = BEFORE_KEYS.matcher(statement);
         return ABOUT_BACKUPS.matcher(statement).find() && word.find() ? word.end() : statement.length();
     }

@@ -20,6 +20,26 @@ final class SecretTextTest {
                 .isEqualTo("kafka_sasl_password = '[HIDDEN]'");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE USER u IDENTIFIED BY 's3cret'", "alter user u identified by $$s3cret$$",
+        "CREATE USER u IDENTIFIED WITH sha256_hash BY 'a' SALT 's3cret', bcrypt_password BY \"s3cret\"",
+        "CREATE OR REPLACE USER u IDENTIFED BY 's3cret", "/* a */ CREATE USER u IDENTIFIED 's3cret'",
+        "CRATE USER u IDENTIFIED WITH sha256_password BY 's3cret'"})
+    void hidesThePasswordsOfAUser(String statement) {
+        assertThat(SecretText.hide(statement)).endsWith("[HIDDEN]")
+                .containsIgnoringCase("USER u")
+                .doesNotContain("cret");
+        assertThatThrownBy(() -> SqlParser.parse("SELECT 1; " + statement)).hasMessageContaining("Multi-statements")
+                .hasMessageNotContaining("cret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT user, identified FROM t GROUP BY user, identified WITH TOTALS ORDER BY user",
+        "CREATE VIEW v AS SELECT 'create user' AS a FROM t ORDER BY identified", "CREATE USER u HOST LOCAL"})
+    void leavesOtherUsesOfThoseWords(String statement) {
+        assertThat(SecretText.hide(statement)).isEqualTo(statement);
+    }
+
     /** A client shows and logs what it is answered. */
     @ParameterizedTest
     @ValueSource(strings = {"kafka_sasl_password 's3cret'", "kafka_sasl_password = 's3cret",
