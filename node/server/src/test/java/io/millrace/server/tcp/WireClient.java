@@ -38,6 +38,8 @@ public final class WireClient implements AutoCloseable {
     public long readRows;
     public long rowsToRead;
     public long writtenRows;
+    /** The text of the last error. */
+    public String errorText = "";
 
     public WireClient(Socket socket) throws IOException {
         this.socket = socket;
@@ -183,7 +185,8 @@ public final class WireClient implements AutoCloseable {
         int code = in.readByte() + 256 * in.readByte();
         in.skip(2);
         assertThat(in.readName()).isEqualTo("DB::Exception");
-        assertThat(in.readText()).startsWith("DB::Exception: ");
+        errorText = in.readText();
+        assertThat(errorText).startsWith("DB::Exception: ");
         in.skip(2);
         return "error " + code;
     }

@@ -1,0 +1,43 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who may do what. All tests share one cluster, so each makes databases and users of its own. */
+final class RightsIT {
+    @TempDir
+    private static Path dir;
+    private static RightsRig rig;
+
+    @BeforeAll
+    static void start() throws Exception {
+        rig = new RightsRig(dir, """
+                profiles: {reading: {readonly: 1}}
+                users: {default: {password: ''}, reader: {password: '', profile: reading}}
+                """);
+    }
+
+    @AfterAll
+    static void stop() {
+        rig.close();
+    }
+
+    @Test
+    void aReadOnlyUserChangesNothingAtAnyDoor() throws Exception {
+        rig.admin("CREATE DATABASE doors", "CREATE TABLE doors.t (a UInt8) ENGINE = MergeTree ORDER BY a",
+                "INSERT INTO doors.t VALUES (7)");
+        RightsRig.Caller reader = rig.as("reader");
+        assertThat(reader.http("TRUNCATE doors.t")).contains("Code: 164");
+        assertThat(reader.tcp("TRUNCATE doors.t")).contains("Code: 164", "readonly");
+        assertThat(reader.rpc("pause", "doors.t").text()).contains("Code: 164");
+
+        assertThat(reader.http("SELECT a FROM doors.t")).isEqualTo("7");
+        assertThat(reader.tcp("SELECT a FROM doors.t")).contains("(7)");
+        rig.as("reader", "s2r1").rpc("members").expect(0, "s1r1", "s2r1");
+    }
+}
