@@ -14,7 +14,7 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
-import io.millrace.server.config.Password;
+import io.millrace.database.access.credential.Password;
 import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
 import java.io.IOException;
@@ -80,7 +80,8 @@ final class ArchitectureTest {
                     "analysis",
                     "execution explain"),
             new MavenModule("node/database", "coordination values storage formats ingest sql",
-                    "resource namedcollection", "meter session catalog", "deadletter activity", "ddl system", "table",
+                    "access resource namedcollection", "meter session catalog", "deadletter activity", "ddl system",
+                    "table",
                     "statement gauge backup", "refresh rebalance"),
             new MavenModule("node/api", "coordination values", "configfile http rpc terminal"),
             new MavenModule("node/client", "coordination values sql api", "login", "admin sql"),
@@ -190,7 +191,8 @@ final class ArchitectureTest {
     @Test
     void passwordsAreComparedInOnePlace() {
         check(noClasses().that()
-                .resideOutsideOfPackages(tree("server.login"), tree("server.config"))
+                .resideOutsideOfPackages(tree("server.login"), tree("server.config"),
+                        tree("database.access.credential"))
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(Password.class));

@@ -1,5 +1,7 @@
 package io.millrace.server.config;
 
+import io.millrace.database.access.credential.Networks;
+import io.millrace.database.access.credential.Password;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 

@@ -2,6 +2,9 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.access.credential.Networks;
+import io.millrace.database.access.credential.Origin;
+import io.millrace.database.access.credential.Password;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.UserException;

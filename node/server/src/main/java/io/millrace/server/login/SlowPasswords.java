@@ -1,6 +1,6 @@
 package io.millrace.server.login;
 
-import io.millrace.server.config.Password;
+import io.millrace.database.access.credential.Password;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.ByteBuffer;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.access.credential.Password;
 import io.millrace.storage.replica.ChoreLimits;
 import java.net.InetAddress;
 import java.nio.file.Path;

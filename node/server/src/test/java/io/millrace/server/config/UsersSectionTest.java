@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.configfile.ConfigException;
+import io.millrace.database.access.credential.Networks;
+import io.millrace.database.access.credential.Origin;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.millrace.server.http;
 
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.access.credential.Password;
 import io.millrace.database.meter.MeterList;
 import io.millrace.server.config.HttpLimits;
-import io.millrace.server.config.Password;
 import io.millrace.server.config.User;
 import io.millrace.server.login.Authentication;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.millrace.server.config;
+package io.millrace.database.access.credential;
 
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -93,6 +93,14 @@ public sealed interface Origin {
             String name = address.getCanonicalHostName();
             // Without a name it is the address again.
             return !name.equals(address.getHostAddress()) && name.matches(pattern);
+        }
+    }
+
+    /** Every address. */
+    record Anywhere() implements Origin {
+        @Override
+        public boolean contains(InetAddress address) {
+            return true;
         }
     }
 

@@ -1,11 +1,11 @@
-package io.millrace.server.config;
+package io.millrace.database.access.credential;
 
 import java.net.InetAddress;
 import java.util.List;
 
-/** Where a user may come from; without any origin, from everywhere. */
+/** Where a user may come from; without any origin, from nowhere, as {@code HOST NONE} says. */
 public record Networks(List<Origin> origins) {
-    public static final Networks ALL = new Networks(List.of());
+    public static final Networks ALL = new Networks(List.of(new Origin.Anywhere()));
 
     public static final Networks THIS_MACHINE = new Networks(List.of(Origin.THIS_MACHINE));
 
@@ -15,6 +15,6 @@ public record Networks(List<Origin> origins) {
 
     /** Asks the name service if there are names, so this is not for event loops. */
     public boolean contains(InetAddress address) {
-        return origins.isEmpty() || origins.stream().anyMatch(origin -> origin.contains(address));
+        return origins.stream().anyMatch(origin -> origin.contains(address));
     }
 }

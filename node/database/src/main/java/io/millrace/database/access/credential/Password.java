@@ -1,4 +1,4 @@
-package io.millrace.server.config;
+package io.millrace.database.access.credential;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.BCrypt.Version;
@@ -24,22 +24,28 @@ public record Password(Kind kind, String text) {
 
     /** In a time that tells nothing about the password. */
     public boolean matches(String offered) {
-        byte[] bytes = offered.getBytes(StandardCharsets.UTF_8);
         if (kind == Kind.BCRYPT) {
             // The rest of a password beyond 72 bytes does not count, here as everywhere.
             return BCrypt.verifyer(Version.VERSION_2A, LongPasswordStrategies.truncate(Version.VERSION_2A))
-                    .verify(bytes, text.getBytes(StandardCharsets.US_ASCII)).verified;
+                    .verify(offered.getBytes(StandardCharsets.UTF_8),
+                            text.getBytes(StandardCharsets.US_ASCII)).verified;
         }
-        String same = switch (kind) {
-            case PLAIN -> offered;
-            case SHA256_HEX -> HexFormat.of().formatHex(digest("SHA-256", bytes));
-            case BCRYPT -> throw new IllegalStateException("compared above");
-            case DOUBLE_SHA1_HEX -> HexFormat.of().formatHex(digest("SHA-1", digest("SHA-1", bytes)));
-        };
-        return MessageDigest.isEqual(text.getBytes(StandardCharsets.UTF_8), same.getBytes(StandardCharsets.UTF_8));
+        return MessageDigest.isEqual(text.getBytes(StandardCharsets.UTF_8),
+                quickText(kind, offered).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Whether there is nothing to send. A hash of bcrypt, which takes its time, is never one of nothing: see {@link UsersSection}. */
+    /** The {@link #text} of a password, for the kinds that need no salt. */
+    static String quickText(Kind kind, String password) {
+        byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
+        return switch (kind) {
+            case PLAIN -> password;
+            case SHA256_HEX -> HexFormat.of().formatHex(digest("SHA-256", bytes));
+            case DOUBLE_SHA1_HEX -> HexFormat.of().formatHex(digest("SHA-1", digest("SHA-1", bytes)));
+            case BCRYPT -> throw new IllegalArgumentException("bcrypt needs a salt");
+        };
+    }
+
+    /** Whether there is nothing to send. The configuration refuses a bcrypt hash of nothing, so none is compared here. */
     public boolean isEmpty() {
         return !isSlow() && matches("");
     }
