@@ -73,7 +73,7 @@ final class ArchitectureTest {
                     "fetch settings",
                     "group pin",
                     "source block", "seek stall", "consume produce"),
-            new MavenModule("node/sql", "values formats", "grammar syntax json time bulk", "parser settings",
+            new MavenModule("node/sql", "values formats", "grammar syntax json time bulk", "parser settings access",
                     "function",
                     "aggregate expression table", "spill", "window fill group", "plan", "join order fragment",
                     "operator projection rule",

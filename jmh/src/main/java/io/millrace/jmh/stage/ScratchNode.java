@@ -29,7 +29,7 @@ import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
-import io.millrace.sql.table.Principal;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;

@@ -1,7 +1,7 @@
 package io.millrace.database.session;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
-import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.TableSource;
 import java.io.InputStream;
 import java.util.HashMap;

@@ -12,6 +12,7 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.KnownSetting;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.QuerySettings;
@@ -22,7 +23,6 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.ToTimeCalls;
-import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.ProfileLimits;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
@@ -108,7 +108,9 @@ public final class StatementRunner implements QueryService {
         } else if (wasReadOnly || isReadOnly(settings)) {
             principal = principal.readOnly("readonly is set for this query");
         }
-        principal.require(NeededPrivilege.of(parsed.statement()));
+        if (NeededPrivilege.isWrite(parsed.statement())) {
+            principal.requireWrite();
+        }
         SyntaxLimits.check(parsed.statement(), settings);
         activity.idleLimits().note(settings);
         QueryContext context = context(request, principal, settings, limits);

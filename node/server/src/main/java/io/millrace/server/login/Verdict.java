@@ -1,7 +1,7 @@
 package io.millrace.server.login;
 
 import io.millrace.server.config.User;
-import io.millrace.sql.table.Principal;
+import io.millrace.sql.access.Principal;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 

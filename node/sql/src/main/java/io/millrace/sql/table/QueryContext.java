@@ -1,5 +1,6 @@
 package io.millrace.sql.table;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.builtin.BuiltInFunctions;

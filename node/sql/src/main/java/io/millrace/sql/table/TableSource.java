@@ -1,5 +1,6 @@
 package io.millrace.sql.table;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;

@@ -2,9 +2,9 @@ package io.millrace.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
-import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

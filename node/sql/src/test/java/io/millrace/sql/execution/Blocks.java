@@ -1,9 +1,9 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
-import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;

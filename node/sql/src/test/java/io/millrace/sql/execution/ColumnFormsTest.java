@@ -3,8 +3,8 @@ package io.millrace.sql.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.parser.SqlParser;
-import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DictionaryColumn;

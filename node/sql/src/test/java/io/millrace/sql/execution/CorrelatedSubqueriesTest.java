@@ -2,11 +2,11 @@ package io.millrace.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.analysis.binding.ExpressionSubquery;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
-import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;

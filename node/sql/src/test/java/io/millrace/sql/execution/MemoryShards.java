@@ -1,7 +1,7 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.table.BlockStream;
-import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ReadLimits;
 import io.millrace.sql.table.ScanRequest;

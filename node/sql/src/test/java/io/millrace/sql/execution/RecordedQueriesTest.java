@@ -2,10 +2,10 @@ package io.millrace.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
-import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;

@@ -2,7 +2,7 @@ package io.millrace.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.sql.table.Principal;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.table.QueryContext;
 import java.math.BigInteger;
 import java.util.Map;

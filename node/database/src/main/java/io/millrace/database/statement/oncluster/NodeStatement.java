@@ -7,8 +7,8 @@ import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.Session;
 import io.millrace.database.system.TextRows;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
-import io.millrace.sql.table.Principal;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import java.io.ByteArrayInputStream;
@@ -68,7 +68,8 @@ record NodeStatement(String text, Principal principal, String database, String q
 
     static NodeStatement decode(byte[] message) {
         Fields f = FORMAT.decode(new String(message, StandardCharsets.UTF_8), "(a statement of another node)");
-        return new NodeStatement(f.string("text"), new Principal(f.string("user"), f.optionalString("readOnly"), false),
+        Principal user = Principal.of(f.string("user"));
+        return new NodeStatement(f.string("text"), f.optionalString("readOnly").map(user::readOnly).orElse(user),
                 f.string("database"), f.string("queryId"), SettingValues.ofChecked(f.map("settings")),
                 f.map("parameters"));
     }

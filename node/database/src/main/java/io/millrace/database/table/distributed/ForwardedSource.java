@@ -1,6 +1,7 @@
 package io.millrace.database.table.distributed;
 
 import io.millrace.database.table.definition.SmallRows;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
@@ -10,7 +11,6 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.Granules;
-import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanEstimate;
 import io.millrace.sql.table.ScanRequest;

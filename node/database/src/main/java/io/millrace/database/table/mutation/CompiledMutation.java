@@ -2,11 +2,11 @@ package io.millrace.database.table.mutation;
 
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.database.table.definition.NestedArrays;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.table.ColumnDefinition;
-import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.column.ByteColumn;

@@ -3,8 +3,8 @@ package io.millrace.database.table.remote;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.activity.InitialQuery;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
-import io.millrace.sql.table.Principal;
 import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.part.ByteReader;
 import io.millrace.storage.part.ByteWriter;
@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -107,7 +106,8 @@ record FragmentRequest(Work work, int shardNumber, Duration patience, boolean ac
         String user = in.text();
         boolean isReadOnly = in.u8() != 0;
         String reason = in.text();
-        return new Principal(user, isReadOnly ? Optional.of(reason) : Optional.empty(), in.u8() != 0);
+        Principal principal = in.u8() != 0 ? Principal.NODE : Principal.of(user);
+        return isReadOnly ? principal.readOnly(reason) : principal;
     }
 
     private static void pairs(ByteWriter out, Map<String, String> texts) {

@@ -18,7 +18,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.BackupJob;
 import io.millrace.database.activity.BackupJob.Kind;
 import io.millrace.database.activity.BackupJob.Status;
-import io.millrace.sql.table.Principal;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.part.GoldenFile;
 import io.millrace.values.error.ErrorCode;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.order.Order;
 import io.millrace.database.statement.alter.ShardChanges;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.table.Principal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.database.activity.InitialQuery;
 import io.millrace.database.table.remote.FragmentReply.Progress;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
-import io.millrace.sql.table.Principal;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.number.NumberType;
 import java.io.IOException;

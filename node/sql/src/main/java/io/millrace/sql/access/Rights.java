@@ -1,0 +1,28 @@
+package io.millrace.sql.access;
+
+import java.util.Set;
+
+/**
+ * What a principal may do, with all of its roles, as of one catalog.
+ *
+ * @param currentRoles those in force, by default or by choice
+ * @param enabledRoles those and all that they contain
+ * @param adminRoles   those that it may grant
+ */
+public record Rights(Grants grants, RowFilters rowFilters, Set<String> currentRoles, Set<String> enabledRoles,
+        Set<String> defaultRoles, Set<String> adminRoles) {
+    public static final Rights NONE = of(Grants.NONE, RowFilters.NONE);
+    public static final Rights ALL = of(Grants.ALL, RowFilters.NONE);
+
+    public Rights {
+        currentRoles = Set.copyOf(currentRoles);
+        enabledRoles = Set.copyOf(enabledRoles);
+        defaultRoles = Set.copyOf(defaultRoles);
+        adminRoles = Set.copyOf(adminRoles);
+    }
+
+    /** Without roles. */
+    public static Rights of(Grants grants, RowFilters rowFilters) {
+        return new Rights(grants, rowFilters, Set.of(), Set.of(), Set.of(), Set.of());
+    }
+}
