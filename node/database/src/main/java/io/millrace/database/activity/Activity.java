@@ -2,7 +2,11 @@ package io.millrace.database.activity;
 
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.session.QueryRequest;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -31,11 +35,11 @@ public final class Activity {
     /** How often statements have failed with a code. The rest is about the last of them. */
     public record ErrorCount(ErrorCode code, long count, Instant time, String message, String queryId, String user) {}
 
-    /** @param seesAll whether a user may see the statements of other users */
+    /** @param seesAll whether an unrestricted user may see the statements of other users */
     public Activity(Predicate<String> seesAll, long maxLogBytes) {
         this.seesAll = seesAll;
         this.log = new NewestItems<>(maxLogBytes, QueryEvent::sizeBytes);
-        this.asyncInserts = new AsyncInsertLog(this::maySee, maxLogBytes / 4);
+        this.asyncInserts = new AsyncInsertLog(this::usersShown, maxLogBytes / 4);
     }
 
     /** With a log that fits the heap. Users whose profile is read-only see only their own statements. */
@@ -75,26 +79,35 @@ public final class Activity {
         return Optional.ofNullable(running.get(queryId));
     }
 
-    public List<RunningQuery> running(String viewer) {
-        return running.values().stream().filter(query -> maySee(viewer, query.facts().user())).toList();
+    public List<RunningQuery> running(Principal viewer) {
+        Predicate<String> isShown = !viewer.isUnrestricted() && viewer.may(Need.global(Privilege.KILL_QUERY))
+                ? _ -> true
+                : usersShown(viewer, "processes");
+        return running.values().stream().filter(query -> isShown.test(query.facts().user())).toList();
     }
 
     /** The oldest first. */
-    public List<QueryEvent> log(String viewer) {
-        return log.copy().stream().filter(event -> maySee(viewer, event.query().user())).toList();
+    public List<QueryEvent> log(Principal viewer) {
+        Predicate<String> isShown = usersShown(viewer, "query_log");
+        return log.copy().stream().filter(event -> isShown.test(event.query().user())).toList();
     }
 
-    /** In order of code. Everybody sees the counts. */
-    public List<ErrorCount> errors(String viewer) {
+    /** In order of code. Unrestricted users see all counts. */
+    public List<ErrorCount> errors(Principal viewer) {
+        Predicate<String> isShown = usersShown(viewer, "errors");
         return errors.values()
                 .stream()
+                .filter(e -> viewer.isUnrestricted() || isShown.test(e.user()))
                 .sorted(Comparator.comparingInt(error -> error.code().number()))
-                .map(e -> maySee(viewer, e.user()) ? e : new ErrorCount(e.code(), e.count(), e.time(), "", "", ""))
+                .map(e -> isShown.test(e.user()) ? e : new ErrorCount(e.code(), e.count(), e.time(), "", "", ""))
                 .toList();
     }
 
-    private boolean maySee(String viewer, String owner) {
-        return viewer.equals(owner) || seesAll.test(viewer);
+    /** Whose statements the viewer finds in a system table. */
+    private Predicate<String> usersShown(Principal viewer, String table) {
+        boolean isAll = viewer.isUnrestricted() ? seesAll.test(viewer.user())
+                : viewer.may(new Need(Privilege.SELECT, GrantTarget.table("system", table)));
+        return isAll ? _ -> true : viewer.user()::equals;
     }
 
     /** @param maxRunning of statements that clients sent to this node; 0 for no limit */

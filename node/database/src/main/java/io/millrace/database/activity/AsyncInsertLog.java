@@ -1,5 +1,6 @@
 package io.millrace.database.activity;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.QualifiedName;
 import java.time.Instant;
 import java.util.Collection;
@@ -8,12 +9,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The asynchronous inserts that wait on this node, and those that were flushed lately. Thread-safe. */
 public final class AsyncInsertLog {
-    private final BiPredicate<String, String> maySee;
+    private final BiFunction<Principal, String, Predicate<String>> usersShown;
     private final Set<Queued> waiting = ConcurrentHashMap.newKeySet();
     private final NewestItems<Flushed> flushed;
 
@@ -36,9 +38,9 @@ public final class AsyncInsertLog {
         }
     }
 
-    /** @param maySee whether the first user may see statements of the second */
-    AsyncInsertLog(BiPredicate<String, String> maySee, long maxBytes) {
-        this.maySee = maySee;
+    /** @param usersShown whose statements a viewer finds in a system table */
+    AsyncInsertLog(BiFunction<Principal, String, Predicate<String>> usersShown, long maxBytes) {
+        this.usersShown = usersShown;
         this.flushed = new NewestItems<>(maxBytes, Flushed::sizeBytes);
     }
 
@@ -56,16 +58,18 @@ public final class AsyncInsertLog {
     }
 
     /** The inserts of each batch, in order. */
-    public Collection<List<Queued>> batches(String viewer) {
+    public Collection<List<Queued>> batches(Principal viewer) {
+        Predicate<String> isShown = usersShown.apply(viewer, "asynchronous_inserts");
         return waiting.stream()
-                .filter(insert -> maySee.test(viewer, insert.sent().user()))
+                .filter(insert -> isShown.test(insert.sent().user()))
                 .sorted(Comparator.comparingInt(Queued::position))
                 .collect(Collectors.groupingBy(Queued::batch))
                 .values();
     }
 
     /** The oldest first. */
-    public List<Flushed> flushed(String viewer) {
-        return flushed.copy().stream().filter(insert -> maySee.test(viewer, insert.queued().sent().user())).toList();
+    public List<Flushed> flushed(Principal viewer) {
+        Predicate<String> isShown = usersShown.apply(viewer, "asynchronous_insert_log");
+        return flushed.copy().stream().filter(insert -> isShown.test(insert.queued().sent().user())).toList();
     }
 }

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The system tables of statements, asynchronous inserts, errors and sampled metrics. */
+/** The system tables of statements, asynchronous inserts, errors and sampled metrics. {@link Activity} decides whose statements a viewer gets. */
 final class ActivityTables {
     /** Older names, which many scripts of operators use. */
     private static final String MAP_SIDES = """
@@ -43,7 +43,7 @@ final class ActivityTables {
     }
 
     private static RowTable processes(Activity activity) {
-        return new RowTable("processes", """
+        return new RowTable("processes", Disclosure.OPEN, """
                 is_initial_query UInt8
                 user String
                 query_id String
@@ -72,7 +72,7 @@ final class ActivityTables {
                 current_database String
                 ProfileEvents Map(LowCardinality(String), UInt64)
                 """ + MAP_SIDES, (sink, scan) -> {
-            for (Activity.RunningQuery running : activity.running(scan.context().currentUser())) {
+            for (Activity.RunningQuery running : activity.running(scan.viewer())) {
                 QueryFacts q = running.facts();
                 ClientFacts client = q.client();
                 QueryContext context = running.context();
@@ -93,7 +93,7 @@ final class ActivityTables {
     }
 
     private static RowTable queryLog(NodeFacts node, Activity activity) {
-        return new RowTable("query_log", """
+        return new RowTable("query_log", Disclosure.OPEN, """
                 hostname LowCardinality(String)
                 type Enum8('QueryStart' = 1, 'QueryFinish' = 2, 'ExceptionBeforeStart' = 3, 'ExceptionWhileProcessing' = 4)
                 event_date Date
@@ -137,7 +137,7 @@ final class ActivityTables {
                 ProfileEvents Map(LowCardinality(String), UInt64)
                 Settings Map(LowCardinality(String), LowCardinality(String))
                 """ + MAP_SIDES, (sink, scan) -> {
-            for (QueryEvent e : activity.log(scan.context().currentUser())) {
+            for (QueryEvent e : activity.log(scan.viewer())) {
                 scan.context().checkRunning();
                 QueryFacts q = e.query();
                 ClientFacts client = q.client();
@@ -182,7 +182,7 @@ final class ActivityTables {
     }
 
     private static RowTable asynchronousInserts(Activity activity) {
-        return new RowTable("asynchronous_inserts", """
+        return new RowTable("asynchronous_inserts", Disclosure.OPEN, """
                 query String
                 database String
                 table String
@@ -192,7 +192,7 @@ final class ActivityTables {
                 entries.query_id Array(String)
                 entries.bytes Array(UInt64)
                 """, (sink, scan) -> {
-            for (List<AsyncInsertLog.Queued> batch : activity.asyncInserts().batches(scan.context().currentUser())) {
+            for (List<AsyncInsertLog.Queued> batch : activity.asyncInserts().batches(scan.viewer())) {
                 List<AsyncInsertLog.Sent> all = batch.stream().map(AsyncInsertLog.Queued::sent).toList();
                 AsyncInsertLog.Sent first = all.getFirst();
                 sink.row(first.query(), String.valueOf(first.table().database()), first.table().name(), first.format(),
@@ -205,7 +205,7 @@ final class ActivityTables {
     }
 
     private static RowTable asynchronousInsertLog(NodeFacts node, Activity activity) {
-        return new RowTable("asynchronous_insert_log", """
+        return new RowTable("asynchronous_insert_log", Disclosure.OPEN, """
                 hostname LowCardinality(String)
                 event_date Date
                 event_time DateTime
@@ -224,7 +224,7 @@ final class ActivityTables {
                 flush_query_id String
                 timeout_milliseconds UInt64
                 """, (sink, scan) -> {
-            for (AsyncInsertLog.Flushed flushed : activity.asyncInserts().flushed(scan.context().currentUser())) {
+            for (AsyncInsertLog.Flushed flushed : activity.asyncInserts().flushed(scan.viewer())) {
                 AsyncInsertLog.Queued queued = flushed.queued();
                 AsyncInsertLog.Sent sent = queued.sent();
                 sink.row(node.nodeName(), day(queued.time(), scan), queued.time(), queued.time(), sent.query(),
@@ -237,7 +237,7 @@ final class ActivityTables {
     }
 
     private static RowTable errors(Activity activity) {
-        return new RowTable("errors", """
+        return new RowTable("errors", Disclosure.OPEN, """
                 name String
                 code Int32
                 value UInt64
@@ -246,7 +246,7 @@ final class ActivityTables {
                 remote UInt8
                 query_id String
                 """, (sink, scan) -> {
-            for (Activity.ErrorCount e : activity.errors(scan.context().currentUser())) {
+            for (Activity.ErrorCount e : activity.errors(scan.viewer())) {
                 sink.row(e.code().name(), e.code().number(), e.count(), e.time(), e.message(), false, e.queryId());
             }
         });
@@ -257,7 +257,7 @@ final class ActivityTables {
                 .concat(MeterHistory.EVENTS.stream().map(name -> "ProfileEvent_" + name + " UInt64"),
                         MeterHistory.METRICS.stream().map(name -> "CurrentMetric_" + name + " Int64"))
                 .collect(Collectors.joining("\n"));
-        return new RowTable("metric_log", """
+        return new RowTable("metric_log", Disclosure.GRANTED, """
                 hostname LowCardinality(String)
                 event_date Date
                 event_time DateTime
@@ -275,7 +275,7 @@ final class ActivityTables {
     }
 
     private static RowTable asynchronousMetricLog(NodeFacts node, MeterHistory history) {
-        return new RowTable("asynchronous_metric_log", """
+        return new RowTable("asynchronous_metric_log", Disclosure.GRANTED, """
                 hostname LowCardinality(String)
                 event_date Date
                 event_time DateTime

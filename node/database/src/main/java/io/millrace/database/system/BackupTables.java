@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 /** {@code system.backups} and {@code system.backup_log}. They ask ZooKeeper. */
 public final class BackupTables {
+    private static final Disclosure OWN = Disclosure.OPEN.ownRowsUnlessGranted("user");
     private static final String COLUMNS = """
             id String
             name String
@@ -55,19 +56,20 @@ public final class BackupTables {
     public record Facts(Supplier<List<BackupJob>> jobs, Supplier<Optional<String>> warning) {}
 
     static RowTable jobs(Facts facts) {
-        return new RowTable("backups", COLUMNS,
+        return new RowTable("backups", OWN, COLUMNS,
                 (sink, _) -> facts.jobs().get().forEach(job -> sink.row(values(job).toArray())));
     }
 
     /** One row for the start of each job, and one for its end. */
     static RowTable log(Facts facts) {
-        return new RowTable("backup_log", EVENT_COLUMNS + COLUMNS, (sink, scan) -> facts.jobs().get().forEach(job -> {
-            ZoneId zone = scan.context().serverZone();
-            sink.row(event(BackupJob.begun(job.start()), job.start().atMs(), zone));
-            if (!job.isRunning()) {
-                sink.row(event(job, job.endedAtMs(), zone));
-            }
-        }));
+        return new RowTable("backup_log", OWN, EVENT_COLUMNS + COLUMNS,
+                (sink, scan) -> facts.jobs().get().forEach(job -> {
+                    ZoneId zone = scan.context().serverZone();
+                    sink.row(event(BackupJob.begun(job.start()), job.start().atMs(), zone));
+                    if (!job.isRunning()) {
+                        sink.row(event(job, job.endedAtMs(), zone));
+                    }
+                }));
     }
 
     private static Object[] event(BackupJob job, long atMs, ZoneId zone) {

@@ -6,8 +6,12 @@ import io.millrace.database.catalog.DroppedTable;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.catalog.ViewSources;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ColumnDefinition;
@@ -25,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,10 +37,34 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code system.databases}, {@code tables} and {@code columns}. */
 final class CatalogTables {
+    private static final Disclosure TABLES = Disclosure.OPEN
+            .withholding(
+                    """
+                    create_table_query engine_full as_select partition_key sorting_key primary_key sampling_key reason_not_usable""",
+                    (viewer, row) -> seesDefinition(viewer, row.text("database"), row.text("name")))
+            .withholding("total_rows total_bytes total_bytes_uncompressed parts active_parts total_marks",
+                    (viewer, row) -> viewer.rowFilter(row.text("database"), row.text("name")).isEmpty())
+            .withholding("target_database target_table",
+                    (viewer, row) -> viewer.maySee(row.text("target_database"), row.text("target_table")))
+            .withholding("data_paths", (viewer, _) -> Disclosure.isGranted(viewer, "disks"));
+    private static final Disclosure COLUMNS = Disclosure.OPEN
+            // A temporary table has no database, and is the viewer's own.
+            .where((viewer, row) -> row.text("database").isEmpty()
+                    || viewer.maySee(row.text("database"), row.text("table"), row.text("name")))
+            .withholding("default_expression",
+                    (viewer, row) -> row.text("database").isEmpty()
+                            || seesDefinition(viewer, row.text("database"), row.text("table")))
+            .withholding("data_compressed_bytes data_uncompressed_bytes", Disclosure::isUnfiltered);
+
     private CatalogTables() {}
 
+    /** What SHOW CREATE needs. */
+    static boolean seesDefinition(Principal viewer, String database, String table) {
+        return viewer.may(new Need(Privilege.SHOW_COLUMNS, GrantTarget.table(database, table)));
+    }
+
     static RowTable databases(NodeFacts node) {
-        return new RowTable("databases", """
+        return new RowTable("databases", Disclosure.OPEN.where((viewer, row) -> viewer.maySee(row.text("name"))), """
                 name String
                 engine String
                 data_path String
@@ -59,7 +88,7 @@ final class CatalogTables {
     }
 
     static RowTable droppedTables(NodeFacts node) {
-        return new RowTable("dropped_tables", """
+        return new RowTable("dropped_tables", Disclosure.GRANTED.rowsOfTables(), """
                 index UInt32
                 database String
                 table String
@@ -78,7 +107,7 @@ final class CatalogTables {
     }
 
     static RowTable detachedTables(NodeFacts node) {
-        return new RowTable("detached_tables", """
+        return new RowTable("detached_tables", Disclosure.GRANTED.rowsOfTables(), """
                 database String
                 table String
                 uuid UUID
@@ -92,7 +121,7 @@ final class CatalogTables {
     }
 
     static RowTable tables(NodeFacts node) {
-        return new RowTable("tables", """
+        return new RowTable("tables", TABLES, """
                 database String
                 name String
                 uuid UUID
@@ -131,9 +160,16 @@ final class CatalogTables {
             List<TableEntry> attached = node.catalog().tables().filter(t -> !t.isDetached()).toList();
             Map<Optional<QualifiedName>, List<TableEntry>> viewsBySource = attached.stream()
                     .collect(Collectors.groupingBy(ViewSources::of));
-            attached.forEach(
-                    t -> row(node, shown, t, viewsBySource.getOrDefault(Optional.of(t.name()), List.of()), sink));
-            Stream.concat(node.systemTables().stream(),
+            Predicate<TableEntry> isSeen = t -> scan.viewer().maySee(t.database(), t.name().name());
+            attached.stream()
+                    .filter(isSeen)
+                    .forEach(t -> row(node, shown, t,
+                            viewsBySource.getOrDefault(Optional.of(t.name()), List.of())
+                                    .stream()
+                                    .filter(isSeen)
+                                    .toList(),
+                            sink));
+            Stream.concat(node.systemTables().stream().filter(t -> scan.viewer().maySee(t.database(), t.name())),
                     scan.context().temporaryTables().values().stream().map(TableSource::definition))
                     .forEach(t -> sink.row(t.database(), t.name(), t.uuid(), t.engine(), t.database().isEmpty(), "", "",
                             "", "", "", "", "",
@@ -198,7 +234,7 @@ final class CatalogTables {
     }
 
     static RowTable columns(NodeFacts node) {
-        return new RowTable("columns", """
+        return new RowTable("columns", COLUMNS, """
                 database String
                 table String
                 name String
@@ -226,7 +262,7 @@ final class CatalogTables {
             boolean wantsSizes = scan.request().columns().stream().anyMatch(name -> name.endsWith("compressed_bytes"));
             node.catalog()
                     .tables()
-                    .filter(t -> !t.isDetached())
+                    .filter(t -> !t.isDetached() && scan.viewer().maySee(t.database(), t.name().name()))
                     .forEach(t -> columnsOf(node, t, wantsSizes ? PartColumnTable.sums(node, t) : Map.of(), sink));
             node.systemTables().forEach(t -> columnsOf(t, sink));
             scan.context().temporaryTables().values().forEach(t -> columnsOf(t.definition(), sink));

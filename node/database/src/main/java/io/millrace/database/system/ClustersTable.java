@@ -15,7 +15,7 @@ final class ClustersTable {
 
     /** The columns of earlier releases keep their places. */
     static RowTable of(NodeFacts facts) {
-        return new RowTable("clusters", """
+        return new RowTable("clusters", Disclosure.GRANTED, """
                 cluster String
                 shard_num UInt32
                 shard_weight UInt32

@@ -23,12 +23,14 @@ final class DialectTables {
 
     static List<TableSource> all(NodeFacts node) {
         return List.of(typeFamilies(), FunctionTable.of(node), formats(), completions(),
-                new RowTable("table_functions", "name String\ndescription String\nallow_readonly UInt8",
+                new RowTable("table_functions", Disclosure.OPEN,
+                        "name String\ndescription String\nallow_readonly UInt8",
                         (sink, _) -> TableFunctionNames.ALL.forEach(name -> sink.row(name, "", true))),
-                new RowTable("aggregate_function_combinators", "name String\nis_internal UInt8",
+                new RowTable("aggregate_function_combinators", Disclosure.OPEN, "name String\nis_internal UInt8",
                         (sink, _) -> Stream.of(Combinator.values()).forEach(each -> sink.row(each.suffix(), false))),
-                new RowTable("keywords", "keyword String", (sink, _) -> SqlWords.keywords().forEach(sink::row)),
-                new RowTable("time_zones", "time_zone String",
+                new RowTable("keywords", Disclosure.OPEN, "keyword String",
+                        (sink, _) -> SqlWords.keywords().forEach(sink::row)),
+                new RowTable("time_zones", Disclosure.OPEN, "time_zone String",
                         (sink, _) -> ZoneId.getAvailableZoneIds().stream().sorted().forEach(sink::row)));
     }
 
@@ -37,11 +39,12 @@ final class DialectTables {
         DataType text = DataTypes.parse("String");
         List<Field> columns = List.of(new Field("word", text), new Field("context", text),
                 new Field("belongs", new NullableType(text)));
-        return new SystemView(TableDefinition.plain(SystemTables.DATABASE, "completions", "View", columns), """
+        return new SystemView(TableDefinition.plain(SystemTables.DATABASE, "completions", "View", columns),
+                viewer -> """
                 SELECT name AS word, 'database' AS context, NULL AS belongs FROM system.databases
                 UNION ALL SELECT name, 'table', database FROM system.tables
                 UNION ALL SELECT name, 'column', table FROM system.columns
-                UNION ALL SELECT name, 'dictionary', NULL FROM system.dictionaries
+                UNION ALL SELECT name, 'dictionary', NULL FROM %s
                 UNION ALL SELECT name, 'function', NULL FROM system.functions
                 UNION ALL SELECT f.name || c.name, 'aggregate function combinator pair', NULL
                     FROM system.functions AS f CROSS JOIN system.aggregate_function_combinators AS c WHERE f.is_aggregate
@@ -52,13 +55,17 @@ final class DialectTables {
                 UNION ALL SELECT name, 'setting', NULL FROM system.settings
                 UNION ALL SELECT name, 'merge tree setting', NULL FROM system.merge_tree_settings
                 UNION ALL SELECT keyword, 'keyword', NULL FROM system.keywords
-                UNION ALL SELECT DISTINCT cluster, 'cluster', NULL FROM system.clusters
-                UNION ALL SELECT macro, 'macro', NULL FROM system.macros
-                UNION ALL SELECT DISTINCT policy_name, 'policy', NULL FROM system.storage_policies""");
+                UNION ALL SELECT DISTINCT cluster, 'cluster', NULL FROM %s
+                UNION ALL SELECT macro, 'macro', NULL FROM %s
+                UNION ALL SELECT DISTINCT policy_name, 'policy', NULL FROM %s""".formatted(
+                        SystemView.ifGranted(viewer, "dictionaries", "'' AS name"),
+                        SystemView.ifGranted(viewer, "clusters", "'' AS cluster"),
+                        SystemView.ifGranted(viewer, "macros", "'' AS macro"),
+                        SystemView.ifGranted(viewer, "storage_policies", "'' AS policy_name")));
     }
 
     private static RowTable typeFamilies() {
-        return new RowTable("data_type_families", """
+        return new RowTable("data_type_families", Disclosure.OPEN, """
                 name String
                 case_insensitive UInt8
                 alias_to String
@@ -79,7 +86,7 @@ final class DialectTables {
     }
 
     private static RowTable formats() {
-        return new RowTable("formats", """
+        return new RowTable("formats", Disclosure.OPEN, """
                 name String
                 is_input UInt8
                 is_output UInt8

@@ -1,7 +1,10 @@
 package io.millrace.database.system;
 
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.sql.access.Need;
 import io.millrace.sql.syntax.DictionaryClauses;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.values.type.Field;
 import java.time.Instant;
 import java.util.List;
@@ -16,13 +19,20 @@ import java.util.Optional;
 public record DictionaryStatus(String type, List<Field> keys, List<Field> attributes, String source,
         DictionaryClauses clauses, long rowCount,
         long sizeBytes, Optional<Instant> loadedAt, String lastError) {
+    private static final Disclosure SHOWN = Disclosure.GRANTED
+            .where((viewer, row) -> viewer.may(
+                    new Need(Privilege.SHOW_DICTIONARIES, GrantTarget.table(row.text("database"), row.text("name")))))
+            .withholding("bytes_allocated element_count",
+                    (viewer, row) -> viewer.rowFilter(row.text("database"), row.text("name")).isEmpty())
+            .withholding("last_exception", (viewer, row) -> viewer.seesWhole(row.text("database"), row.text("name")));
+
     public DictionaryStatus {
         keys = List.copyOf(keys);
         attributes = List.copyOf(attributes);
     }
 
     static RowTable table(NodeFacts node) {
-        return new RowTable("dictionaries", """
+        return new RowTable("dictionaries", SHOWN, """
                 database String
                 name String
                 uuid UUID

@@ -3,6 +3,8 @@ package io.millrace.database.system;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.database.activity.IdleLimits;
 import io.millrace.database.catalog.TableKind;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.storage.background.MergeHistory;
 import io.millrace.storage.background.RunningMerge;
 import io.millrace.storage.store.DiskRoom;
@@ -16,6 +18,9 @@ import java.util.stream.Stream;
 
 /** {@code system.disks}, {@code storage_policies} and {@code warnings}. A node has one disk: its data directory. */
 final class DiskTables {
+    /** Open, because clickhouse-client reads them when it starts. They name any table. */
+    private static final Disclosure WARNINGS = Disclosure.OPEN.where((viewer,
+            row) -> Disclosure.isGranted(viewer, row.systemTable()) && viewer.may(Need.global(Privilege.SHOW_TABLES)));
     private static final String NO_BACKUPS = "The schedule of backups has failed: {}";
     private static final String COPIED = "The nodes {} run on copies of one data directory, so upgrades and the DDL log"
             + " wait for only one of them. Stop each copy, delete its file installation_id, and start it again";
@@ -24,7 +29,7 @@ final class DiskTables {
     private DiskTables() {}
 
     static RowTable disks(NodeFacts node, MergeHistory merges) {
-        return new RowTable("disks", """
+        return new RowTable("disks", Disclosure.GRANTED, """
                 name String
                 path String
                 free_space UInt64
@@ -51,7 +56,7 @@ final class DiskTables {
     }
 
     static RowTable storagePolicies(NodeFacts node) {
-        return new RowTable("storage_policies", """
+        return new RowTable("storage_policies", Disclosure.GRANTED, """
                 policy_name String
                 volume_name String
                 volume_priority UInt64
@@ -81,7 +86,7 @@ final class DiskTables {
     }
 
     static RowTable warnings(NodeFacts node, IdleLimits limits, BackupTables.Facts backups) {
-        return new RowTable("warnings", """
+        return new RowTable("warnings", WARNINGS, """
                 message String
                 message_format_string LowCardinality(String)
                 """, (sink, _) -> {

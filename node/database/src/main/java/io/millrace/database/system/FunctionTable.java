@@ -8,7 +8,7 @@ final class FunctionTable {
     private FunctionTable() {}
 
     static RowTable of(NodeFacts node) {
-        return new RowTable("functions", """
+        return new RowTable("functions", Disclosure.OPEN, """
                 name String
                 is_aggregate UInt8
                 case_insensitive UInt8

@@ -14,11 +14,14 @@ import java.util.stream.Collectors;
 
 /** {@code system.data_skipping_indices}. */
 final class IndexTables {
+    private static final Disclosure SHOWN = Disclosure.GRANTED
+            .where((viewer, row) -> CatalogTables.seesDefinition(viewer, row.text("database"), row.text("table")))
+            .withholding("data_compressed_bytes data_uncompressed_bytes", Disclosure::isUnfiltered);
 
     private IndexTables() {}
 
     static RowTable indexes(NodeFacts node) {
-        return new RowTable("data_skipping_indices", """
+        return new RowTable("data_skipping_indices", SHOWN, """
                 database String
                 table String
                 name String

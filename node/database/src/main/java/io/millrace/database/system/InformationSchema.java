@@ -1,5 +1,6 @@
 package io.millrace.database.system;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.registry.DataTypes;
@@ -8,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,10 +33,12 @@ final class InformationSchema {
     }
 
     private static ViewPlan tables() {
-        return new ViewPlan("tables", """
+        return new ViewPlan("tables",
+                viewer -> """
                 system.tables AS s LEFT JOIN (
-                    SELECT database, table, sum(primary_key_size) AS index_bytes FROM system.parts WHERE active GROUP BY database, table
-                ) AS p ON s.database = p.database AND s.name = p.table""")
+                    SELECT database, table, sum(primary_key_size) AS index_bytes FROM %s WHERE active GROUP BY database, table
+                ) AS p ON s.database = p.database AND s.name = p.table""".formatted(SystemView.ifGranted(viewer,
+                        "parts", "'' AS database, '' AS table, 0 AS primary_key_size, 0 AS active")))
                 .text("table_catalog table_schema", "s.database")
                 .text("table_name", "s.name")
                 .text("table_type",
@@ -132,10 +136,14 @@ final class InformationSchema {
     /** Collects the columns of a view. Several names, separated by spaces, give several columns with the same value. */
     private static final class ViewPlan {
         private final String name;
-        private final String from;
+        private final Function<Principal, String> from;
         private final Map<Field, String> values = new LinkedHashMap<>();
 
         ViewPlan(String name, String from) {
+            this(name, _ -> from);
+        }
+
+        ViewPlan(String name, Function<Principal, String> from) {
             this.name = name;
             this.from = from;
         }
@@ -170,9 +178,10 @@ final class InformationSchema {
             String select = all.entrySet()
                     .stream()
                     .map(column -> column.getValue() + " AS " + column.getKey().name())
-                    .collect(Collectors.joining(", ", "SELECT ", " FROM " + from));
+                    .collect(Collectors.joining(", ", "SELECT ", " FROM "));
             return bothCases("information_schema").flatMap(database -> bothCases(name).map(view -> new SystemView(
-                    TableDefinition.plain(database, view, "View", List.copyOf(all.keySet())), select)));
+                    TableDefinition.plain(database, view, "View", List.copyOf(all.keySet())),
+                    viewer -> select + from.apply(viewer))));
         }
     }
 }

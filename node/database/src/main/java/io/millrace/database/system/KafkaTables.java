@@ -6,6 +6,9 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.ingest.consume.ConsumerStatus;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -14,12 +17,18 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code system.kafka_consumers} and {@code system.kafka_ledger}. */
 final class KafkaTables {
+    /** An error may quote a message. */
+    private static final Disclosure CONSUMERS = Disclosure.GRANTED.rowsOfTables()
+            .withholding("exceptions.time exceptions.text state_reason",
+                    (viewer, row) -> viewer.seesWhole(row.text("database"), row.text("table"))
+                            || viewer.may(new Need(Privilege.READ_DEAD_LETTERS,
+                                    GrantTarget.table(row.text("database"), row.text("table")))));
     private static final Instant NEVER = Instant.EPOCH;
 
     private KafkaTables() {}
 
     static RowTable consumers(NodeFacts node) {
-        return new RowTable("kafka_consumers", """
+        return new RowTable("kafka_consumers", CONSUMERS, """
                 database String
                 table String
                 consumer_id String
@@ -57,7 +66,7 @@ final class KafkaTables {
     }
 
     static RowTable ledger(NodeFacts node) {
-        return new RowTable("kafka_ledger", """
+        return new RowTable("kafka_ledger", Disclosure.GRANTED.rowsOfUnfilteredTables(), """
                 database String
                 table String
                 kafka_cluster String

@@ -13,10 +13,13 @@ import java.util.Optional;
 
 /** {@code system.merges}: the merges that run on this node. */
 final class MergeTables {
+    private static final Disclosure SHOWN = Disclosure.GRANTED.rowsOfUnfilteredTables()
+            .quoting("partition partition_id source_part_names result_part_name source_part_paths result_part_path");
+
     private MergeTables() {}
 
     static RowTable merges(NodeFacts node, StorageFacts storage, Ticker ticker) {
-        return new RowTable("merges", """
+        return new RowTable("merges", SHOWN, """
                 database String
                 table String
                 elapsed Float64

@@ -8,7 +8,7 @@ final class MergeTreeSettingTable {
     private MergeTreeSettingTable() {}
 
     static RowTable of(String name, NodeFacts node) {
-        return new RowTable(name, """
+        return new RowTable(name, Disclosure.OPEN, """
                 name String
                 value String
                 default String

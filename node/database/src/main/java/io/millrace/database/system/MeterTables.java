@@ -4,6 +4,9 @@ import io.millrace.database.meter.ClickHouseNames;
 import io.millrace.database.meter.MeterFamily;
 import io.millrace.database.meter.MeterList;
 import io.millrace.database.meter.PrometheusText;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.Privilege;
 import java.util.List;
 
 /**
@@ -21,18 +24,30 @@ final class MeterTables {
     }
 
     private static RowTable table(String name, String key, String type, MeterList meters, String prefix) {
-        return new RowTable(name, key + " String\nvalue " + type + "\ndescription String\nname String ALIAS " + key,
-                (sink, _) -> {
+        return new RowTable(name, Disclosure.GRANTED,
+                key + " String\nvalue " + type + "\ndescription String\nname String ALIAS " + key,
+                (sink, scan) -> {
                     for (MeterFamily family : meters.families()) {
                         if (tableOf(family).equals(prefix)) {
                             String shown = family.name().startsWith(prefix) ? family.name().substring(prefix.length())
                                     : family.name();
                             family.read(
-                                    (value, labels) -> sink.row(PrometheusText.series(shown, labels), value,
-                                            family.help()));
+                                    (value, labels) -> {
+                                        if (isShown(labels, scan.viewer())) {
+                                            sink.row(PrometheusText.series(shown, labels), value, family.help());
+                                        }
+                                    });
                         }
                     }
                 });
+    }
+
+    /** Other labels than those of a table may name anything, so they are for who may see all tables. */
+    private static boolean isShown(String[] labels, Principal viewer) {
+        if (labels.length >= 4 && labels[0].equals("database") && labels[2].equals("table")) {
+            return viewer.maySee(labels[1], labels[3]) && viewer.rowFilter(labels[1], labels[3]).isEmpty();
+        }
+        return labels.length == 0 || viewer.may(Need.global(Privilege.SHOW_TABLES));
     }
 
     /** The prefix that says where ClickHouse would have it: what only rises is an event. */

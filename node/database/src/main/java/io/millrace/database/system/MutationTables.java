@@ -12,10 +12,14 @@ import java.util.List;
 
 /** {@code system.mutations}, from the log as this node has applied it. One row for each command. */
 final class MutationTables {
+    private static final Disclosure SHOWN = Disclosure.GRANTED.rowsOfTables().quoting("""
+            command block_numbers.partition_id block_numbers.number parts_in_progress_names parts_to_do_names latest_failed_part
+            latest_fail_reason""");
+
     private MutationTables() {}
 
     static RowTable mutations(NodeFacts node, MergeHistory history) {
-        return new RowTable("mutations", """
+        return new RowTable("mutations", SHOWN, """
                 database String
                 table String
                 mutation_id String

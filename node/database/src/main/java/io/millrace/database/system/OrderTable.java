@@ -12,7 +12,7 @@ final class OrderTable {
     private OrderTable() {}
 
     static RowTable of(NodeFacts node) {
-        return new RowTable("distributed_ddl_queue", """
+        return new RowTable("distributed_ddl_queue", Disclosure.OPEN.ownRowsUnlessGranted("user"), """
                 entry String
                 initiator_host String
                 user String

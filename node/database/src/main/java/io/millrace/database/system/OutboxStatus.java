@@ -12,7 +12,7 @@ import io.millrace.database.catalog.TableEntry;
 public record OutboxStatus(String delivery, boolean isSender, int unsentBlocks, long unsentMessages, long unsentBytes,
         long delaySeconds, String reason, long restampedMessages, String lastRestamped) {
     static RowTable table(NodeFacts node) {
-        return new RowTable("kafka_outboxes", """
+        return new RowTable("kafka_outboxes", Disclosure.GRANTED.rowsOfTables().quoting("reason last_restamped"), """
                 database String
                 table String
                 delivery String

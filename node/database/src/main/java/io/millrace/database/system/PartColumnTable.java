@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /** {@code system.parts_columns}: each column of each active part, and the sums of their sizes for {@code system.columns}. */
 final class PartColumnTable {
+    private static final Disclosure SHOWN = Disclosure.GRANTED.rowsOfUnfilteredTables()
+            .where((viewer, row) -> viewer.maySee(row.text("database"), row.text("table"), row.text("column")))
+            .quoting("partition partition_id name path default_expression min_date max_date min_time max_time");
     private static final Logger LOG = LoggerFactory.getLogger(PartColumnTable.class);
 
     /** Of one column, in files and as values in memory. */
@@ -46,7 +49,7 @@ final class PartColumnTable {
     private PartColumnTable() {}
 
     static RowTable of(NodeFacts node, StorageFacts storage) {
-        return new RowTable("parts_columns", """
+        return new RowTable("parts_columns", SHOWN, """
                 partition String
                 name String
                 uuid UUID

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 
 /** {@code system.part_log}: the latest events of this node's parts, since it started. One instance makes the rows of one scan. */
 final class PartLogTable {
+    private static final Disclosure SHOWN = Disclosure.GRANTED.rowsOfUnfilteredTables()
+            .quoting("partition partition_id part_name merged_from exception");
     private static final String COLUMNS = """
             hostname LowCardinality(String)
             event_type Enum8('NewPart' = 1, 'MergeParts' = 2, 'DownloadPart' = 3, 'RemovePart' = 4, 'MutatePart' = 5, 'MovePart' = 6)
@@ -67,7 +69,8 @@ final class PartLogTable {
     }
 
     static RowTable of(NodeFacts node, StorageFacts storage) {
-        return new RowTable("part_log", COLUMNS, (sink, scan) -> new PartLogTable(node, storage, sink, scan).addAll());
+        return new RowTable("part_log", SHOWN, COLUMNS,
+                (sink, scan) -> new PartLogTable(node, storage, sink, scan).addAll());
     }
 
     private void addAll() {

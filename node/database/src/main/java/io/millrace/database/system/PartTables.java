@@ -31,12 +31,17 @@ import org.slf4j.LoggerFactory;
 
 /** {@code system.parts}: the parts on this node. {@code system.detached_parts}: detached parts, and damaged files that are kept. */
 final class PartTables {
+    /** The name of a part begins with its partition, and the checksum of a small part gives its values away. */
+    private static final Disclosure PARTS = Disclosure.GRANTED.rowsOfUnfilteredTables().quoting("""
+            partition partition_id name path hash_of_all_files content_checksum min_date max_date min_time max_time""");
+    private static final Disclosure DETACHED = Disclosure.GRANTED.rowsOfUnfilteredTables()
+            .quoting("partition_id name path");
     private static final Logger LOG = LoggerFactory.getLogger(PartTables.class);
 
     private PartTables() {}
 
     static RowTable parts(NodeFacts node, StorageFacts storage) {
-        return new RowTable("parts", """
+        return new RowTable("parts", PARTS, """
                 partition String
                 name String
                 uuid UUID
@@ -96,7 +101,7 @@ final class PartTables {
     }
 
     static RowTable detachedParts(NodeFacts node, StorageFacts storage) {
-        return new RowTable("detached_parts", """
+        return new RowTable("detached_parts", DETACHED, """
                 database String
                 table String
                 partition_id Nullable(String)

@@ -20,11 +20,15 @@ import java.util.stream.Stream;
 
 /** {@code system.projections} and {@code system.projection_parts}. */
 final class ProjectionTables {
+    private static final Disclosure DEFINITIONS = Disclosure.GRANTED
+            .where((viewer, row) -> CatalogTables.seesDefinition(viewer, row.text("database"), row.text("table")));
+    private static final Disclosure PARTS = Disclosure.GRANTED.rowsOfUnfilteredTables()
+            .quoting("partition partition_id parent_name exception");
 
     private ProjectionTables() {}
 
     static RowTable projections(NodeFacts node) {
-        return new RowTable("projections", """
+        return new RowTable("projections", DEFINITIONS, """
                 database String
                 table String
                 name String
@@ -58,7 +62,7 @@ final class ProjectionTables {
     }
 
     static RowTable parts(NodeFacts node, StorageFacts storage) {
-        return new RowTable("projection_parts", """
+        return new RowTable("projection_parts", PARTS, """
                 partition String
                 name String
                 part_type String

@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record RefreshStatus(TableEntry view, Phase phase, long successStartMs, long successEndMs, long attemptAtMs,
         String attemptNode, long nextMs, String error, long failures, Counts counts) {
+    private static final Disclosure SHOWN = Disclosure.GRANTED
+            .where((viewer, row) -> viewer.maySee(row.text("database"), row.text("view")))
+            .withholding("exception read_rows read_bytes total_rows written_rows written_bytes",
+                    (viewer, row) -> viewer.seesWhole(row.text("database"), row.text("view")));
+
     public enum Phase {
         SCHEDULING("Scheduling"), SCHEDULED("Scheduled"), DISABLED("Disabled"), RUNNING("Running"),
         ELSEWHERE("RunningOnAnotherReplica"), WAITING("WaitingForDependencies"), MISSING("MissingDependencies");
@@ -27,7 +32,7 @@ public record RefreshStatus(TableEntry view, Phase phase, long successStartMs, l
     }
 
     static RowTable table(NodeFacts node) {
-        return new RowTable("view_refreshes", """
+        return new RowTable("view_refreshes", SHOWN, """
                 database String
                 view String
                 uuid UUID

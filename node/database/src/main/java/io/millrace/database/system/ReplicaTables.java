@@ -19,10 +19,13 @@ import java.util.concurrent.TimeUnit;
 
 /** {@code system.replicas} and {@code clusters}. */
 final class ReplicaTables {
+    private static final Disclosure SHOWN = Disclosure.GRANTED.rowsOfTables()
+            .quoting("oldest_part_to_get oldest_part_to_merge_to last_exception last_queue_update_exception");
+
     private ReplicaTables() {}
 
     static RowTable replicas(NodeFacts node) {
-        return new RowTable("replicas", """
+        return new RowTable("replicas", SHOWN, """
                 database String
                 table String
                 engine String

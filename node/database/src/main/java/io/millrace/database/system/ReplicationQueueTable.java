@@ -16,6 +16,8 @@ import java.util.Optional;
 
 /** {@code system.replication_queue}: the parts that this node lacks. Merges are not queued, so each entry is a GET_PART. */
 final class ReplicationQueueTable {
+    private static final Disclosure SHOWN = Disclosure.GRANTED.rowsOfUnfilteredTables()
+            .quoting("new_part_name last_exception postpone_reason");
     private static final String COLUMNS = """
                 database String
                 table String
@@ -48,7 +50,7 @@ final class ReplicationQueueTable {
     private ReplicationQueueTable() {}
 
     static RowTable of(NodeFacts node) {
-        return new RowTable("replication_queue", COLUMNS, (sink, scan) -> {
+        return new RowTable("replication_queue", SHOWN, COLUMNS, (sink, scan) -> {
             Map<PartId, Fetch> fetches = new HashMap<>();
             node.fetches().forEach(fetch -> fetches.put(fetch.part().partId(), fetch));
             node.catalog()

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,17 +37,23 @@ import org.jspecify.annotations.Nullable;
  * Takes rows as Java values and keeps the wanted columns. For tables of a few thousand rows; values are boxed. Numbers are
  * {@link Number}, texts {@link String}, times {@link Instant}, arrays, tuples and maps {@link List}, yes and no {@link Boolean}.
  */
-final class RowSink {
+public final class RowSink {
+    /** Stands for the default value of any type. */
+    static final Object WITHHELD = new Object();
+
     private final List<DataType> types;
     private final int[] wanted;
+    private final Predicate<@Nullable Object[]> screen;
     private final List<ColumnBuilder> builders = new ArrayList<>();
     private int rowCount;
 
     /**
      * @param types of all columns of the table
      * @param wanted positions of the columns to keep, in the order of the result
+     * @param screen tells whether a row is kept, and may replace its values
      */
-    RowSink(List<DataType> types, int[] wanted) {
+    RowSink(List<DataType> types, int[] wanted, Predicate<@Nullable Object[]> screen) {
+        this.screen = screen;
         this.types = types;
         this.wanted = wanted;
         for (int position : wanted) {
@@ -55,9 +62,12 @@ final class RowSink {
     }
 
     /** One value for each column of the table. */
-    void row(@Nullable Object... values) {
+    public void row(@Nullable Object... values) {
         if (values.length != types.size()) {
             throw new IllegalArgumentException("values=" + values.length + " columns=" + types.size());
+        }
+        if (!screen.test(values)) {
+            return;
         }
         for (int i = 0; i < wanted.length; i++) {
             append(types.get(wanted[i]), builders.get(i), values[wanted[i]]);
@@ -74,13 +84,17 @@ final class RowSink {
     }
 
     /** A value that is computed only if its column is wanted. An empty {@link Optional} is NULL. */
-    static Object lazy(Supplier<Object> value) {
+    public static Object lazy(Supplier<Object> value) {
         return new Lazy(value);
     }
 
     private record Lazy(Supplier<Object> value) {}
 
     private static void append(DataType type, ColumnBuilder builder, @Nullable Object value) {
+        if (WITHHELD.equals(value)) {
+            builder.appendDefault();
+            return;
+        }
         if (value instanceof Lazy lazy) {
             Object computed = lazy.value().get();
             append(type, builder, computed instanceof Optional<?> optional ? optional.orElse(null) : computed);

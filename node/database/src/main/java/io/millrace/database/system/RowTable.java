@@ -1,5 +1,6 @@
 package io.millrace.database.system;
 
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
@@ -12,24 +13,34 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A system table: columns by name and type text, rows made anew for each scan. Thread-safe if its row maker is. */
-final class RowTable implements TableSource {
+public final class RowTable implements TableSource {
     private final TableDefinition definition;
+    private final Disclosure disclosure;
     private final List<Field> fields;
+    private final Map<String, Integer> positions = new HashMap<>();
     private final BiConsumer<RowSink, Scan> rows;
 
     /** What a row maker may look at. */
-    record Scan(ScanRequest request, QueryContext context) {}
+    public record Scan(ScanRequest request, QueryContext context) {
+        public Principal viewer() {
+            return context.principal();
+        }
+    }
 
     /**
      * @param columns lines of {@code name Type}, or {@code name Type ALIAS column} at the end
-     * @param rows adds every row
+     * @param rows adds every row, also those that the disclosure hides
      */
-    RowTable(String name, String columns, BiConsumer<RowSink, Scan> rows) {
+    public RowTable(String name, Disclosure disclosure, String columns, BiConsumer<RowSink, Scan> rows) {
         List<ColumnDefinition> all = columns.strip().lines().map(RowTable::column).toList();
         this.fields = all.stream()
                 .filter(ColumnDefinition::isStored)
@@ -38,6 +49,13 @@ final class RowTable implements TableSource {
         this.definition = new TableDefinition(SystemTables.DATABASE, name, new UUID(0, 0), "System" + camel(name), all,
                 List.of(), List.of(), List.of(), null);
         this.rows = rows;
+        this.disclosure = disclosure;
+        fields.forEach(field -> positions.put(field.name(), positions.size()));
+        disclosure.withheld().forEach(each -> each.columns().forEach(this::position));
+    }
+
+    private int position(String column) {
+        return Objects.requireNonNull(positions.get(column), () -> definition.fullName() + " has no column " + column);
     }
 
     private static ColumnDefinition column(String line) {
@@ -63,15 +81,43 @@ final class RowTable implements TableSource {
     }
 
     @Override
+    public boolean isOpenToAll() {
+        return disclosure.isOpen();
+    }
+
+    @Override
     public BlockStream scan(ScanRequest request, QueryContext context) {
         Schema all = new Schema(fields);
         int[] wanted = request.columns().stream().mapToInt(all::indexOf).toArray();
         List<DataType> types = fields.stream().map(Field::type).toList();
-        RowSink sink = new RowSink(types, wanted);
+        RowSink sink = new RowSink(types, wanted, values -> screen(values, context.principal()));
         rows.accept(sink, new Scan(request, context));
         Schema schema = new Schema(java.util.Arrays.stream(wanted).mapToObj(fields::get).toList());
         Block block = new Block(schema, sink.build(), sink.rowCount());
         context.addRead(block.rowCount(), block.sizeBytes());
         return BlockStream.of(schema, List.of(block));
+    }
+
+    private boolean screen(@Nullable Object[] values, Principal viewer) {
+        Disclosure.Row row = new Disclosure.Row() {
+            @Override
+            public String systemTable() {
+                return definition.name();
+            }
+
+            @Override
+            public String text(String column) {
+                return String.valueOf(values[position(column)]);
+            }
+        };
+        if (!disclosure.shows(viewer, row)) {
+            return false;
+        }
+        for (Disclosure.Withheld each : disclosure.withheld()) {
+            if (!each.unless().test(viewer, row)) {
+                each.columns().forEach(column -> values[position(column)] = RowSink.WITHHELD);
+            }
+        }
+        return true;
     }
 }

@@ -14,7 +14,7 @@ final class ServerTables {
     private ServerTables() {}
 
     static RowTable settings(NodeFacts node) {
-        return new RowTable("settings", """
+        return new RowTable("settings", Disclosure.OPEN, """
                 name String
                 value String
                 changed UInt8
@@ -37,14 +37,14 @@ final class ServerTables {
     }
 
     static RowTable macros(NodeFacts node) {
-        return new RowTable("macros", """
+        return new RowTable("macros", Disclosure.GRANTED, """
                 macro String
                 substitution String
                 """, (sink, scan) -> node.macros().forEach((macro, text) -> sink.row(macro, text)));
     }
 
     static RowTable buildOptions(NodeFacts node) {
-        return new RowTable("build_options", """
+        return new RowTable("build_options", Disclosure.GRANTED, """
                 name String
                 value String
                 """, (sink, scan) -> {
@@ -54,7 +54,7 @@ final class ServerTables {
     }
 
     static RowTable tableEngines() {
-        return new RowTable("table_engines", """
+        return new RowTable("table_engines", Disclosure.OPEN, """
                 name String
                 supports_settings UInt8
                 supports_sort_order UInt8
@@ -77,6 +77,6 @@ final class ServerTables {
     }
 
     static RowTable one() {
-        return new RowTable("one", "dummy UInt8", (sink, scan) -> sink.row(0));
+        return new RowTable("one", Disclosure.OPEN, "dummy UInt8", (sink, scan) -> sink.row(0));
     }
 }

@@ -25,9 +25,10 @@ public final class SystemTables {
 
     private final Map<QualifiedName, TableSource> byName = new LinkedHashMap<>();
 
+    /** @param others those that packages above this one define */
     public SystemTables(NodeFacts node, MeterList meters, StorageFacts storage, Ticker ticker,
             Supplier<Map<String, NamedCollection>> collections, Activity activity, MeterHistory history,
-            BackupTables.Facts backups) {
+            BackupTables.Facts backups, List<RowTable> others) {
         List<TableSource> tables = new ArrayList<>(MeterTables.of(meters));
         tables.addAll(
                 List.of(CatalogTables.databases(node), CatalogTables.tables(node), CatalogTables.droppedTables(node),
@@ -36,7 +37,8 @@ public final class SystemTables {
                         PartTables.parts(node, storage), PartLogTable.of(node, storage),
                         MergeTables.merges(node, storage, ticker),
                         MutationTables.mutations(node, storage.merges()), PartTables.detachedParts(node, storage),
-                        ZooKeeperTables.znodes(storage.zooKeeper()), ZooKeeperTables.connection(storage.zooKeeper()),
+                        ZooKeeperTables.znodes(node, storage.zooKeeper()),
+                        ZooKeeperTables.connection(storage.zooKeeper()),
                         ReplicaTables.replicas(node), OrderTable.of(node), BackupTables.jobs(backups),
                         BackupTables.log(backups),
                         ReplicaTables.replicationQueue(node),
@@ -53,6 +55,7 @@ public final class SystemTables {
                         MergeTreeSettingTable.of("merge_tree_settings", node),
                         MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
         tables.addAll(ActivityTables.of(node, activity, history));
+        tables.addAll(others);
         tables.addAll(DialectTables.all(node));
         tables.addAll(InformationSchema.views());
         Stream.of("numbers", "zeros").forEach(name -> tables.add(BuiltInTables.system(DATABASE, name).orElseThrow()));

@@ -21,7 +21,7 @@ public final class TypedRows {
                 .map(nameAndType -> new Field(nameAndType[0], DataTypes.parse(nameAndType[1])))
                 .toList();
         RowSink sink = new RowSink(fields.stream().map(Field::type).toList(),
-                IntStream.range(0, fields.size()).toArray());
+                IntStream.range(0, fields.size()).toArray(), _ -> true);
         rows.forEach(row -> sink.row(row.toArray()));
         return new Block(new Schema(fields), sink.build(), sink.rowCount());
     }

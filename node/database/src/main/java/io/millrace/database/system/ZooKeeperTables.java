@@ -1,6 +1,8 @@
 package io.millrace.database.system;
 
 import io.millrace.coordination.zookeeper.ZooKeeperInspector;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringColumn;
@@ -21,8 +23,8 @@ final class ZooKeeperTables {
 
     private ZooKeeperTables() {}
 
-    static RowTable znodes(ZooKeeperInspector zooKeeper) {
-        return new RowTable("zookeeper", """
+    static RowTable znodes(NodeFacts node, ZooKeeperInspector zooKeeper) {
+        return new RowTable("zookeeper", Disclosure.GRANTED, """
                 name String
                 value String
                 czxid Int64
@@ -37,7 +39,18 @@ final class ZooKeeperTables {
                 numChildren Int32
                 pzxid Int64
                 path String
-                """, (sink, scan) -> pathsOf(scan).forEach(path -> addChildren(zooKeeper, path, sink, scan.context())));
+                """, (sink, scan) -> {
+            // Znodes name the tables, partitions and parts of everybody.
+            scan.viewer().require(Need.global(Privilege.SELECT));
+            if (node.catalog()
+                    .tables()
+                    .anyMatch(t -> !t.database().equals(SystemTables.DATABASE)
+                            && scan.viewer().rowFilter(t.database(), t.name().name()).isPresent())) {
+                throw new UserException(ErrorCode.ACCESS_DENIED, scan.viewer().user()
+                        + ": Not enough privileges. system.zookeeper tells of all rows of all tables, and a row policy limits the user to some");
+            }
+            pathsOf(scan).forEach(path -> addChildren(zooKeeper, path, sink, scan.context()));
+        });
     }
 
     private static List<String> pathsOf(RowTable.Scan scan) {
@@ -79,7 +92,7 @@ final class ZooKeeperTables {
     }
 
     static RowTable connection(ZooKeeperInspector zooKeeper) {
-        return new RowTable("zookeeper_connection", """
+        return new RowTable("zookeeper_connection", Disclosure.GRANTED, """
                 name String
                 host String
                 port UInt16

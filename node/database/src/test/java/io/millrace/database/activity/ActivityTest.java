@@ -35,7 +35,7 @@ final class ActivityTest {
     }
 
     private List<String> texts(String viewer) {
-        return activity.log(viewer).stream().map(event -> event.query().text().text()).toList();
+        return activity.log(Principal.of(viewer)).stream().map(event -> event.query().text().text()).toList();
     }
 
     @Test
@@ -53,8 +53,10 @@ final class ActivityTest {
         run("admin", "SELECT b", Map.of(), new UserException(ErrorCode.UNKNOWN_IDENTIFIER, "no b"));
         assertThat(texts("reader")).containsExactly("SELECT a");
         assertThat(texts("admin")).containsExactly("SELECT a", "SELECT b");
-        assertThat(activity.errors("admin")).extracting(e -> e.count() + e.message()).containsExactly("2no b");
-        assertThat(activity.errors("reader")).extracting(e -> e.count() + e.message()).containsExactly("2");
+        assertThat(activity.errors(Principal.of("admin"))).extracting(e -> e.count() + e.message())
+                .containsExactly("2no b");
+        assertThat(activity.errors(Principal.of("reader"))).extracting(e -> e.count() + e.message())
+                .containsExactly("2");
     }
 
     @Test
@@ -67,8 +69,8 @@ final class ActivityTest {
                 SettingValues.DEFAULTS,
                 Map.of()))
                 .end(QueryProgress.NONE, null);
-        assertThat(ofNode.log("a")).isNotEmpty();
-        assertThat(ofNode.log("b")).isEmpty();
+        assertThat(ofNode.log(Principal.of("a"))).isNotEmpty();
+        assertThat(ofNode.log(Principal.of("b"))).isEmpty();
     }
 
     @Test
@@ -93,7 +95,8 @@ final class ActivityTest {
             assertThat(texts("admin").getLast()).startsWith(text.substring(0, 4))
                     .endsWith("[HIDDEN]")
                     .doesNotContain("hush");
-            assertThat(activity.log("admin") + " " + activity.errors("admin")).doesNotContain("hush");
+            assertThat(activity.log(Principal.of("admin")) + " " + activity.errors(Principal.of("admin")))
+                    .doesNotContain("hush");
         }
         run("admin", "INSERT INTO t VALUES ('hush')", Map.of(), null);
         assertThat(texts("admin")).endsWith("INSERT INTO t VALUES");

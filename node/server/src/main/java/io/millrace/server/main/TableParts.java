@@ -154,7 +154,7 @@ final class TableParts {
         live.systemTables(new SystemTables(running, meters,
                 new StorageFacts(start.store(), storage.merges().history(), cluster.inspector,
                         live.services().contexts()),
-                Ticker.SYSTEM, live::collections, activity, history, backups.facts()));
+                Ticker.SYSTEM, live::collections, activity, history, backups.facts(), List.of()));
         KafkaGauges.showIn(meters, running, InstantSource.system());
         TableGauges.showIn(meters, running, Ticker.SYSTEM);
     }

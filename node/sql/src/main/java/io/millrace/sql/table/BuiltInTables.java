@@ -108,6 +108,11 @@ public final class BuiltInTables {
             }
 
             @Override
+            public boolean isOpenToAll() {
+                return true;
+            }
+
+            @Override
             public Optional<Long> exactRowCount() {
                 return Optional.of(1L);
             }
@@ -139,6 +144,11 @@ public final class BuiltInTables {
         @Override
         public TableDefinition definition() {
             return definition;
+        }
+
+        @Override
+        public boolean isOpenToAll() {
+            return true;
         }
 
         @Override

@@ -74,6 +74,11 @@ public interface TableSource {
         return List.of();
     }
 
+    /** Whether it may be read without a grant. It then gives the principal of a scan only what that may see. */
+    default boolean isOpenToAll() {
+        return false;
+    }
+
     /** For a table that stands for others: the same, which opens them on behalf of this principal. */
     default TableSource openedFor(Principal principal) {
         return this;

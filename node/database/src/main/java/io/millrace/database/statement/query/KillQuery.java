@@ -34,7 +34,7 @@ public record KillQuery(Activity activity, LiveTables tables) implements Stateme
         QueryContext context = call.context();
 
         // Listed first, so that a later statement which takes over an id is not hit.
-        List<Activity.RunningQuery> candidates = activity.running(context.currentUser());
+        List<Activity.RunningQuery> candidates = activity.running(context.principal());
         Set<List<String>> ids = Set.copyOf(TextRows.of(
                 "SELECT query_id FROM system.processes WHERE " + SqlText.format(statement.where()), context, tables));
         List<Activity.RunningQuery> chosen = candidates.stream()
