@@ -3,6 +3,7 @@ package io.millrace.database.catalog;
 import io.millrace.database.catalog.CatalogStep.Effect;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.sql.execution.FunctionCatalog;
+import io.millrace.sql.syntax.AccessStatement;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
@@ -41,6 +42,7 @@ public final class CatalogMachine {
             case DdlStatement.Undrop s -> DroppedTables.undrop(catalog, s.name(), s.uuid());
             case DdlStatement.Optimize s -> throw unsupported("OPTIMIZE");
             case DdlStatement.DeleteFrom s -> throw unsupported("DELETE FROM");
+            case AccessStatement s -> throw unsupported("Access control in SQL");
             case DdlStatement.CreateFunction s -> createFunction(catalog, s);
             case DdlStatement.DropFunction s -> dropFunction(catalog, s);
             case DdlStatement.CreateNamedCollection s -> createCollection(catalog, s);

@@ -150,7 +150,7 @@ final class ClauseAlteration {
         return new TableEntry(
                 new DdlStatement.CreateMaterializedView(m.orReplace(), m.ifNotExists(), m.name(), m.uuid(), m.cluster(),
                         m.target(),
-                        m.definition(), m.storage(), m.populate(), refresh, query, m.comment()),
+                        m.definition(), m.storage(), m.populate(), refresh, query, m.comment(), m.security()),
                 table.kind(), table.columns(),
                 table.nextColumnId(), table.schemaVersion() + 1, table.isDetached());
     }

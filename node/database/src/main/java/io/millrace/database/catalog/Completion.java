@@ -1,6 +1,7 @@
 package io.millrace.database.catalog;
 
 import io.millrace.sql.settings.ViewSettings;
+import io.millrace.sql.syntax.AccessStatement;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.BareCalls;
 import io.millrace.sql.syntax.DdlStatement;
@@ -49,7 +50,7 @@ public final class Completion {
             case DdlStatement.CreateTable s -> withBrackets(table(s), List.of());
             case DdlStatement.CreateView s ->
                 new DdlStatement.CreateView(s.orReplace(), s.ifNotExists(), full(s.name()),
-                        uuid(s.uuid()), null, typed(s.definition()), qualified(s.query()), s.comment());
+                        uuid(s.uuid()), null, typed(s.definition()), qualified(s.query()), s.comment(), s.security());
             case DdlStatement.CreateMaterializedView s -> withBrackets(view(s), List.of());
             case DdlStatement.Drop s -> s.kind() == DdlStatement.EntityKind.DATABASE
                     ? s
@@ -75,6 +76,7 @@ public final class Completion {
             case DdlStatement.AlterTable s -> alter(s);
             case DdlStatement.DeleteFrom s ->
                 new DdlStatement.DeleteFrom(full(s.name()), null, s.partition(), s.where());
+            case AccessStatement s -> s;
             case DdlStatement.CreateFunction s -> s;
             case DdlStatement.DropFunction s -> s;
             case DdlStatement.CreateNamedCollection s -> s;
@@ -233,7 +235,7 @@ public final class Completion {
         }
         Query rows = selectAll(new FromItem.Function(function, null));
         return new DdlStatement.CreateView(s.mode() != DdlStatement.CreateMode.CREATE, s.ifNotExists(), full(s.name()),
-                uuid(s.uuid()), null, typed(s.definition()), qualified(rows), s.comment());
+                uuid(s.uuid()), null, typed(s.definition()), qualified(rows), s.comment(), null);
     }
 
     private DdlStatement view(DdlStatement.CreateMaterializedView s) {
@@ -246,7 +248,7 @@ public final class Completion {
         return new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), full(s.name()), uuid(s.uuid()),
                 null, target,
                 typed(definition), target == null ? complete(s.storage()) : s.storage(), s.populate(),
-                s.refresh() == null ? null : s.refresh().inDatabase(database), query, s.comment());
+                s.refresh() == null ? null : s.refresh().inDatabase(database), query, s.comment(), s.security());
     }
 
     private Query qualified(Query query) {

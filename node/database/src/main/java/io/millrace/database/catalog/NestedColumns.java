@@ -43,11 +43,11 @@ public final class NestedColumns {
                     s.name(), s.uuid(), s.cluster(), withSettingOf(s.storage()).elements(s.definition()),
                     withoutSetting(s.storage()), s.as(), s.comment());
             case DdlStatement.CreateView s -> new DdlStatement.CreateView(s.orReplace(), s.ifNotExists(), s.name(),
-                    s.uuid(), s.cluster(), elements(s.definition()), s.query(), s.comment());
+                    s.uuid(), s.cluster(), elements(s.definition()), s.query(), s.comment(), s.security());
             case DdlStatement.CreateMaterializedView s -> new DdlStatement.CreateMaterializedView(s.orReplace(),
                     s.ifNotExists(),
                     s.name(), s.uuid(), s.cluster(), s.target(), withSettingOf(s.storage()).elements(s.definition()),
-                    withoutSetting(s.storage()), s.populate(), s.refresh(), s.query(), s.comment());
+                    withoutSetting(s.storage()), s.populate(), s.refresh(), s.query(), s.comment(), s.security());
             case DdlStatement.AlterTable s -> alter(s);
             default -> statement;
         };

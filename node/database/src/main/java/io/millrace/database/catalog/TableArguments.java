@@ -50,7 +50,7 @@ public final class TableArguments {
                 new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
                         s.target(),
                         s.definition(), qualify(s.storage(), database), s.populate(), s.refresh(), s.query(),
-                        s.comment());
+                        s.comment(), s.security());
             default -> statement;
         };
     }

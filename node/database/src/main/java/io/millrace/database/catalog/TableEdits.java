@@ -47,11 +47,11 @@ final class TableEdits {
             case DdlStatement.CreateTable s -> new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(),
                     s.name(), s.uuid(), s.cluster(), elements, storage, s.as(), comment);
             case DdlStatement.CreateView s -> new DdlStatement.CreateView(s.orReplace(), s.ifNotExists(), s.name(),
-                    s.uuid(), s.cluster(), elements, s.query(), comment);
+                    s.uuid(), s.cluster(), elements, s.query(), comment, s.security());
             case DdlStatement.CreateMaterializedView s ->
                 new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
                         s.target(),
-                        elements, s.storage(), s.populate(), s.refresh(), s.query(), comment);
+                        elements, s.storage(), s.populate(), s.refresh(), s.query(), comment, s.security());
             default -> throw new IllegalStateException("not a table: " + table.create());
         };
     }

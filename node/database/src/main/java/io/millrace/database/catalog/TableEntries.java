@@ -67,7 +67,8 @@ final class TableEntries {
     /** Without OR REPLACE, so that the stored definition is one that earlier releases read. */
     private static TableEntry view(DdlStatement.CreateMaterializedView s, QualifiedName target) {
         return entry(new DdlStatement.CreateMaterializedView(false, s.ifNotExists(), s.name(), s.uuid(), s.cluster(),
-                target, s.definition(), DdlStatement.Storage.NONE, false, s.refresh(), s.query(), s.comment()),
+                target, s.definition(), DdlStatement.Storage.NONE, false, s.refresh(), s.query(), s.comment(),
+                s.security()),
                 TableKind.MATERIALIZED_VIEW, s.definition());
     }
 
@@ -142,11 +143,11 @@ final class TableEntries {
                         s.cluster(), s.definition(), s.storage(), s.as(), s.comment());
             case DdlStatement.CreateView s ->
                 new DdlStatement.CreateView(s.orReplace(), s.ifNotExists(), to, s.uuid(), s.cluster(),
-                        s.definition(), s.query(), s.comment());
+                        s.definition(), s.query(), s.comment(), s.security());
             case DdlStatement.CreateMaterializedView s ->
                 new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), to, s.uuid(),
                         s.cluster(), s.target(), s.definition(), s.storage(), s.populate(), s.refresh(), s.query(),
-                        s.comment());
+                        s.comment(), s.security());
             default -> throw new IllegalStateException("not a table: " + t.create());
         };
         return new TableEntry(create, t.kind(), t.columns(), t.nextColumnId(), t.schemaVersion(), t.isDetached());

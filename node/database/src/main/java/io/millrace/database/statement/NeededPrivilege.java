@@ -1,6 +1,8 @@
 package io.millrace.database.statement;
 
+import io.millrace.sql.syntax.AccessStatement;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.ShowAccess;
 import io.millrace.sql.syntax.Statement;
 
 /** What each kind of statement asks of its principal. The tables that it reads are asked for when they are opened. Pure. */
@@ -21,6 +23,8 @@ final class NeededPrivilege {
                 case QUERY -> false;
                 case MUTATION -> true;
             };
+            case Statement.SetRole _,Statement.CheckGrant _,ShowAccess _ -> false;
+            case AccessStatement _ -> true;
             case Statement.Insert _ -> true;
             case DdlStatement.CreateDatabase _,DdlStatement.CreateTable _,DdlStatement.CreateView _,DdlStatement.CreateMaterializedView _,DdlStatement.CreateFunction _,DdlStatement.CreateNamedCollection _,DdlStatement.Attach _,DdlStatement.Undrop _ ->
                 true;

@@ -82,7 +82,8 @@ public final class ShownStatements {
                 .toList(), List.of(), List.of());
         return source.viewQuery()
                 .map(query -> SqlText
-                        .format(new DdlStatement.CreateView(false, false, name, null, null, columns, query, null)))
+                        .format(new DdlStatement.CreateView(false, false, name, null, null, columns, query, null,
+                                null)))
                 .orElseGet(() -> SqlText
                         .format(new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, false, false, name, null,
                                 null, columns, DdlStatement.Storage.NONE, null, null))
@@ -119,14 +120,14 @@ public final class ShownStatements {
                         s.comment());
             case DdlStatement.CreateView s ->
                 new DdlStatement.CreateView(false, false, s.name(), null, null, viewElements(table), s.query(),
-                        s.comment());
+                        s.comment(), s.security());
             case DdlStatement.CreateMaterializedView s -> {
                 Optional<TableEntry> inner = table.innerTable().flatMap(catalog::entry);
                 yield new DdlStatement.CreateMaterializedView(false, false, s.name(), null, null,
                         inner.isPresent() ? null : s.target(), viewElements(table),
                         inner.map(t -> storage(t.storage(), t.kind())).orElse(DdlStatement.Storage.NONE), false,
                         table.refresh().map(refresh -> refresh.withEmptyStart(false)).orElse(null), s.query(),
-                        s.comment());
+                        s.comment(), s.security());
             }
             default -> table.create();
         };

@@ -209,7 +209,7 @@ final class DdlReader {
         return new DdlStatement.CreateView(context.REPLACE() != null, context.ifNotExists() != null,
                 tree.name(context.qualifiedName()), uuid(context.uuidClause()), cluster(context.onCluster()),
                 definitions.elements(context.tableElements()), tree.queries().union(context.selectUnion()),
-                context.STRING().isEmpty() ? null : text(once(context.STRING(), "COMMENT")));
+                context.STRING().isEmpty() ? null : text(once(context.STRING(), "COMMENT")), null);
     }
 
     private DdlStatement createMaterializedView(CreateMaterializedViewContext context) {
@@ -233,7 +233,7 @@ final class DdlReader {
                 tree.name(context.qualifiedName(0)), uuid(context.uuidClause()), cluster(context.onCluster()), target,
                 definitions.elements(context.tableElements()), storage, populate, refresh,
                 tree.queries().union(context.selectUnion()),
-                definitions.comment(context.storageClause(), context.STRING()));
+                definitions.comment(context.storageClause(), context.STRING()), null);
     }
 
     private DdlStatement createFunction(CreateFunctionContext context) {

@@ -64,7 +64,8 @@ final class DictionaryReader {
                         new DdlStatement.Key(key, DdlStatement.KeyForm.PARENTHESES), null, null, List.of(), List.of()),
                 new DdlStatement.CreateSource.OfDictionary(
                         new DictionaryClauses(expressions, injective, clause("SOURCE"),
-                                seconds(seconds.get("MIN")), seconds(seconds.get("MAX")), layout, range(), settings())),
+                                seconds(seconds.get("MIN")), seconds(seconds.get("MAX")), layout, range(), settings(),
+                                null)),
                 context.STRING() == null ? null : LiteralReader.text(context.STRING().getText()));
     }
 

@@ -45,6 +45,8 @@ public sealed interface AlterAction {
 
     record ModifyRefresh(RefreshClause refresh) implements AlterAction {}
 
+    record ModifySecurity(ViewSecurity security) implements AlterAction {}
+
     record ModifyComment(String comment) implements AlterAction {}
 
     record ModifyOrderBy(Expression expression) implements AlterAction {}

@@ -63,6 +63,7 @@ final class AlterText {
                 queries.write(modify.query());
             }
             case AlterAction.ModifyRefresh modify -> modify.refresh().write(out.text("MODIFY "), queries);
+            case AlterAction.ModifySecurity modify -> out.text("MODIFY ").text(modify.security().text());
             case AlterAction.ModifyComment modify -> out.text("MODIFY COMMENT ").text(SqlText.string(modify.comment()));
             case AlterAction.ModifyOrderBy modify -> {
                 out.text("MODIFY ORDER BY ");

@@ -7,7 +7,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** A statement that changes what exists. It may be run on all nodes: {@link #cluster()}. Immutable. */
-public sealed interface DdlStatement extends Statement {
+public sealed interface DdlStatement extends Statement
+        permits DdlStatement.CreateDatabase, DdlStatement.CreateTable, DdlStatement.CreateView,
+        DdlStatement.CreateMaterializedView, DdlStatement.CreateFunction, DdlStatement.DropFunction,
+        DdlStatement.CreateNamedCollection, DdlStatement.AlterNamedCollection, DdlStatement.DropNamedCollection,
+        DdlStatement.Drop, DdlStatement.Detach, DdlStatement.Attach, DdlStatement.Truncate, DdlStatement.Rename,
+        DdlStatement.Undrop, DdlStatement.Exchange, DdlStatement.Optimize, DdlStatement.AlterTable,
+        DdlStatement.DeleteFrom, AccessStatement {
 
     /** The name after ON CLUSTER, or null. */
     @Nullable
@@ -49,7 +55,7 @@ public sealed interface DdlStatement extends Statement {
 
     record CreateView(boolean orReplace, boolean ifNotExists, QualifiedName name, @Nullable UUID uuid,
             @Nullable String cluster, TableElements definition, Query query,
-            @Nullable String comment) implements DdlStatement {}
+            @Nullable String comment, @Nullable ViewSecurity security) implements DdlStatement {}
 
     /**
      * CREATE MATERIALIZED VIEW, with a target ({@code TO}) or with the storage of its own inner table.
@@ -59,7 +65,7 @@ public sealed interface DdlStatement extends Statement {
     record CreateMaterializedView(boolean orReplace, boolean ifNotExists, QualifiedName name, @Nullable UUID uuid,
             @Nullable String cluster, @Nullable QualifiedName target, TableElements definition, Storage storage,
             boolean populate, @Nullable RefreshClause refresh, Query query,
-            @Nullable String comment) implements DdlStatement {}
+            @Nullable String comment, @Nullable ViewSecurity security) implements DdlStatement {}
 
     record CreateFunction(boolean orReplace, boolean ifNotExists, String name, @Nullable String cluster,
             Expression.Lambda lambda) implements DdlStatement {}

@@ -31,6 +31,7 @@ final class DdlText {
 
     void write(DdlStatement statement) {
         switch (statement) {
+            case AccessStatement access -> new AccessText(out, queries).write(access);
             case DdlStatement.CreateDatabase create -> createDatabase(create);
             case DdlStatement.CreateTable create -> createTable(create);
             case DdlStatement.CreateView create -> createView(create);
@@ -198,6 +199,7 @@ final class DdlText {
         out.text(create.orReplace() ? "CREATE OR REPLACE VIEW " : "CREATE VIEW ");
         head(create.ifNotExists(), create.name(), create.uuid(), create.cluster());
         elements(create.definition());
+        security(create.security());
         comment(create.comment());
         as(create.query());
     }
@@ -215,6 +217,7 @@ final class DdlText {
         storage(create.storage());
         out.text(create.populate() ? " POPULATE" : "");
         out.text(create.refresh() != null && create.refresh().startsEmpty() ? " EMPTY" : "");
+        security(create.security());
         comment(create.comment());
         as(create.query());
     }
@@ -239,6 +242,12 @@ final class DdlText {
     private void as(Query query) {
         out.line().text("AS ");
         queries.write(query);
+    }
+
+    private void security(@Nullable ViewSecurity security) {
+        if (security != null) {
+            out.line().text(security.text());
+        }
     }
 
     private void comment(@Nullable String comment) {

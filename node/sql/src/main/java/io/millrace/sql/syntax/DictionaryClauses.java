@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DictionaryClauses(Map<String, Expression> expressions, Set<String> injective, Clause source,
         long minSeconds, long maxSeconds,
-        Clause layout, @Nullable Range range, List<Setting> settings) {
+        Clause layout, @Nullable Range range, List<Setting> settings, @Nullable ViewSecurity security) {
     public static final String ENGINE = "Dictionary";
 
     public DictionaryClauses {
@@ -34,7 +34,8 @@ public record DictionaryClauses(Map<String, Expression> expressions, Set<String>
     }
 
     DictionaryClauses withSource(Clause other) {
-        return new DictionaryClauses(expressions, injective, other, minSeconds, maxSeconds, layout, range, settings);
+        return new DictionaryClauses(expressions, injective, other, minSeconds, maxSeconds, layout, range, settings,
+                security);
     }
 
     /** The columns with the first and the last value of a row's range. */
@@ -101,6 +102,9 @@ public record DictionaryClauses(Map<String, Expression> expressions, Set<String>
                             .map(s -> SqlText.identifier(s.name()) + " = "
                                     + SqlText.format(Objects.requireNonNull(s.value())))
                             .collect(Collectors.joining(", ", "SETTINGS(", ")")));
+        }
+        if (security != null) {
+            out.line().text(security.text());
         }
     }
 

@@ -8,7 +8,7 @@ public sealed interface Statement
         permits Statement.SelectStatement, Statement.Insert, Statement.Use, Statement.SetSettings,
         Statement.ShowTables, Statement.ShowDatabases, Statement.ShowCreate, Statement.ShowColumns,
         Statement.ShowOther, Statement.Describe, Statement.Exists, Statement.CheckTable, Statement.Explain,
-        Statement.Kill, Statement.AboutBackups,
+        Statement.Kill, Statement.AboutBackups, Statement.SetRole, Statement.CheckGrant, ShowAccess,
         Statement.SystemCommand, DdlStatement {
 
     record SelectStatement(Query query) implements Statement {}
@@ -48,6 +48,15 @@ public sealed interface Statement
     record SetSettings(List<Setting> settings) implements Statement {
         public SetSettings {
             settings = List.copyOf(settings);
+        }
+    }
+
+    /** @param roles null for DEFAULT */
+    record SetRole(@Nullable RoleSet roles) implements Statement {}
+
+    record CheckGrant(List<AccessStatement.GrantElement> elements) implements Statement {
+        public CheckGrant {
+            elements = List.copyOf(elements);
         }
     }
 

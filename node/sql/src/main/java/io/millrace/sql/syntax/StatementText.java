@@ -85,6 +85,9 @@ final class StatementText {
             case Statement.Explain explain -> explain(explain);
             case Statement.Kill kill -> kill(kill);
             case Statement.AboutBackups about -> new BackupText(out, queries).write(about);
+            case Statement.SetRole set -> new AccessText(out, queries).write(set);
+            case Statement.CheckGrant check -> out.text("CHECK GRANT ").text(GrantText.of(check.elements()));
+            case ShowAccess show -> new AccessText(out, queries).write(show);
             case SystemCommand command -> system(command);
             case DdlStatement ddl -> new DdlText(out, queries).write(ddl);
         }

@@ -90,7 +90,7 @@ final class FunctionExpansion {
                 Map<String, Expression> computed = new HashMap<>(d.expressions());
                 computed.replaceAll((_, value) -> expression(value, place));
                 yield new DictionaryClauses(computed, d.injective(), d.source(), d.minSeconds(), d.maxSeconds(),
-                        d.layout(), d.range(), d.settings());
+                        d.layout(), d.range(), d.settings(), d.security());
             }
             default -> below(node, place);
         };

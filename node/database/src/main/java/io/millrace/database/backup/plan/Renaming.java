@@ -214,7 +214,7 @@ public record Renaming(UnaryOperator<QualifiedName> tables, UnaryOperator<String
         expressions.replaceAll((_, each) -> expression(each));
         return new DictionaryClauses(expressions, old.injective(),
                 new DictionaryClauses.Clause(source.name(), options, source.parts()), old.minSeconds(),
-                old.maxSeconds(), old.layout(), old.range(), old.settings());
+                old.maxSeconds(), old.layout(), old.range(), old.settings(), old.security());
     }
 
     private Expression expression(Expression written) {

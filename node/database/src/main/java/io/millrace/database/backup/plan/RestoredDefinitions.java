@@ -49,11 +49,12 @@ final class RestoredDefinitions {
                 new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, false, false,
                         s.name(), uuid, null, s.definition(), s.storage(), s.as(), s.comment());
             case DdlStatement.CreateView s ->
-                new DdlStatement.CreateView(false, false, s.name(), uuid, null, s.definition(), s.query(), s.comment());
+                new DdlStatement.CreateView(false, false, s.name(), uuid, null, s.definition(), s.query(), s.comment(),
+                        s.security());
             case DdlStatement.CreateMaterializedView s ->
                 new DdlStatement.CreateMaterializedView(false, false, s.name(), uuid, null, s.target(), s.definition(),
                         s.storage(), false, table.refresh().map(each -> each.withEmptyStart(startsEmpty)).orElse(null),
-                        s.query(), s.comment());
+                        s.query(), s.comment(), s.security());
             default -> throw new IllegalStateException("not a table: " + table.name());
         });
     }

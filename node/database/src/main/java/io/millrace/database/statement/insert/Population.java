@@ -51,7 +51,7 @@ public record Population(CatalogHolder catalog, LiveTables tables, StatementTask
         DdlStatement create = new DdlStatement.CreateMaterializedView(s.orReplace(), s.ifNotExists(), name, uuid,
                 s.cluster(), null,
                 s.definition(), s.storage(),
-                false, null, s.query(), s.comment());
+                false, null, s.query(), s.comment(), s.security());
         if (!s.orReplace() && catalog.catalog().entry(name).isPresent()) {
             return ddl.run(create, call);
         }
