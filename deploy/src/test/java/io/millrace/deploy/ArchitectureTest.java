@@ -80,13 +80,14 @@ final class ArchitectureTest {
                     "analysis",
                     "execution explain"),
             new MavenModule("node/database", "coordination values storage formats ingest sql",
-                    "access resource namedcollection", "meter session catalog", "deadletter activity", "ddl system",
+                    "access resource namedcollection", "meter session catalog", "audit", "deadletter activity",
+                    "ddl system",
                     "table",
                     "statement gauge backup", "refresh rebalance"),
             new MavenModule("node/api", "coordination values", "configfile http rpc terminal"),
             new MavenModule("node/client", "coordination values sql api", "login", "admin sql"),
             new MavenModule("node/server", "coordination values storage formats ingest sql database api", "config",
-                    "login formatschema", "initial failpoint identity", "wire rebuild", "http tcp rpc",
+                    "outbound", "login formatschema", "initial failpoint identity", "wire rebuild", "http tcp rpc",
                     "health logging",
                     "main"),
             new MavenModule("deploy", "coordination values storage formats ingest sql database api client server",
@@ -220,6 +221,7 @@ final class ArchitectureTest {
     void eachLibraryHasOneHome() {
         livesOnlyIn(List.of(tree("coordination"), tree("deploy")), "org.apache.curator..",
                 "org.apache.zookeeper..");
+        livesOnlyIn(List.of(tree("server.login.token")), "com.nimbusds..");
         livesOnlyIn(List.of(tree("storage.rocks")), "org.rocksdb..");
         livesOnlyIn(List.of(tree("storage.s3")), "software.amazon.awssdk.services.s3..");
         livesOnlyIn(List.of(tree("ingest"), tree("deploy")), "org.apache.kafka..", "kafka..");

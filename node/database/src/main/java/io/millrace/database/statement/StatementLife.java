@@ -3,18 +3,23 @@ package io.millrace.database.statement;
 import io.millrace.database.activity.TrackedQuery;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryResult;
+import io.millrace.database.session.UserErrors;
+import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import org.jspecify.annotations.Nullable;
 
-/** The begin and end of one statement, for meters and logs. Owned by the thread that runs it. */
+/** The begin and end of one statement, for meters, logs and the audit trail. Owned by the thread that runs it. */
 final class StatementLife {
     private final QueryMeters.Measured measured;
     private final TrackedQuery tracked;
+    private final AuditedStatement audited;
+    private @Nullable Statement parsed;
     private @Nullable Allowance allowance;
 
-    StatementLife(QueryMeters.Measured measured, TrackedQuery tracked) {
+    StatementLife(QueryMeters.Measured measured, TrackedQuery tracked, AuditedStatement audited) {
+        this.audited = audited;
         this.measured = measured;
         this.tracked = tracked;
     }
@@ -23,11 +28,17 @@ final class StatementLife {
         return tracked;
     }
 
+    void parsed(ParsedStatement statement) {
+        parsed = statement.statement();
+        tracked.parsed(statement);
+    }
+
     /** Takes ownership of the context's allowance. */
     void begin(Statement statement, QueryContext context) {
         allowance = context.allowance();
         tracked.begin(context);
         measured.begin(statement);
+        audited.begin(statement);
     }
 
     /** Ends now, or when the rows are closed, or with its {@link LaterWork}. */
@@ -57,6 +68,9 @@ final class StatementLife {
         }
         if (failure != null) {
             measured.failed();
+            if (parsed != null) {
+                audited.failed(parsed, UserErrors.of(failure));
+            }
         }
         measured.end(progress);
         tracked.end(progress, failure);

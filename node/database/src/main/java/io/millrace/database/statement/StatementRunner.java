@@ -3,6 +3,7 @@ package io.millrace.database.statement;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.TrackedQuery;
+import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.session.DatabaseConfig;
@@ -51,12 +52,13 @@ public final class StatementRunner implements QueryService {
     private final AsyncInserts asyncInserts;
     private final QueryResources resources;
     private final Activity activity;
+    private final AuditTrail audit;
     private final QueryMeters meters;
     private final Instant startedAt = Instant.now();
 
     public StatementRunner(Supplier<DatabaseConfig> config, StatementTasks tasks, CatalogHolder catalog,
             LiveTables tables, AsyncInserts asyncInserts, QueryResources resources, Activity activity,
-            Meters meters) {
+            AuditTrail audit, Meters meters) {
         this.config = config;
         this.tasks = tasks;
         this.catalog = catalog;
@@ -64,6 +66,7 @@ public final class StatementRunner implements QueryService {
         this.asyncInserts = asyncInserts;
         this.resources = resources;
         this.activity = activity;
+        this.audit = audit;
         this.meters = new QueryMeters(meters);
         meters.gauge("ClickHouseMetrics_Query", "Running statements.", activity::runningCount);
         activity.idleLimits().note(config.get().profile());
@@ -72,7 +75,7 @@ public final class StatementRunner implements QueryService {
 
     @Override
     public QueryResult execute(QueryRequest request) {
-        StatementLife life = new StatementLife(meters.newStatement(), activity.track(request));
+        StatementLife life = lifeOf(request);
         QueryResult result;
         try {
             result = execute(request, life);
@@ -84,6 +87,10 @@ public final class StatementRunner implements QueryService {
         return result;
     }
 
+    private StatementLife lifeOf(QueryRequest request) {
+        return new StatementLife(meters.newStatement(), activity.track(request), new AuditedStatement(audit, request));
+    }
+
     private QueryResult execute(QueryRequest request, StatementLife life) {
         SettingValues profile = config.get().profile();
         ProfileLimits limits = ProfileLimits.of(profile,
@@ -92,7 +99,7 @@ public final class StatementRunner implements QueryService {
         boolean wasReadOnly = isReadOnly(settings);
         SentStatement text = read(request, settings, life.tracked());
         ParsedStatement parsed = text.parsed();
-        life.tracked().parsed(parsed);
+        life.parsed(parsed);
         try {
             for (Setting setting : clauses(parsed)) {
                 settings = settings.with(List.of(setting));
@@ -200,7 +207,7 @@ public final class StatementRunner implements QueryService {
 
     @Override
     public void reportRefused(QueryRequest request, UserException reason) {
-        new StatementLife(meters.newStatement(), activity.track(request)).end(QueryProgress.NONE, reason);
+        lifeOf(request).end(QueryProgress.NONE, reason);
     }
 
     @Override

@@ -29,6 +29,7 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
             "max_partition_size_to_drop",
             "max_table_size_to_drop",
             "named_collections",
+            "oidc",
             "placement",
             "profiles",
             "ready_missing_parts",

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param allowedHosts the hosts whose URLs dictionaries may read
  * @param backups where backups may lie
  * @param schedule of backups, if there is one
+ * @param oidc whose bearer tokens are believed
  * @param listenHost address that all faces bind
  * @param advertisedHost host that other nodes reach this one by
  * @param httpPort ClickHouse's HTTP interface; 0 takes a free one
@@ -64,6 +65,7 @@ public record NodeConfig(
         AllowedHosts allowedHosts,
         BackupConfig backups,
         Optional<BackupSchedule> schedule,
+        Optional<OidcSection> oidc,
         String listenHost,
         String advertisedHost,
         int httpPort,
@@ -109,6 +111,7 @@ public record NodeConfig(
                 next.allowedHosts,
                 next.backups,
                 next.schedule,
+                next.oidc,
                 listenHost,
                 advertisedHost,
                 httpPort,

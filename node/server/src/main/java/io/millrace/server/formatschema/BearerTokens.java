@@ -7,6 +7,7 @@ import io.millrace.server.config.RegistryLogin.ClientCredentials;
 import io.millrace.server.config.RegistryLogin.FixedToken;
 import io.millrace.server.config.RegistryLogin.TokenFile;
 import io.millrace.server.formatschema.RegistryFailure.Kind;
+import io.millrace.server.outbound.RareRequests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -35,11 +36,11 @@ final class BearerTokens {
     private record Granted(ClientCredentials client, String token, long renewAtNs) {}
 
     private final Supplier<List<RegistryLogin>> logins;
-    private final RegistryHttp http;
+    private final RareRequests http;
     /** By the URL of the login. */
     private final Map<String, Granted> granted = new ConcurrentHashMap<>();
 
-    BearerTokens(Supplier<List<RegistryLogin>> logins, RegistryHttp http) {
+    BearerTokens(Supplier<List<RegistryLogin>> logins, RareRequests http) {
         this.logins = logins;
         this.http = http;
     }
@@ -120,7 +121,7 @@ final class BearerTokens {
                                 + (client.scope().isEmpty() ? "" : "&scope=" + encoded(client.scope()))))
                 .build();
         try {
-            HttpResponse<String> response = http.send(request, limits);
+            HttpResponse<String> response = http.send(request, limits.connect(), limits.request());
             int status = response.statusCode();
             if (status != 200) {
                 boolean isAway = status >= 500 || status == 429;

@@ -2,6 +2,7 @@ package io.millrace.server.formatschema;
 
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.outbound.RareRequests;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ExternalSchemas;
@@ -23,22 +24,22 @@ public final class NodeSchemas implements ExternalSchemas {
     private static final int MAX_FILE_BYTES = 4 << 20;
 
     private final Supplier<NodeConfig> config;
-    private final RegistryHttp http;
+    private final RareRequests http;
     private final BearerTokens tokens;
     private final Registries registries;
     private final AtomicLong generation;
     private final boolean mayWait;
 
     public NodeSchemas(Supplier<NodeConfig> config) {
-        this(config, new RegistryHttp(config.get().tls().client()));
+        this(config, new RareRequests(config.get().tls().client()));
     }
 
-    private NodeSchemas(Supplier<NodeConfig> config, RegistryHttp http) {
+    private NodeSchemas(Supplier<NodeConfig> config, RareRequests http) {
         this(config, http, new BearerTokens(() -> config.get().registryLogins(), http), new Registries(),
                 new AtomicLong(), true);
     }
 
-    private NodeSchemas(Supplier<NodeConfig> config, RegistryHttp http, BearerTokens tokens, Registries registries,
+    private NodeSchemas(Supplier<NodeConfig> config, RareRequests http, BearerTokens tokens, Registries registries,
             AtomicLong generation,
             boolean mayWait) {
         this.config = config;

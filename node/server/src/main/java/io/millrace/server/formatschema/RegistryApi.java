@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.coordination.tls.TlsException;
 import io.millrace.server.formatschema.RegistryFailure.Kind;
+import io.millrace.server.outbound.RareRequests;
 import io.millrace.values.text.RegisteredSchema;
 import io.millrace.values.text.SchemaId;
 import java.io.IOException;
@@ -31,7 +32,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The REST API of Confluent's Schema Registry, without cache or retries. Any thread. */
-record RegistryApi(RegistryHttp http, RegistryAddress address, RegistryLimits limits, BearerTokens tokens) {
+record RegistryApi(RareRequests http, RegistryAddress address, RegistryLimits limits, BearerTokens tokens) {
     /** A tree of empty objects takes many times the memory of its text. */
     static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder().maxTokenCount(100_000).build())
@@ -221,7 +222,7 @@ record RegistryApi(RegistryHttp http, RegistryAddress address, RegistryLimits li
             Map<String, String> login = address.authorization().isEmpty() ? tokens.headers(address, limits)
                     : Map.of("Authorization", address.authorization());
             login.forEach(request::header);
-            HttpResponse<String> response = http.send(request.build(), limits);
+            HttpResponse<String> response = http.send(request.build(), limits.connect(), limits.request());
             boolean mayRenew = response.statusCode() == 401 && address.authorization().isEmpty()
                     && tokens.forget(address);
             return read(path, response, login.getOrDefault("Authorization", ""), mayRenew);

@@ -192,7 +192,7 @@ final class NodeParts {
         kinds.addNodeCommands(start.inForce(), schemas, storage.replicas());
         parts.backups.addStatements(kinds.tasks(), parts, opened, changes.logged(), self);
         return new StatementRunner(inForce, kinds.tasks(), catalog, tables, opened.asyncInserts(), parts.resources,
-                parts.activity, start.meters());
+                parts.activity, start.audit(), start.meters());
     }
 
     private void runInitial(List<InitialStatement> initial, ClusterParts cluster, TableParts tables,

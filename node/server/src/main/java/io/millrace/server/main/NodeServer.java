@@ -5,6 +5,7 @@ import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.gauge.ProcessGauges;
 import io.millrace.database.meter.MeterList;
 import io.millrace.server.config.Availability;
@@ -97,6 +98,7 @@ final class NodeServer implements AutoCloseable {
             started.keep(store);
             store.room().keepFree(config.keepFreeBytes());
             MeterList meters = new MeterList();
+            AuditTrail audit = AuditTrail.in(path.resolve("audit"), InstantSource.system(), meters);
             Authentication authentication = new Authentication(inForce::users, Ticker.SYSTEM, meters);
             ProcessGauges.showIn(meters, path);
             store.showIn(meters);
@@ -137,7 +139,7 @@ final class NodeServer implements AutoCloseable {
             NodeParts.Doors doors = new NodeParts.Doors(authentication, sqlPorts, queries, armed);
             NodeRuns runs = new NodeRuns(inForce, meters, readiness, queries);
             Consumer<StartedPieces> run = pieces -> new NodeParts(new Startup(inForce, inForce.get(), store,
-                    certificates, meters, failpoints, readiness, end, pieces, runs), doors, schemas)
+                    certificates, meters, failpoints, readiness, end, pieces, runs, audit), doors, schemas)
                     .start(servers, installationId, initial);
             return new NodeServer(inForce, readiness, http, tcp, started, runs, Thread.ofPlatform()
                     .daemon()

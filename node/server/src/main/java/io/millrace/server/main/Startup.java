@@ -2,6 +2,7 @@ package io.millrace.server.main;
 
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.meter.MeterList;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
@@ -16,7 +17,7 @@ import io.millrace.storage.store.PartStore;
  */
 record Startup(ConfigInForce inForce, NodeConfig config, PartStore store, NodeCertificates certificates,
         MeterList meters, Failpoints failpoints, Readiness readiness, ProcessEnd end, StartedPieces started,
-        NodeRuns runs) {
+        NodeRuns runs, AuditTrail audit) {
 
     /** The piece is closed when the node stops, before those that were kept earlier. */
     <T extends AutoCloseable> T keep(T piece) {

@@ -1,4 +1,4 @@
-package io.millrace.server.formatschema;
+package io.millrace.server.outbound;
 
 import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.coordination.tls.TlsSettings;
@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -15,33 +16,35 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /** Sends single requests. They are rare, so no connection or thread is kept. Redirects are not followed. Any thread. */
-final class RegistryHttp {
+public final class RareRequests {
     private static final int MAX_ANSWER_BYTES = 4 << 20;
 
     private final TlsSettings settings;
     private volatile @Nullable TlsFiles files;
 
-    RegistryHttp(TlsSettings settings) {
+    public RareRequests(TlsSettings settings) {
         this.settings = settings;
     }
 
     /** @throws TlsException the certificates cannot be read */
-    HttpResponse<String> send(HttpRequest request, RegistryLimits limits) throws IOException, InterruptedException {
+    public HttpResponse<String> send(HttpRequest request, Duration connect, Duration whole)
+            throws IOException, InterruptedException {
         if (!request.uri().getScheme().equals("https")) {
-            return send(HttpClient.newBuilder(), request, limits);
+            return send(HttpClient.newBuilder(), request, connect, whole);
         }
         TlsFiles tls = readFiles();
         SSLParameters parameters = tls.context().getDefaultSSLParameters();
         parameters.setProtocols(tls.protocols(parameters.getProtocols()));
         try {
-            return send(HttpClient.newBuilder().sslContext(tls.context()).sslParameters(parameters), request, limits);
+            return send(HttpClient.newBuilder().sslContext(tls.context()).sslParameters(parameters), request, connect,
+                    whole);
         } catch (SSLHandshakeException e) {
             if (settings.authorities() == null) {
                 throw e;
             }
-            // caConfig is often the cluster's own authority, and must not be widened for a registry with a public certificate.
+            // caConfig is often the cluster's own authority, and must not be widened for a server with a public certificate.
             try {
-                return send(HttpClient.newBuilder().sslParameters(parameters), request, limits);
+                return send(HttpClient.newBuilder().sslParameters(parameters), request, connect, whole);
             } catch (SSLHandshakeException second) {
                 e.addSuppressed(second);
                 throw e;
@@ -59,16 +62,17 @@ final class RegistryHttp {
         return read;
     }
 
-    private static HttpResponse<String> send(HttpClient.Builder builder, HttpRequest request, RegistryLimits limits)
+    private static HttpResponse<String> send(HttpClient.Builder builder, HttpRequest request, Duration connect,
+            Duration whole)
             throws IOException, InterruptedException {
-        HttpClient client = builder.version(HttpClient.Version.HTTP_1_1).connectTimeout(limits.connect()).build();
+        HttpClient client = builder.version(HttpClient.Version.HTTP_1_1).connectTimeout(connect).build();
         try {
             return client
                     .sendAsync(request,
                             HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MAX_ANSWER_BYTES))
-                    .get(limits.request().toMillis(), TimeUnit.MILLISECONDS);
+                    .get(whole.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("no answer within " + limits.request().toSeconds() + " s", e);
+            throw new IOException("no answer within " + whole.toSeconds() + " s", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
         } finally {

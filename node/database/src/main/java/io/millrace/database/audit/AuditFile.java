@@ -1,0 +1,80 @@
+package io.millrace.database.audit;
+
+import java.io.BufferedReader;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/** The newest events of one topic, in two files. Thread-safe: writers take turns, since the order of lines is the point. */
+final class AuditFile {
+    /** What shares a bound. */
+    enum Topic {
+        LOGINS, FAILED_LOGINS, DENIALS, CHANGES
+    }
+
+    private final Path newer;
+    private final Path older;
+    private final long maxBytes;
+    /** False at first, and after a failure: the file may end within a line. */
+    private boolean endsWithLine;
+
+    /** @param maxBytes of each of the two */
+    AuditFile(Path directory, Topic topic, long maxBytes) {
+        String name = topic.name().toLowerCase(Locale.ROOT);
+        this.newer = directory.resolve(name + ".jsonl");
+        this.older = directory.resolve(name + ".1.jsonl");
+        this.maxBytes = maxBytes;
+    }
+
+    synchronized void append(AuditEvent event, boolean isSynced) throws IOException {
+        long sizeBytes = newer.toFile().length();
+        if (sizeBytes >= maxBytes) {
+            Files.move(newer, older, StandardCopyOption.ATOMIC_MOVE);
+        } else if (sizeBytes == 0) {
+            Files.createDirectories(newer.getParent());
+        }
+        String text = (endsWithLine || sizeBytes == 0 ? "" : "\n") + event.line() + "\n";
+        endsWithLine = false;
+        // No channel: the interrupt of a killed statement would close it.
+        try (FileOutputStream out = new FileOutputStream(newer.toFile(), true)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+            if (isSynced) {
+                out.getFD().sync();
+            }
+        }
+        endsWithLine = true;
+    }
+
+    /** The oldest first. Writers go on meanwhile. */
+    void read(Consumer<AuditEvent> each) throws IOException {
+        try (BufferedReader lines = new BufferedReader(new InputStreamReader(open(), StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (!line.isEmpty()) {
+                    AuditEvent.ofLine(line).ifPresent(each);
+                }
+            }
+        }
+    }
+
+    private synchronized InputStream open() throws IOException {
+        InputStream first = open(older);
+        try {
+            return new SequenceInputStream(first, open(newer));
+        } catch (IOException e) {
+            first.close();
+            throw e;
+        }
+    }
+
+    private static InputStream open(Path file) throws IOException {
+        return Files.exists(file) ? Files.newInputStream(file) : InputStream.nullInputStream();
+    }
+}

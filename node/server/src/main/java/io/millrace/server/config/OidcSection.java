@@ -1,0 +1,86 @@
+package io.millrace.server.config;
+
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigNode;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The section {@code oidc}: whose tokens are believed, and what their claims mean.
+ *
+ * @param keys         where the issuer's keys are; empty if its discovery document says it
+ * @param groupsClaim  the name of a claim, or a path with dots
+ * @param rolesOfGroup roles by group
+ * @param roles        of everybody with a valid token
+ */
+public record OidcSection(String issuer, Set<String> audiences, Optional<URI> keys, String userClaim,
+        String groupsClaim, Map<String, Set<String>> rolesOfGroup, Set<String> roles) {
+    private static final Set<String> KEYS = Set.of("issuer", "audience", "jwks_uri", "username_claim", "groups_claim",
+            "groups", "roles");
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
+
+    public OidcSection {
+        audiences = Set.copyOf(audiences);
+        rolesOfGroup = Map.copyOf(rolesOfGroup);
+        roles = Set.copyOf(roles);
+    }
+
+    /** @throws ConfigException naming the key at fault */
+    public static Optional<OidcSection> parse(ConfigNode root) {
+        return root.child("oidc").map(section -> {
+            ConfigKeys.refuseUnknown("oidc.", section, KEYS);
+            String issuer = required(section, "oidc.", "issuer").getFirst();
+            var _ = address("issuer", issuer);
+            return new OidcSection(issuer, Set.copyOf(required(section, "oidc.", "audience")),
+                    texts(section, "jwks_uri").stream().findFirst().map(text -> address("jwks_uri", text)),
+                    texts(section, "username_claim").stream().findFirst().orElse("sub"),
+                    texts(section, "groups_claim").stream().findFirst().orElse("groups"), rolesOfGroup(section),
+                    Set.copyOf(texts(section, "roles")));
+        });
+    }
+
+    /** Whoever can change keys on their way can log in as anybody. So they come over TLS, or from this machine. */
+    public static Optional<URI> safeAddress(String text) {
+        try {
+            return Optional.of(new URI(text))
+                    .filter(uri -> uri.getHost() != null && ("https".equals(uri.getScheme())
+                            || ("http".equals(uri.getScheme()) && LOOPBACK.matcher(uri.getHost()).matches())));
+        } catch (URISyntaxException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static URI address(String key, String text) {
+        return safeAddress(text).orElseThrow(() -> new ConfigException(
+                "oidc." + key + " is '" + text + "', but must be a URL with https, or with http on this machine"));
+    }
+
+    private static Map<String, Set<String>> rolesOfGroup(ConfigNode section) {
+        Map<String, Set<String>> roles = new HashMap<>();
+        for (ConfigNode group : section.all("groups")) {
+            ConfigKeys.refuseUnknown("oidc.groups.", group, Set.of("name", "roles"));
+            roles.computeIfAbsent(required(group, "oidc.groups.", "name").getFirst(), _ -> new HashSet<>())
+                    .addAll(required(group, "oidc.groups.", "roles"));
+        }
+        return roles;
+    }
+
+    private static List<String> required(ConfigNode node, String path, String key) {
+        List<String> texts = texts(node, key);
+        if (texts.isEmpty()) {
+            throw new ConfigException(path + key + " is missing; docs/operate/single-sign-on.md has an example");
+        }
+        return texts;
+    }
+
+    private static List<String> texts(ConfigNode node, String key) {
+        return node.all(key).stream().map(each -> each.text().strip()).filter(text -> !text.isEmpty()).toList();
+    }
+}

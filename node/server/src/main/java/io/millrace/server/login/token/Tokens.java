@@ -1,0 +1,135 @@
+package io.millrace.server.login.token;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import io.millrace.server.config.OidcSection;
+import io.millrace.sql.access.Identity;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.io.IOException;
+import java.text.ParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Says who a bearer token names, by the section {@code oidc} of the moment. Thread-safe. It may wait for the issuer: not for event loops. */
+public final class Tokens {
+    private static final int MAX_CHARS = 64 << 10;
+    /** For clocks that differ. */
+    private static final Duration LEEWAY = Duration.ofSeconds(5);
+    /** No HMAC: its key would be the issuer's public one. */
+    private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(JWSAlgorithm.RS256, JWSAlgorithm.RS384,
+            JWSAlgorithm.RS512, JWSAlgorithm.PS256, JWSAlgorithm.PS384, JWSAlgorithm.PS512, JWSAlgorithm.ES256,
+            JWSAlgorithm.ES384, JWSAlgorithm.ES512);
+
+    private final Supplier<Optional<OidcSection>> config;
+    private final IssuerPages pages;
+    private final InstantSource clock;
+    private final AtomicReference<@Nullable IssuerKeys> keys = new AtomicReference<>();
+
+    public Tokens(Supplier<Optional<OidcSection>> config, IssuerPages pages, InstantSource clock) {
+        this.config = config;
+        this.pages = pages;
+        this.clock = clock;
+    }
+
+    /** As a node without that section. */
+    public static Tokens none() {
+        return new Tokens(Optional::empty, address -> {
+            throw new IOException("no issuer at " + address);
+        }, InstantSource.system());
+    }
+
+    /** @throws UserException AUTHENTICATION_FAILED (516) with the reason, which quotes nothing of the token */
+    public Identity.Token verify(String token) {
+        OidcSection section = config.get().orElseThrow(() -> refusal("the node's configuration has no section oidc"));
+        JWTClaimsSet claims = signedClaims(token, section);
+        Instant now = clock.instant();
+        if (!section.issuer().equals(claims.getIssuer())) {
+            throw refusal("it is of another issuer");
+        }
+        if (Collections.disjoint(claims.getAudience(), new HashSet<>(section.audiences()))) {
+            throw refusal("it is for another audience");
+        }
+        if (claims.getExpirationTime() == null) {
+            throw refusal("it has no time of expiry");
+        }
+        Instant expiry = claims.getExpirationTime().toInstant();
+        if (!now.isBefore(expiry)) {
+            throw refusal("it expired at " + expiry);
+        }
+        if (claims.getNotBeforeTime() != null && now.plus(LEEWAY).isBefore(claims.getNotBeforeTime().toInstant())) {
+            throw refusal("it is not valid yet");
+        }
+        if (!(claim(claims, section.userClaim()) instanceof String user) || user.isEmpty()) {
+            throw refusal("it has no claim " + section.userClaim() + " with the user's name");
+        }
+        return new Identity.Token(user, roles(section, claim(claims, section.groupsClaim())), expiry);
+    }
+
+    private JWTClaimsSet signedClaims(String token, OidcSection section) {
+        if (token.length() > MAX_CHARS) {
+            throw refusal("it is longer than " + MAX_CHARS + " characters");
+        }
+        IssuerKeys ofIssuer = Objects.requireNonNull(keys.updateAndGet(
+                old -> old != null && old.section().equals(section) ? old : new IssuerKeys(section, pages, clock)));
+        DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+        processor.setJWSTypeVerifier(
+                new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+        processor.setJWSKeySelector(
+                new JWSVerificationKeySelector<>(ALGORITHMS, (selector, _) -> ofIssuer.select(selector)));
+        processor.setJWTClaimsSetVerifier(null); // its messages quote the token
+        try {
+            return processor.process(SignedJWT.parse(token), null);
+        } catch (ParseException _) {
+            throw refusal("it is no signed JSON Web Token");
+        } catch (BadJOSEException | JOSEException _) {
+            throw refusal("it is no ID or access token that one of the issuer's present keys has signed");
+        }
+    }
+
+    /** A name with dots is a path, unless there is a claim of just that name. */
+    private static @Nullable Object claim(JWTClaimsSet claims, String name) {
+        if (claims.getClaims().containsKey(name)) {
+            return claims.getClaim(name);
+        }
+        Object value = claims.getClaims();
+        for (String step : name.split("\\.", -1)) {
+            value = value instanceof Map<?, ?> object ? object.get(step) : null;
+        }
+        return value;
+    }
+
+    private static Set<String> roles(OidcSection section, @Nullable Object groups) {
+        Set<String> roles = new HashSet<>(section.roles());
+        for (Object group : groups instanceof List<?> list ? list : Collections.singletonList(groups)) {
+            if (group instanceof String name) {
+                roles.addAll(section.rolesOfGroup().getOrDefault(name, Set.of()));
+            }
+        }
+        return roles;
+    }
+
+    private static UserException refusal(String reason) {
+        return new UserException(ErrorCode.AUTHENTICATION_FAILED,
+                "Authentication failed: the token is refused, because " + reason);
+    }
+}
