@@ -12,6 +12,7 @@ import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
@@ -99,9 +100,10 @@ final class WithTable {
 
     private Function<List<Batch>, RecursionNode.Step> steps(SetOperations members, PlannedQuery first) {
         SettingValues settings = analyzer.clauseSettings();
+        QueryContext context = analyzer.context();
         return rows -> {
             long heldBefore = analyzer.heldBytes();
-            PlanNode step = analyzer.withSettings(settings,
+            PlanNode step = analyzer.within(context, settings,
                     () -> analyzer.optimize(members.converted(step(members, first, rows), first.node().layout()))
                             .plan());
             return new RecursionNode.Step(step, analyzer.handOverSince(heldBefore));

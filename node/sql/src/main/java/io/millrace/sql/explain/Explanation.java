@@ -134,8 +134,11 @@ public final class Explanation {
         while (!open.isEmpty()) {
             Place place = open.pop();
             places.add(place);
-            QueryContext inner = place.node() instanceof SettingsNode clause
-                    ? place.context().withSettings(clause.settings())
+            if (place.node() instanceof SettingsNode view && view.definer().isPresent()
+                    && !context.principal().isUnrestricted()) {
+                continue; // its constants and estimates come from rows that the reader may not see
+            }
+            QueryContext inner = place.node() instanceof SettingsNode clause ? clause.below(place.context())
                     : place.context();
             (place.node() instanceof ExchangeNode shards ? List.of(shards.fragment()) : place.node().inputs())
                     .reversed()

@@ -88,6 +88,7 @@ record StepText(String name, String description, String memory, List<String> act
             case SetFilterNode node ->
                 new StepText(node.keepsMatched() ? "Intersect" : "Except", "", "holds the distinct right rows");
             case RecursionNode node -> new StepText("Recursion", node.name(), "holds the rows of two steps");
+            case SettingsNode node when node.definer().isPresent() -> new StepText("View", "with a definer", STREAMS);
             case SettingsNode node ->
                 new StepText("Settings", String.join(", ", new TreeSet<>(node.settings().texts().keySet())), STREAMS);
         };

@@ -117,7 +117,7 @@ public final class FragmentWriter {
                 numbers.append(node.limit());
                 numbers.append(node.offset());
             }
-            case SettingsNode node -> {
+            case SettingsNode node when node.definer().isEmpty() -> {
                 code(StepKind.SETTINGS);
                 settings(node.settings());
                 step(node.input());

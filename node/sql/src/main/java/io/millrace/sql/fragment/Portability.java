@@ -68,7 +68,8 @@ public final class Portability {
     /** What keeps a step from a fragment, in words for the user. */
     public Optional<String> obstacleIn(PlanNode step) {
         Optional<String> ofKind = Optional.ofNullable(switch (step) {
-            case ScanNode _,FilterNode _,ProjectNode _,ArrayJoinNode _,SortNode _,LimitNode _,LimitByNode _,SettingsNode _,JoinNode _,UnionNode _ ->
+            case SettingsNode node -> node.definer().isPresent() ? "a view with a definer" : null;
+            case ScanNode _,FilterNode _,ProjectNode _,ArrayJoinNode _,SortNode _,LimitNode _,LimitByNode _,JoinNode _,UnionNode _ ->
                 null;
             case AggregateNode node -> node.calls()
                     .stream()

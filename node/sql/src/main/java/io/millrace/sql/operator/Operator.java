@@ -52,7 +52,7 @@ public interface Operator extends AutoCloseable {
             case PasteNode node -> new PasteOperator(node, run);
             case JoinNode node -> run.join(node);
             case OuterRowsNode node -> new ValuesOperator(new ValuesNode(node.layout(), run.outerRows()), run);
-            case SettingsNode node -> open(node.input(), run.withSettings(node.settings()));
+            case SettingsNode node -> open(node.input(), run.below(node));
         };
     }
 

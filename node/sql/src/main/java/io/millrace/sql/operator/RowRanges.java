@@ -58,7 +58,7 @@ interface RowRanges extends AutoCloseable {
                 yield join instanceof HashJoin own ? own.asRanges()
                         : new PulledRanges(join, cut.pulledRows(), run.context());
             }
-            case SettingsNode node -> open(node.input(), cut, run.withSettings(node.settings()));
+            case SettingsNode node -> open(node.input(), cut, run.below(node));
             default -> new PulledRanges(Operator.open(plan, run), cut.pulledRows(), run.context());
         };
     }

@@ -3,7 +3,7 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.GroupingNode;
 import io.millrace.sql.plan.JoinNode;
-import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
@@ -42,8 +42,8 @@ public final class Run {
     }
 
     /** A part of this run under settings of its own. */
-    Run withSettings(SettingValues settings) {
-        return new Run(context.withSettings(settings), this, subquery);
+    Run below(SettingsNode clause) {
+        return new Run(clause.below(context), this, subquery);
     }
 
     Operator join(JoinNode node) {

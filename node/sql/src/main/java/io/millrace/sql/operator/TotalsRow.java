@@ -27,7 +27,7 @@ public final class TotalsRow {
         return switch (plan) {
             case GroupingNode node -> node.hasTotals() ? aggregated(node, run) : null;
             case AggregateNode _ -> null;
-            case SettingsNode node -> of(node.input(), run.withSettings(node.settings()));
+            case SettingsNode node -> of(node.input(), run.below(node));
             case ProjectNode node ->
                 through(node.input(), run, row -> new ProjectNode(row, node.expressions(), node.layout()));
             case ArrayJoinNode node ->

@@ -55,7 +55,7 @@ public sealed interface PlanNode
             case ProjectNode n -> new ProjectNode(first, n.expressions(), n.layout());
             case RecursionNode n -> new RecursionNode(n.name(), first, others.getLast(), n.planner());
             case SetFilterNode n -> new SetFilterNode(first, others.getLast(), n.keepsMatched());
-            case SettingsNode n -> new SettingsNode(first, n.settings());
+            case SettingsNode n -> new SettingsNode(first, n.settings(), n.definer());
             case SortNode n -> new SortNode(first, n.keys(), n.limit(), n.readsInOrder());
             case TiesNode n -> new TiesNode(first, n.keys(), n.limit(), n.offset());
             case UnionNode n -> new UnionNode(others, n.layout());

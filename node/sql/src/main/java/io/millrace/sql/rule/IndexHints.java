@@ -38,6 +38,8 @@ record IndexHints(Rewrite rewrite) {
                     .map(input -> into(input, replaced(conditions, node, input.layout().slots())))
                     .toList());
             case SortNode node when node.limit() == Long.MAX_VALUE -> node.withInput(into(node.input(), conditions));
+            case SettingsNode view when view.definer().isPresent() ->
+                view.withInput(into(view.input(), conditions.stream().filter(Effects::isHarmless).toList()));
             case FilterNode _,ArrayJoinNode _,SettingsNode _ ->
                 plan.withInputs(List.of(into(plan.inputs().getFirst(), conditions)));
             default -> plan;

@@ -11,6 +11,6 @@ import io.millrace.sql.table.QueryContext;
 public record Rewrite(QueryContext context, ExpressionFactory expressions) {
     /** The same for what is below a SETTINGS clause. */
     Rewrite below(SettingsNode clause) {
-        return new Rewrite(context.withSettings(clause.settings()), expressions);
+        return new Rewrite(clause.below(context), expressions);
     }
 }

@@ -156,7 +156,7 @@ final class UseProjections implements Rule {
                 forcing.add(context);
             }
         }
-        QueryContext inner = node instanceof SettingsNode clause ? context.withSettings(clause.settings()) : context;
+        QueryContext inner = node instanceof SettingsNode clause ? clause.below(context) : context;
         node.inputs().forEach(input -> collect(input, inner, used, forcing));
     }
 }

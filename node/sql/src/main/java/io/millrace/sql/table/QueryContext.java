@@ -27,11 +27,19 @@ public final class QueryContext implements FunctionContext {
     /** The query that this one is a part of, with settings of its own; null at the top. */
     private final @Nullable QueryContext whole;
     private final boolean hasGuards;
+    private final Acting acting;
     private final LongAdder readRows = new LongAdder();
     private final LongAdder readBytes = new LongAdder();
 
+    /**
+     * @param user what {@code currentUser()} gives
+     * @param view null outside of views that have a definer
+     */
+    private record Acting(Principal principal, String user, @Nullable Definer view) {}
+
     private QueryContext(Builder made, SettingValues settings, @Nullable QueryContext whole, Instant now,
-            boolean hasGuards) {
+            boolean hasGuards, Acting acting) {
+        this.acting = acting;
         this.hasGuards = hasGuards;
         this.now = now;
         this.made = made;
@@ -41,17 +49,17 @@ public final class QueryContext implements FunctionContext {
 
     /** The surroundings of a subquery with a SETTINGS clause. What it reads counts here too. */
     public QueryContext withSettings(SettingValues changed) {
-        return new QueryContext(made, made.profileLimits.held(settings.with(changed)), this, now, hasGuards);
+        return new QueryContext(made, made.profileLimits.held(settings.with(changed)), this, now, hasGuards, acting);
     }
 
     /** For binding a function as another node did, whose statement had these settings. */
     public FunctionContext forBinding(SettingValues theirs) {
-        return new QueryContext(made, theirs, this, now, hasGuards);
+        return new QueryContext(made, theirs, this, now, hasGuards, acting);
     }
 
     /** For opening a scan only to see how it would be read. */
     public QueryContext withoutGuards() {
-        return new QueryContext(made, settings, this, now, false);
+        return new QueryContext(made, settings, this, now, false, acting);
     }
 
     /** The surroundings of the whole statement. */
@@ -65,7 +73,27 @@ public final class QueryContext implements FunctionContext {
 
     /** The same at another time. */
     public QueryContext withNow(Instant time) {
-        return new QueryContext(made, settings, this, time, hasGuards);
+        return new QueryContext(made, settings, this, time, hasGuards, acting);
+    }
+
+    /** The same with the rights and the name of another. The node's own work stays without guards. */
+    public QueryContext as(Principal other) {
+        return new QueryContext(made, settings, this, now, hasGuards, new Acting(other, other.user(), acting.view()));
+    }
+
+    /** The surroundings of a view's query. As in ClickHouse, {@code currentUser()} is still the reader. */
+    public QueryContext inside(Definer view) {
+        Principal principal = acting.principal()
+                .readOnlyReason()
+                .map(view.principal()::readOnly)
+                .orElse(view.principal());
+        return new QueryContext(made, view.settingsFor(settings), this, now, hasGuards,
+                new Acting(principal, acting.user(), view));
+    }
+
+    /** Whether the node runs a stored definition with the rights of a user. Nobody reads the notices of such work. */
+    public boolean isWorkOfDefiner() {
+        return made.principal.isNode() && !acting.principal().isNode();
     }
 
     /** These surroundings for work that another statement pays for. */
@@ -78,22 +106,23 @@ public final class QueryContext implements FunctionContext {
                 .settings(settings)
                 .macros(made.macros)
                 .allowance(allowance)
-                .build();
+                .build()
+                .as(acting.principal());
     }
 
     /** On whose behalf it runs. No SETTINGS clause changes this. */
     public Principal principal() {
-        return made.principal;
+        return acting.principal();
     }
 
     /** The session's temporary tables and the statement's external tables, by name. */
     public Map<String, TableSource> temporaryTables() {
-        return made.temporaryTables;
+        return acting.view() == null ? made.temporaryTables : Map.of();
     }
 
     /** A name without a database means a temporary table first. */
     public Optional<TableSource> temporaryTable(QualifiedName name) {
-        return Optional.ofNullable(name.database() == null ? made.temporaryTables.get(name.name()) : null);
+        return Optional.ofNullable(name.database() == null ? temporaryTables().get(name.name()) : null);
     }
 
     public UserFunctions userFunctions() {
@@ -149,7 +178,7 @@ public final class QueryContext implements FunctionContext {
 
     /** Whether settings may leave out shards or accept stale replicas. */
     public boolean mayBePartial() {
-        return made.mayBePartial;
+        return made.mayBePartial && acting.view() == null;
     }
 
     /** How often the query was passed on from node to node; 0 where the client sent it. */
@@ -178,7 +207,7 @@ public final class QueryContext implements FunctionContext {
 
     @Override
     public ZoneId serverZone() {
-        return made.serverZone;
+        return acting.view() == null ? made.serverZone : acting.view().zone();
     }
 
     @Override
@@ -188,12 +217,12 @@ public final class QueryContext implements FunctionContext {
 
     @Override
     public String currentDatabase() {
-        return made.currentDatabase;
+        return acting.view() == null ? made.currentDatabase : acting.view().database();
     }
 
     @Override
     public String currentUser() {
-        return made.principal.user();
+        return acting.user();
     }
 
     @Override
@@ -241,11 +270,11 @@ public final class QueryContext implements FunctionContext {
 
     /** The text given for {@code {name:Type}}; empty when none was. */
     public Optional<String> parameter(String name) {
-        return Optional.ofNullable(made.parameters.get(name));
+        return Optional.ofNullable(parameters().get(name));
     }
 
     public Map<String, String> parameters() {
-        return made.parameters;
+        return acting.view() == null ? made.parameters : Map.of();
     }
 
     /** Counts rows and bytes that a scan read. */
@@ -407,7 +436,8 @@ public final class QueryContext implements FunctionContext {
         }
 
         public QueryContext build() {
-            return new QueryContext(this, settings, null, now, !principal.isNode());
+            return new QueryContext(this, settings, null, now, !principal.isNode(),
+                    new Acting(principal, principal.user(), null));
         }
     }
 }

@@ -97,6 +97,11 @@ public interface TableSource {
         return Optional.empty();
     }
 
+    /** As whom its {@link #viewQuery} runs, or its {@link #target} is written; empty for the reader. */
+    default Optional<Definer> definer() {
+        return Optional.empty();
+    }
+
     /** The tables of a Merge table, which are read in place of a scan. */
     default Optional<TablePattern> mergedTables() {
         return Optional.empty();

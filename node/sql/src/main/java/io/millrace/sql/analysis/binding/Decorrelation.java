@@ -176,7 +176,7 @@ final class Decorrelation {
                 new UnionNode(node.inputs().stream().map(this::inOrder).toList(), withOuterRows(node));
             case SetFilterNode node ->
                 new SetFilterNode(inOrder(node.left()), inOrder(node.right()), node.keepsMatched());
-            case SettingsNode node -> new SettingsNode(forAll(node.input()), node.settings());
+            case SettingsNode node -> node.withInput(forAll(node.input()));
             case JoinNode node -> leftForAll(node);
             case GroupingNode _ -> throw refusal.apply("with ROLLUP, CUBE, GROUPING SETS or WITH TOTALS");
             case FillNode _ -> throw refusal.apply("with WITH FILL");

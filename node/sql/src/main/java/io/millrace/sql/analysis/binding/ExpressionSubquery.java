@@ -79,7 +79,7 @@ public final class ExpressionSubquery {
             case SortNode node -> rowsOnly(node.input());
             case LimitNode node when node.limit() > 0 && node.offset() == 0 -> rowsOnly(node.input());
             case LimitByNode node when node.limit() > 0 && node.offset() == 0 -> rowsOnly(node.input());
-            case SettingsNode node -> new SettingsNode(rowsOnly(node.input()), node.settings());
+            case SettingsNode node -> node.withInput(rowsOnly(node.input()));
             default -> plan;
         };
     }

@@ -19,14 +19,13 @@ record ViewCalls(ExpressionBinder binder) {
     /** Empty if there is no such view. */
     Optional<PlannedQuery> plan(String database, Expression.FunctionCall call) {
         Analyzer analyzer = binder.scope().analyzer();
-        return analyzer.tables()
-                .open(QualifiedName.of(database, call.name()))
-                .flatMap(TableSource::viewQuery)
+        Optional<TableSource> view = analyzer.tables().open(QualifiedName.of(database, call.name()));
+        return view.flatMap(TableSource::viewQuery)
                 .filter(Query::hasParameters)
                 .map(query -> {
                     SelectScope scope = new SelectScope(analyzer, null, null);
                     call.arguments().forEach(argument -> define(call.name(), argument, scope));
-                    return analyzer.plan(query, scope);
+                    return analyzer.planView(query, view.flatMap(TableSource::definer), scope);
                 });
     }
 

@@ -8,12 +8,14 @@ import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Run;
 import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.rule.ExpressionFactory;
 import io.millrace.sql.rule.Rewrite;
 import io.millrace.sql.rule.Rules;
 import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.Definer;
 import io.millrace.sql.table.DictionaryTable;
 import io.millrace.sql.table.KeySearch;
 import io.millrace.sql.table.KeyedRows;
@@ -35,6 +37,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +49,8 @@ public final class Analyzer {
     private static final int SUBQUERY_BYTES = 4096;
     private static final int OUTPUT_BYTES = 256;
 
-    private final QueryContext context;
+    /** Another one while the query of a view with a definer is planned. */
+    private QueryContext context;
     private final TableResolver resolver;
     private final Planner planner;
     private boolean isForKeys;
@@ -258,6 +262,35 @@ public final class Analyzer {
         } finally {
             clauses = outer;
         }
+    }
+
+    /** Plans with this context and these SETTINGS clauses in place of the present ones. */
+    public <T> T within(QueryContext other, SettingValues otherClauses, Supplier<T> planning) {
+        QueryContext outer = context;
+        SettingValues outerClauses = clauses;
+        context = other;
+        clauses = otherClauses;
+        try {
+            return planning.get();
+        } finally {
+            context = outer;
+            clauses = outerClauses;
+        }
+    }
+
+    /**
+     * Plans the query of a view, as its definer if it has one.
+     *
+     * @param arguments has the values of its parameters, and nothing else of the reader
+     */
+    public PlannedQuery planView(Query query, Optional<Definer> definer, @Nullable SelectScope arguments) {
+        if (definer.isEmpty()) {
+            return plan(query, arguments);
+        }
+        PlannedQuery planned = within(context.withSettings(clauses).inside(definer.get()), SettingValues.DEFAULTS,
+                () -> plan(query, arguments));
+        return new PlannedQuery(new SettingsNode(planned.node(), SettingValues.DEFAULTS, definer), planned.outputs(),
+                planned.names());
     }
 
     /** The expression in another type, by CAST. */
