@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The engine and keys of {@code CREATE TABLE … AS other}: what is written, and the rest from the other table. */
-final class CopiedStorage {
+public final class CopiedStorage {
     private CopiedStorage() {}
 
-    static DdlStatement.Storage of(DdlStatement.CreateTable statement, TableEntry other) {
+    public static DdlStatement.Storage of(DdlStatement.CreateTable statement, TableEntry other) {
         DdlStatement.Storage own = statement.storage();
         DdlStatement.Storage copied = other.storage();
         DdlStatement.Engine engine = own.engine();

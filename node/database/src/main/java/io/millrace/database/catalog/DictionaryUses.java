@@ -51,6 +51,13 @@ public final class DictionaryUses {
         });
     }
 
+    /** The dictionary of a {@code dictGet}, or the table of a {@code joinGet}. Empty if its name is computed. */
+    public static Optional<QualifiedName> lookedInto(Expression.FunctionCall lookup, String database) {
+        return nameIn(TableArguments.qualify(lookup, database, Set.of())).map(name -> name.split("\\.", 2))
+                .filter(parts -> parts.length == 2 && !parts[0].isEmpty() && !parts[1].isEmpty())
+                .map(parts -> QualifiedName.of(parts[0], parts[1]));
+    }
+
     private static boolean isLookup(Record node) {
         return node instanceof Expression.FunctionCall call && DictionaryCalls.isOne(call.name())
                 && !call.arguments().isEmpty();

@@ -80,7 +80,7 @@ public enum EngineName {
         return engine.name().startsWith("Replicated") || engine.name().startsWith("Shared");
     }
 
-    static Optional<EngineName> find(String text) {
+    public static Optional<EngineName> find(String text) {
         return Stream.of(values()).filter(name -> name.text.equals(text)).findFirst();
     }
 

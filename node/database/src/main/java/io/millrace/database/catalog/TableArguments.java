@@ -22,7 +22,7 @@ public final class TableArguments {
         return destination(table.storage());
     }
 
-    private static Optional<QualifiedName> destination(DdlStatement.Storage storage) {
+    public static Optional<QualifiedName> destination(DdlStatement.Storage storage) {
         int at = databasePosition(storage);
         if (at < 0 || isMerge(storage)) {
             return Optional.empty();

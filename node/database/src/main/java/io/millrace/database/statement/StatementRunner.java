@@ -11,6 +11,8 @@ import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
+import io.millrace.database.statement.need.Asking;
+import io.millrace.database.statement.need.StatementNeeds;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.sql.access.Principal;
@@ -115,7 +117,7 @@ public final class StatementRunner implements QueryService {
         } else if (wasReadOnly || isReadOnly(settings)) {
             principal = principal.readOnly("readonly is set for this query");
         }
-        if (NeededPrivilege.isWrite(parsed.statement())) {
+        if (StatementNeeds.isWrite(parsed.statement())) {
             principal.requireWrite();
         }
         SyntaxLimits.check(parsed.statement(), settings);
@@ -133,6 +135,7 @@ public final class StatementRunner implements QueryService {
         Statement parsed = ToTimeCalls.renamed(call.text().parsed().statement(),
                 context.settings().get(QuerySettings.USE_LEGACY_TO_TIME));
         Statement statement = parsed instanceof DdlStatement ddl ? context.userFunctions().expand(ddl) : parsed;
+        StatementNeeds.check(statement, new Asking(context, catalog.catalog(), tables::collections));
         RescueRule.check(statement, tables.services().storage().rescue(), context);
         showAnsweredInserts(statement, context);
         return tasks.run(statement, call);

@@ -1,0 +1,189 @@
+package io.millrace.database.statement.need;
+
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.PartitionCommand;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Setting;
+import io.millrace.sql.syntax.SyntaxTrees;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The commands of ALTER TABLE, for one table. UPDATE and DELETE keep to the rows that a row policy leaves. Other commands that change rows
+ * or evaluate something on them are for those who see all rows.
+ */
+record AlterNeeds(QualifiedName table, Asking asking) {
+    static void check(QualifiedName name, List<AlterAction> actions, Asking asking) {
+        for (AlterAction action : actions) {
+            boolean changesRows = action instanceof AlterAction.UpdateRows || action instanceof AlterAction.DeleteRows;
+            for (QualifiedName table : changesRows ? holdersOfRows(name, asking) : List.of(name)) {
+                new AlterNeeds(table, asking).check(action);
+            }
+        }
+    }
+
+    /** A view with TO passes some changes of rows on to its target. */
+    static List<QualifiedName> holdersOfRows(QualifiedName name, Asking asking) {
+        return Stream.concat(Stream.of(name),
+                asking.entry(name).filter(view -> view.innerTable().isEmpty()).flatMap(TableEntry::target).stream())
+                .toList();
+    }
+
+    private void check(AlterAction action) {
+        switch (action) {
+            case AlterAction.AddColumn a -> {
+                onColumn(Privilege.ALTER_ADD_COLUMN, a.column().name());
+                stores(expressionsOf(a.column()));
+            }
+            case AlterAction.ModifyColumn a -> {
+                onAllRows(Privilege.ALTER_MODIFY_COLUMN, a.column().name());
+                stores(expressionsOf(a.column()));
+            }
+            case AlterAction.RemoveColumnProperty a -> onAllRows(Privilege.ALTER_MODIFY_COLUMN, a.column());
+            case AlterAction.DropColumn a -> onAllRows(Privilege.ALTER_DROP_COLUMN, a.column());
+            case AlterAction.ClearColumn a -> onAllRows(Privilege.ALTER_CLEAR_COLUMN, a.column());
+            case AlterAction.RenameColumn a -> {
+                onAllRows(Privilege.ALTER_RENAME_COLUMN, a.from());
+                // The new name must not show what the old one hid.
+                if (asking.principal()
+                        .may(new Need(Privilege.SELECT,
+                                GrantTarget.column(asking.databaseOf(table), table.name(), a.to())))) {
+                    onColumn(Privilege.SELECT, a.from());
+                }
+            }
+            case AlterAction.CommentColumn a -> onColumn(Privilege.ALTER_COMMENT_COLUMN, a.column());
+            case AlterAction.MaterializeColumn a -> {
+                onAllRows(Privilege.ALTER_MATERIALIZE_COLUMN, a.column());
+                asking.entry(table)
+                        .flatMap(entry -> entry.column(a.column()))
+                        .map(column -> column.written().defaultExpression())
+                        .ifPresent(value -> stores(List.of(value)));
+            }
+            case AlterAction.ModifySetting a -> settings(a.settings());
+            case AlterAction.ResetSetting a ->
+                settings(a.names().stream().map(name -> new Setting(name, null)).toList());
+            case AlterAction.ModifyQuery _ -> asking.require(table, Privilege.ALTER_VIEW_MODIFY_QUERY);
+            case AlterAction.ModifyRefresh _ -> asking.require(table, Privilege.ALTER_VIEW_MODIFY_REFRESH);
+            case AlterAction.ModifySecurity _ -> asking.require(table, Privilege.ALTER_VIEW_MODIFY_SQL_SECURITY);
+            case AlterAction.ModifyComment _ -> asking.require(table, Privilege.ALTER_MODIFY_COMMENT);
+            case AlterAction.ModifyOrderBy a -> {
+                onAllRows(Privilege.ALTER_ORDER_BY);
+                stores(List.of(a.expression()));
+            }
+            case AlterAction.ModifyTtl a -> {
+                onAllRows(Privilege.ALTER_TTL);
+                stores(a.ttl().stream().flatMap(AlterNeeds::expressionsOf).toList());
+            }
+            case AlterAction.RemoveTtl _ -> asking.require(table, Privilege.ALTER_TTL);
+            case AlterAction.MaterializeTtl _ -> onAllRows(Privilege.ALTER_MATERIALIZE_TTL);
+            case AlterAction.DropPart _,AlterAction.DropPartition _ -> onAllRows(Privilege.ALTER_DELETE);
+            case AlterAction.ApplyDeletedMask _ -> asking.require(table, Privilege.ALTER_DELETE);
+            case AlterAction.OnPartition a -> check(a.command());
+            case AlterAction.DeleteRows a -> {
+                asking.require(table, Privilege.ALTER_DELETE);
+                mutates(List.of(a.where()));
+            }
+            case AlterAction.UpdateRows a -> {
+                asking.requireColumns(table, Privilege.ALTER_UPDATE,
+                        a.assignments().stream().map(AlterAction.Assignment::column).toList());
+                mutates(List.of(a.assignments(), a.where()));
+            }
+            case AlterAction.AddIndex a -> {
+                asking.require(table, Privilege.ALTER_ADD_INDEX);
+                stores(List.of(a.index().expression()));
+            }
+            case AlterAction.DropIndex _ -> asking.require(table, Privilege.ALTER_DROP_INDEX);
+            case AlterAction.RewriteIndex a ->
+                asking.require(table, a.clears() ? Privilege.ALTER_CLEAR_INDEX : Privilege.ALTER_MATERIALIZE_INDEX);
+            case AlterAction.AddProjection a -> {
+                asking.require(table, Privilege.ALTER_ADD_PROJECTION);
+                stores(List.of(SyntaxTrees.components(a.projection().select()), a.projection().orderBy()));
+            }
+            case AlterAction.DropProjection _ -> asking.require(table, Privilege.ALTER_DROP_PROJECTION);
+            case AlterAction.RewriteProjection a -> asking.require(table,
+                    a.clears() ? Privilege.ALTER_CLEAR_PROJECTION : Privilege.ALTER_MATERIALIZE_PROJECTION);
+            case AlterAction.AddConstraint a -> {
+                asking.require(table, Privilege.ALTER_ADD_CONSTRAINT);
+                stores(List.of(a.constraint().condition()));
+            }
+            case AlterAction.DropConstraint _ -> asking.require(table, Privilege.ALTER_DROP_CONSTRAINT);
+        }
+    }
+
+    private void check(PartitionCommand command) {
+        switch (command) {
+            case PartitionCommand.Detach _,PartitionCommand.DropDetached _ -> onAllRows(Privilege.ALTER_DELETE);
+            case PartitionCommand.Attach _ -> onAllRows(Privilege.INSERT);
+            case PartitionCommand.AttachFrom c -> {
+                asking.requireWhole(c.source());
+                asking.require(table, Privilege.INSERT, Privilege.ALTER_DELETE);
+            }
+            case PartitionCommand.ReplaceFrom c -> {
+                asking.requireWhole(c.source());
+                onAllRows(Privilege.INSERT, Privilege.ALTER_DELETE);
+            }
+            case PartitionCommand.MoveTo c -> {
+                asking.require(table, Privilege.ALTER_MOVE_PARTITION);
+                asking.require(c.target(), Privilege.INSERT);
+                asking.requireWhole(table);
+            }
+            case PartitionCommand.Freeze _ -> {
+                asking.require(table, Privilege.ALTER_FREEZE_PARTITION);
+                asking.requireWhole(table);
+            }
+            case PartitionCommand.Unfreeze _ -> asking.require(table, Privilege.ALTER_FREEZE_PARTITION);
+        }
+    }
+
+    private void onColumn(Privilege privilege, String column) {
+        asking.requireColumns(table, privilege, List.of(column));
+    }
+
+    private void onAllRows(Privilege privilege, String column) {
+        onColumn(privilege, column);
+        asking.requireUnfiltered(table);
+    }
+
+    private void onAllRows(Privilege... privileges) {
+        asking.require(table, privileges);
+        asking.requireUnfiltered(table);
+    }
+
+    private void settings(List<Setting> changed) {
+        asking.require(table, Privilege.ALTER_SETTINGS);
+        asking.entry(table)
+                .map(entry -> entry.innerTable().flatMap(asking::entry).orElse(entry))
+                .ifPresent(entry -> EngineNeeds.alter(entry, changed, asking));
+    }
+
+    /** The node will evaluate these on every row, and their values or errors can be seen. */
+    private void stores(List<?> expressions) {
+        StoredExpressions.requireTables(expressions, asking);
+        if (StoredExpressions.requireColumns(expressions, table, false, asking)) {
+            asking.requireUnfiltered(table);
+        }
+    }
+
+    /** Subqueries run as the principal. Only in a table with parts are they unable to read the changed row. */
+    private void mutates(List<?> expressions) {
+        boolean hasParts = asking.entry(table).filter(entry -> entry.kind().has(TableKind.Feature.PARTS)).isPresent();
+        var _ = StoredExpressions.requireColumns(expressions, table, !hasParts, asking);
+        asking.requireUnfiltered(table);
+    }
+
+    private static List<Expression> expressionsOf(DdlStatement.ColumnDefinition column) {
+        return Stream.concat(Stream.ofNullable(column.defaultExpression()), Stream.ofNullable(column.ttl())).toList();
+    }
+
+    private static Stream<Expression> expressionsOf(DdlStatement.TtlElement rule) {
+        return Stream.of(Stream.of(rule.expression()), Stream.ofNullable(rule.where()), rule.groupBy().stream(),
+                rule.assignments().stream().map(AlterAction.Assignment::value)).flatMap(each -> each);
+    }
+}

@@ -1,0 +1,120 @@
+package io.millrace.database.statement.need;
+
+import io.millrace.database.catalog.EngineName;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.namedcollection.CollectionArguments;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Setting;
+import io.millrace.values.text.FormatSetting;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What a table reaches through its engine: other hosts, named collections, and the rows or positions of other tables. */
+final class EngineNeeds {
+    private static final String REGISTRY = FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL.settingName();
+
+    private EngineNeeds() {}
+
+    /** @param storage with the names in its arguments {@linkplain TableArguments#qualify qualified} */
+    static void create(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, Asking asking) {
+        DdlStatement.Engine engine = storage.engine();
+        Optional<TableKind> kind = Optional.ofNullable(engine)
+                .flatMap(each -> EngineName.find(each.name()))
+                .map(EngineName::kind);
+        if (engine == null || kind.isEmpty()) {
+            return;
+        }
+        switch (kind.get()) {
+            case KAFKA -> kafka(engine,
+                    Stream.concat(CollectionArguments.overrides(engine).stream(), storage.settings().stream()).toList(),
+                    asking);
+            case REDIS -> requireSource(engine, Privilege.REDIS, asking);
+            case DISTRIBUTED -> {
+                requireSource(engine, Privilege.REMOTE, asking);
+                requireUse(storage, asking);
+            }
+            case BUFFER -> requireUse(storage, asking);
+            case MERGE -> {
+                if (!engine.argumentList().isEmpty()
+                        && engine.argumentList().getFirst() instanceof Literal.StringLiteral database) {
+                    requireAny(GrantTarget.database(database.value()), asking, Privilege.SELECT);
+                }
+            }
+            case MERGE_TREE, KEEPER_MAP, MEMORY, NULL, LOG, SET, JOIN, KEY_VALUE, DICTIONARY, VIEW, MATERIALIZED_VIEW,
+                    UNREADABLE ->
+                {
+                }
+        }
+        SharedPlaces.check(asking.full(name), uuid, storage, asking);
+    }
+
+    /** @param changed without a value if it is reset */
+    static void alter(TableEntry table, List<Setting> changed, Asking asking) {
+        if (table.kind() != TableKind.KAFKA
+                || changed.stream().map(Setting::name).noneMatch(EngineNeeds::decidesWhatIsRead)) {
+            return;
+        }
+        DdlStatement.Storage old = table.storage();
+        kafka(table.engine().orElseThrow(), changed, asking);
+        SecretRoutes.checkChange(old, changed, asking);
+        changed.stream()
+                .filter(setting -> setting.name().equals(SharedPlaces.GROUP))
+                .forEach(group -> SharedPlaces.checkGroup(table, group, asking));
+    }
+
+    /** A macro in the consumer group may mean another's group under the new name. */
+    static void rename(TableEntry table, QualifiedName to, Asking asking) {
+        SharedPlaces.checkMove(table, asking.full(to), asking);
+    }
+
+    private static boolean decidesWhatIsRead(String setting) {
+        return SecretRoutes.isRoute(setting) || setting.matches("kafka_(topic_list|group_name|sasl_.*)");
+    }
+
+    private static void kafka(DdlStatement.Engine engine, List<Setting> written, Asking asking) {
+        requireSource(engine, Privilege.KAFKA, asking);
+        CollectionArguments.name(engine).ifPresent(collection -> {
+            asking.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION);
+            // A registry's URL has its own password in it, and gets none of the collection's.
+            SecretRoutes.checkCollection(collection,
+                    written.stream().map(Setting::name).filter(key -> !key.equalsIgnoreCase(REGISTRY)), asking);
+        });
+        if (written.stream()
+                .anyMatch(setting -> setting.name().equalsIgnoreCase(REGISTRY) && setting.value() != null)) {
+            asking.principal().require(Need.source(Privilege.READ, Privilege.URL));
+        }
+    }
+
+    /** Such a table can be read and written. */
+    private static void requireSource(DdlStatement.Engine engine, Privilege source, Asking asking) {
+        Principal principal = asking.principal();
+        Need ofEngine = new Need(Privilege.TABLE_ENGINE, GrantTarget.named(engine.name()));
+        if (!principal.may(ofEngine) && !(principal.may(Need.source(Privilege.READ, source))
+                && principal.may(Need.source(Privilege.WRITE, source)))) {
+            throw principal.denial(ofEngine.text() + ", or " + source.text() + " ON *.*");
+        }
+    }
+
+    /** Each query and insert is checked again, for whoever sends it. */
+    private static void requireUse(DdlStatement.Storage storage, Asking asking) {
+        TableArguments.destination(storage)
+                .ifPresent(table -> requireAny(asking.target(table), asking, Privilege.SELECT, Privilege.INSERT));
+    }
+
+    private static void requireAny(GrantTarget target, Asking asking, Privilege... privileges) {
+        if (Stream.of(privileges).noneMatch(each -> asking.principal().rights().grants().hasAnyIn(each, target))) {
+            asking.require(target, privileges[0]);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.millrace.database.statement.need;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.DroppedTable;
+import io.millrace.database.catalog.EngineArguments;
+import io.millrace.database.catalog.EngineName;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.namedcollection.CollectionArguments;
+import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Setting;
+import io.millrace.sql.syntax.SqlText;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Two tables with one ZooKeeper path have the same rows, and two with one consumer group take each other's messages. So a table may get the
+ * place of another only from someone who could do as much with that one.
+ */
+final class SharedPlaces {
+    static final String GROUP = "kafka_group_name";
+    private static final Pattern MACRO = Pattern.compile("\\{\\w+}");
+    private static final int GROUP_POSITION = 2;
+
+    private SharedPlaces() {}
+
+    /** @param text has those macros left that differ from node to node */
+    private record Place(TableKind kind, String text) {
+        boolean meets(Place other, Asking asking) {
+            return kind == other.kind && (covers(other.here(asking)) || other.covers(here(asking)));
+        }
+
+        private String here(Asking asking) {
+            return MACRO.matcher(text)
+                    .replaceAll(macro -> Matcher.quoteReplacement(
+                            asking.context()
+                                    .macro(macro.group().substring(1, macro.group().length() - 1))
+                                    .orElse(macro.group())));
+        }
+
+        /** Whether it is this on some node. A table owns all below its path. */
+        private boolean covers(String expanded) {
+            String pattern = Stream.of(MACRO.split(text, -1)).map(Pattern::quote).collect(Collectors.joining("[^/]+"));
+            return expanded.matches(kind == TableKind.MERGE_TREE ? pattern + "(?s:/.*)?" : pattern);
+        }
+    }
+
+    static void check(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, Asking asking) {
+        placeOf(name, uuid, storage, asking).ifPresent(place -> check(place, name, asking));
+    }
+
+    static void checkMove(TableEntry table, QualifiedName to, Asking asking) {
+        placeOf(to, table.uuid(), table.storage(), asking)
+                .filter(place -> !placeOf(table, asking).equals(Optional.of(place)))
+                .ifPresent(place -> check(place, table.name(), asking));
+    }
+
+    /** The tables that use a collection may get their group from it. */
+    static void checkCollection(DdlStatement.AlterNamedCollection alter, Asking asking) {
+        alter.set()
+                .stream()
+                .filter(entry -> entry.key().equals(GROUP))
+                .forEach(group -> asking.catalog()
+                        .usersOf(alter.name())
+                        .forEach(table -> checkGroup(table, new Setting(GROUP, group.value()), asking)));
+    }
+
+    /** @param group without a value if it is reset */
+    static void checkGroup(TableEntry table, Setting group, Asking asking) {
+        check(table.name(), table.uuid(),
+                new DdlStatement.Storage(table.storage().engine(), null, null, null, null, List.of(), List.of(group)),
+                asking);
+    }
+
+    private static void check(Place place, QualifiedName own, Asking asking) {
+        Catalog catalog = asking.catalog();
+        Stream.concat(catalog.storedTables(), catalog.dropped().stream().map(DroppedTable::table))
+                .filter(other -> other.kind() == place.kind() && !other.name().equals(own))
+                .filter(other -> !mayShare(other, asking))
+                .filter(other -> placeOf(other, asking).filter(theirs -> theirs.meets(place, asking)).isPresent())
+                .findAny()
+                .ifPresent(other -> {
+                    boolean isGroup = place.kind() == TableKind.KAFKA;
+                    throw asking.principal()
+                            .denial((isGroup ? "SYSTEM SEEK CONSUMERS" : "SELECT, INSERT, DROP TABLE") + " ON "
+                                    + (asking.may(other.name(), Privilege.SHOW_TABLES)
+                                            ? asking.target(other.name()).text()
+                                            : "another table")
+                                    + (isGroup ? ", which has the same consumer group"
+                                            : ", which has the same path, and to see all its rows"));
+                });
+    }
+
+    private static boolean mayShare(TableEntry other, Asking asking) {
+        QualifiedName name = other.name();
+        return other.kind() == TableKind.KAFKA
+                ? asking.may(name, Privilege.SYSTEM_SEEK_CONSUMERS) || asking.may(name, Privilege.DROP_TABLE)
+                : asking.may(name, Privilege.INSERT) && asking.may(name, Privilege.DROP_TABLE)
+                        && asking.principal().seesWhole(other.database(), name.name());
+    }
+
+    private static Optional<Place> placeOf(TableEntry table, Asking asking) {
+        return placeOf(table.name(), table.uuid(), table.storage(), asking);
+    }
+
+    /** Empty also where a new UUID makes it unique. */
+    private static Optional<Place> placeOf(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage,
+            Asking asking) {
+        DdlStatement.Engine engine = storage.engine();
+        if (engine == null) {
+            return Optional.empty();
+        }
+        TableKind kind = EngineName.find(engine.name()).map(EngineName::kind).orElse(TableKind.UNREADABLE);
+        Optional<String> first = engine.argumentList().stream().findFirst().map(SharedPlaces::text);
+        if (kind == TableKind.KEEPER_MAP) {
+            return first.map(path -> new Place(kind, path.replaceAll("^/|/$", "")));
+        }
+        Optional<String> written = kind == TableKind.KAFKA ? groupOf(engine, storage.settings(), asking)
+                : kind != TableKind.MERGE_TREE ? Optional.empty()
+                        : EngineArguments.of(engine).replication().isEmpty() ? Optional.of("/tables/{uuid}/{shard}")
+                                : first;
+        return written.filter(text -> !text.isEmpty() && (uuid != null || !text.contains("{uuid}")))
+                .map(text -> new Place(kind,
+                        MACRO.matcher(text).replaceAll(macro -> Matcher.quoteReplacement(switch (macro.group()) {
+                            case "{database}" -> asking.databaseOf(name);
+                            case "{table}" -> name.name();
+                            case "{uuid}" -> String.valueOf(uuid);
+                            default -> macro.group();
+                        }))));
+    }
+
+    private static Optional<String> groupOf(DdlStatement.Engine engine, List<Setting> settings, Asking asking) {
+        Optional<String> collection = CollectionArguments.name(engine);
+        if (collection.isEmpty() && engine.argumentList().size() > GROUP_POSITION) {
+            return Optional.of(text(engine.argumentList().get(GROUP_POSITION)));
+        }
+        return Stream.concat(CollectionArguments.overrides(engine).stream(), settings.stream())
+                .filter(setting -> setting.name().equals(GROUP))
+                .flatMap(setting -> Stream.ofNullable(setting.value()))
+                .reduce((_, later) -> later)
+                .map(SharedPlaces::text)
+                .or(() -> collection.map(asking.collections().get()::get).flatMap(found -> found.text(GROUP)));
+    }
+
+    private static String text(Expression value) {
+        return value instanceof Literal || value instanceof Expression.Identifier ? Settings.text(value)
+                : SqlText.format(value);
+    }
+}

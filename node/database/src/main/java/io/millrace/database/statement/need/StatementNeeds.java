@@ -1,0 +1,335 @@
+package io.millrace.database.statement.need;
+
+import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.database.catalog.CopiedStorage;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.session.TemporaryTable;
+import io.millrace.database.system.SystemTables;
+import io.millrace.sql.syntax.AccessStatement;
+import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.ShowAccess;
+import io.millrace.sql.syntax.Statement;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The grants that each kind of statement takes. They are ClickHouse's, but for what docs/sql/privileges.md marks. */
+public final class StatementNeeds {
+    private StatementNeeds() {}
+
+    /**
+     * @param statement with its user functions expanded
+     * @throws UserException ACCESS_DENIED (497)
+     */
+    public static void check(Statement statement, Asking asking) {
+        switch (statement) {
+            // Lists leave out what the principal may not see.
+            case Statement.SelectStatement _,Statement.Explain _,Statement.SetSettings _,Statement.ShowTables _,Statement.ShowDatabases _,Statement.ShowColumns _,Statement.ShowOther _ ->
+                {
+                }
+            // Their tasks ask, by whose rights they concern.
+            case Statement.SetRole _,Statement.CheckGrant _,ShowAccess _ -> {
+            }
+            case Statement.Use s -> seeDatabase(s.database(), asking);
+            case Statement.ShowCreate s -> see(s.kind(), s.name(), Privilege.SHOW_COLUMNS, asking);
+            case Statement.Exists s -> {
+                if (!s.temporary()) {
+                    see(s.kind(), asking.full(s.name()), Privilege.SHOW_TABLES, asking);
+                }
+            }
+            case Statement.Describe s -> {
+                if (s.source() instanceof FromItem.Table table) {
+                    see(null, table.name(), Privilege.SHOW_COLUMNS, asking);
+                }
+            }
+            case Statement.CheckTable s -> asking.require(s.name(), Privilege.CHECK);
+            case Statement.Insert s -> insert(s, asking);
+            // The rest depends on what it finds.
+            case Statement.Kill s -> onCluster(s.cluster(), asking);
+            case Statement.SystemCommand s -> {
+                onCluster(s.cluster(), asking);
+                SystemNeeds.check(s, asking);
+            }
+            case Statement.AboutBackups _ -> asking.require(GrantTarget.ALL, Privilege.BACKUP, Privilege.SELECT,
+                    Privilege.CREATE, Privilege.DROP, Privilege.INSERT, Privilege.READ, Privilege.WRITE);
+            case DdlStatement s when TemporaryTable.isTargetOf(s, asking.context()) -> temporary(s, asking);
+            case DdlStatement s -> {
+                onCluster(s.cluster(), asking);
+                define(s, asking);
+            }
+        }
+    }
+
+    public static void onCluster(@Nullable String cluster, Asking asking) {
+        if (cluster != null) {
+            asking.require(GrantTarget.ALL, Privilege.CLUSTER);
+        }
+    }
+
+    private static void define(DdlStatement statement, Asking asking) {
+        switch (statement) {
+            case DdlStatement.CreateDatabase s ->
+                asking.require(GrantTarget.database(s.name()), Privilege.CREATE_DATABASE);
+            case DdlStatement.CreateTable s -> {
+                create(s.name(),
+                        s.as() instanceof DdlStatement.CreateSource.OfDictionary ? Kind.DICTIONARY : Kind.TABLE,
+                        s.mode() != DdlStatement.CreateMode.CREATE, asking);
+                if (s.as() instanceof DdlStatement.CreateSource.OfQuery query && query.withRows()) {
+                    asking.require(s.name(), Privilege.INSERT);
+                }
+                definition(s, asking);
+            }
+            case DdlStatement.CreateView s -> {
+                create(s.name(), Kind.VIEW, s.orReplace(), asking);
+                StoredExpressions.requireTables(s.definition(), asking);
+            }
+            case DdlStatement.CreateMaterializedView s -> {
+                create(s.name(), Kind.VIEW, s.orReplace(), asking);
+                StoredExpressions.requireTables(List.of(s.definition(), s.storage()), asking);
+                EngineNeeds.create(s.name(), s.uuid(), qualified(s, asking).storage(), asking);
+            }
+            case DdlStatement.Attach s -> {
+                if (s.kind() == Statement.EntityKind.DATABASE) {
+                    asking.require(GrantTarget.database(s.name().name()), Privilege.CREATE_DATABASE);
+                } else {
+                    asking.require(s.name(), kindOf(s.name(), Kind.of(s.kind()), asking).create);
+                }
+            }
+            case DdlStatement.Drop s -> s.names().forEach(name -> drop(s.kind(), name, asking));
+            case DdlStatement.Detach s -> drop(s.kind(), s.name(), asking);
+            case DdlStatement.Undrop s -> asking.require(s.name(), Privilege.UNDROP_TABLE);
+            case DdlStatement.Rename s -> s.pairs().forEach(pair -> rename(pair.from(), pair.to(), asking));
+            case DdlStatement.Exchange s -> {
+                rename(s.left(), s.right(), asking);
+                rename(s.right(), s.left(), asking);
+            }
+            case DdlStatement.Truncate s -> {
+                asking.require(s.name(), Privilege.TRUNCATE);
+                asking.requireUnfiltered(s.name());
+            }
+            case DdlStatement.Optimize s -> optimize(s, asking);
+            case DdlStatement.AlterTable s -> AlterNeeds.check(s.name(), s.actions(), asking);
+            case DdlStatement.DeleteFrom s ->
+                AlterNeeds.check(s.name(), List.of(new AlterAction.DeleteRows(s.partition(), s.where())), asking);
+            case DdlStatement.CreateFunction s -> {
+                asking.require(GrantTarget.ALL, Privilege.CREATE_FUNCTION);
+                if (s.orReplace()) {
+                    asking.require(GrantTarget.ALL, Privilege.DROP_FUNCTION);
+                }
+            }
+            case DdlStatement.DropFunction _ -> asking.require(GrantTarget.ALL, Privilege.DROP_FUNCTION);
+            case DdlStatement.CreateNamedCollection s ->
+                asking.require(GrantTarget.named(s.name()), Privilege.CREATE_NAMED_COLLECTION);
+            case DdlStatement.AlterNamedCollection s -> {
+                asking.require(GrantTarget.named(s.name()), Privilege.ALTER_NAMED_COLLECTION);
+                SecretRoutes.checkCollection(s.name(),
+                        Stream.concat(s.set().stream().map(DdlStatement.CollectionEntry::key), s.deleted().stream()),
+                        asking);
+                SharedPlaces.checkCollection(s, asking);
+            }
+            case DdlStatement.DropNamedCollection s ->
+                asking.require(GrantTarget.named(s.name()), Privilege.DROP_NAMED_COLLECTION);
+            // Its step asks for the author's rights, at its place in the DDL log.
+            case AccessStatement _ -> {
+            }
+        }
+    }
+
+    private static void seeDatabase(String name, Asking asking) {
+        if (!isBuiltIn(name, asking)) {
+            asking.require(GrantTarget.database(name), Privilege.SHOW_DATABASES);
+        }
+    }
+
+    private static void see(Statement.@Nullable EntityKind kind, QualifiedName name, Privilege ofTable, Asking asking) {
+        if (kind == Statement.EntityKind.DATABASE) {
+            seeDatabase(name.name(), asking);
+        } else if (asking.context().temporaryTable(name).isEmpty() && !isBuiltIn(asking.databaseOf(name), asking)) {
+            boolean isDictionary = kind == Statement.EntityKind.DICTIONARY
+                    && kindOf(name, Kind.DICTIONARY, asking) == Kind.DICTIONARY;
+            asking.require(name, isDictionary ? Privilege.SHOW_DICTIONARIES : ofTable);
+        }
+    }
+
+    /** The names and columns of their tables are no secret. */
+    private static boolean isBuiltIn(String database, Asking asking) {
+        return database.equals(SystemTables.DATABASE)
+                || (SystemTables.STANDARD_DATABASES.contains(database)
+                        && asking.catalog().database(database).isEmpty());
+    }
+
+    private static void insert(Statement.Insert insert, Asking asking) {
+        switch (insert.target()) {
+            case Statement.InsertTarget.TableFunction _ -> asking.require(GrantTarget.ALL, Privilege.INSERT);
+            case Statement.InsertTarget.Table(QualifiedName name) when asking.context()
+                    .temporaryTable(name)
+                    .isPresent() ->
+                {
+                }
+            case Statement.InsertTarget.Table(QualifiedName name) -> {
+                List<String> columns = insert.columns().isEmpty() ? ordinaryColumns(name, insert, asking)
+                        : insert.columns();
+                for (QualifiedName table : Detours.of(asking.full(name), asking.catalog())) {
+                    if (columns.isEmpty()) {
+                        asking.require(table, Privilege.INSERT);
+                    } else {
+                        asking.requireColumns(table, Privilege.INSERT, columns);
+                    }
+                }
+            }
+        }
+    }
+
+    private static List<String> ordinaryColumns(QualifiedName table, Statement.Insert insert, Asking asking) {
+        return asking.entry(table)
+                .filter(entry -> !entry.kind().isView())
+                .stream()
+                .flatMap(entry -> entry.columns().stream())
+                .filter(column -> column.written().defaultKind() == null
+                        || column.written().defaultKind() == DdlStatement.DefaultKind.DEFAULT)
+                .map(CatalogColumn::name)
+                .filter(name -> !insert.exceptColumns().contains(name))
+                .toList();
+    }
+
+    /** Whoever has a temporary table may do all with it. */
+    private static void temporary(DdlStatement statement, Asking asking) {
+        if (statement instanceof DdlStatement.CreateTable create) {
+            asking.require(GrantTarget.ALL, Privilege.CREATE_TEMPORARY_TABLE);
+            StoredExpressions.requireTables(create.definition(), asking);
+            if (create.as() instanceof DdlStatement.CreateSource.OfTable(QualifiedName model)) {
+                see(null, model, Privilege.SHOW_COLUMNS, asking);
+                if (asking.context().temporaryTable(model).isEmpty() || !create.definition().isEmpty()) {
+                    copy(model, asking);
+                }
+            }
+        }
+    }
+
+    private static void create(QualifiedName name, Kind kind, boolean replaces, Asking asking) {
+        if (replaces) {
+            asking.require(name, kind.create, kindOf(name, kind, asking).drop);
+        } else {
+            asking.require(name, kind.create);
+        }
+    }
+
+    private static void definition(DdlStatement.CreateTable written, Asking asking) {
+        DdlStatement.CreateTable create = qualified(written, asking);
+        StoredExpressions.requireTables(List.of(create.definition(), create.storage()), asking);
+        DdlStatement.Storage storage = create.storage();
+        if (create.as() instanceof DdlStatement.CreateSource.OfTable(QualifiedName name)) {
+            Optional<TableEntry> model = copy(name, asking);
+            if (model.isPresent()) {
+                storage = CopiedStorage.of(create, model.get());
+                StoredExpressions.requireTables(storage, asking);
+                SecretRoutes.checkCopy(create.storage(), storage, asking);
+            }
+        }
+        EngineNeeds.create(create.name(), create.uuid(), storage, asking);
+        if (create.as() instanceof DdlStatement.CreateSource.OfQuery query && query.withRows()) {
+            TableArguments.destination(storage)
+                    .ifPresent(behind -> Detours.of(behind, asking.catalog())
+                            .forEach(table -> asking.require(table, Privilege.INSERT)));
+        }
+    }
+
+    /** The expressions of the model become the author's own. */
+    private static Optional<TableEntry> copy(QualifiedName model, Asking asking) {
+        see(null, asking.full(model), Privilege.SHOW_COLUMNS, asking);
+        Optional<TableEntry> entry = asking.entry(model);
+        entry.ifPresent(table -> StoredExpressions.requireTables(
+                List.of(table.elements(), table.columns().stream().map(CatalogColumn::written).toList()), asking));
+        return entry;
+    }
+
+    @SuppressWarnings("unchecked") // it keeps the kind of the statement
+    private static <S extends DdlStatement> S qualified(S statement, Asking asking) {
+        return (S) TableArguments.qualify(statement, asking.context().currentDatabase());
+    }
+
+    private static void drop(Statement.EntityKind kind, QualifiedName name, Asking asking) {
+        if (kind != Statement.EntityKind.DATABASE) {
+            asking.require(name, kindOf(name, Kind.of(kind), asking).drop);
+            return;
+        }
+        GrantTarget database = GrantTarget.database(name.name());
+        asking.require(database, Privilege.DROP_DATABASE);
+        // Asked of the database, so that the denial names no table.
+        asking.catalog()
+                .database(name.name())
+                .stream()
+                .flatMap(entry -> entry.tables().values().stream())
+                .filter(table -> !asking.may(table.name(), Kind.of(table).drop))
+                .forEach(table -> asking.require(database, Kind.of(table).drop));
+    }
+
+    /** Grants and policies go by name, so under the new one the table may be open to all. */
+    private static void rename(QualifiedName from, QualifiedName to, Asking asking) {
+        asking.require(from, Privilege.SELECT, Privilege.DROP_TABLE);
+        asking.require(to, Privilege.CREATE_TABLE, Privilege.INSERT);
+        asking.requireWhole(from);
+        asking.entry(from).ifPresent(table -> EngineNeeds.rename(table, to, asking));
+    }
+
+    private static void optimize(DdlStatement.Optimize optimize, Asking asking) {
+        for (QualifiedName table : AlterNeeds.holdersOfRows(optimize.name(), asking)) {
+            asking.require(table, Privilege.OPTIMIZE);
+            if (optimize.deduplicateBy() != null) {
+                asking.requireUnfiltered(table);
+            }
+        }
+    }
+
+    /** What a name is, if the principal may know that, and else what the statement takes it for. */
+    private static Kind kindOf(QualifiedName name, Kind written, Asking asking) {
+        return asking.entry(name)
+                .filter(_ -> asking.may(name, Privilege.SHOW_TABLES) || asking.may(name, Privilege.SHOW_DICTIONARIES))
+                .map(Kind::of)
+                .orElse(written);
+    }
+
+    private enum Kind {
+        TABLE(Privilege.CREATE_TABLE, Privilege.DROP_TABLE), VIEW(Privilege.CREATE_VIEW, Privilege.DROP_VIEW),
+        DICTIONARY(Privilege.CREATE_DICTIONARY, Privilege.DROP_DICTIONARY);
+
+        private final Privilege create;
+        private final Privilege drop;
+
+        Kind(Privilege create, Privilege drop) {
+            this.create = create;
+            this.drop = drop;
+        }
+
+        static Kind of(TableEntry table) {
+            return table.kind().isView() ? VIEW : table.kind() == TableKind.DICTIONARY ? DICTIONARY : TABLE;
+        }
+
+        static Kind of(Statement.EntityKind written) {
+            return switch (written) {
+                case TABLE, DATABASE -> TABLE;
+                case VIEW -> VIEW;
+                case DICTIONARY -> DICTIONARY;
+            };
+        }
+    }
+
+    /** Whether {@code readonly} forbids it, whatever is granted. */
+    public static boolean isWrite(Statement statement) {
+        return switch (statement) {
+            case Statement.Use _,Statement.SetSettings _,Statement.SelectStatement _,Statement.Explain _,Statement.ShowTables _,Statement.ShowDatabases _,Statement.ShowCreate _,Statement.ShowColumns _,Statement.ShowOther _,Statement.Describe _,Statement.Exists _,Statement.ShowBackups _,Statement.CheckTable _,Statement.CheckBackup _,Statement.SetRole _,Statement.CheckGrant _,ShowAccess _ ->
+                false;
+            case Statement.Kill kill -> kill.target() == Statement.KillTarget.MUTATION;
+            case Statement.Insert _,Statement.SystemCommand _,Statement.Backup _,Statement.Restore _,Statement.DropBackup _,DdlStatement _ ->
+                true;
+        };
+    }
+}

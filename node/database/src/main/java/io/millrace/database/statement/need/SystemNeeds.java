@@ -1,0 +1,92 @@
+package io.millrace.database.statement.need;
+
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.SystemAction;
+
+/** SYSTEM commands. One that names no table acts on all, and needs its privilege on all. */
+final class SystemNeeds {
+    private SystemNeeds() {}
+
+    static void check(Statement.SystemCommand command, Asking asking) {
+        QualifiedName name = command.target();
+        Privilege privilege = privilegeOf(command.action());
+        if (name == null || privilege.level() == Privilege.Level.GLOBAL
+                || command.action().words().matches(".* (VIEWS|REPLICAS|BACKGROUND)")) {
+            asking.require(GrantTarget.ALL, privilege);
+        } else if (command.action() == SystemAction.DROP_REPLICA) {
+            asking.require(switch (String.join(" ", command.modifiers())) {
+                case "FROM TABLE" -> asking.target(name);
+                case "FROM DATABASE" -> GrantTarget.database(name.name());
+                default -> GrantTarget.ALL;
+            }, privilege);
+        } else if (command.action().words().contains(" DATABASE ")) {
+            asking.require(GrantTarget.database(name.name()), privilege);
+        } else if (privilege == Privilege.SYSTEM_BACKGROUND) {
+            boolean isView = asking.may(name, Privilege.SHOW_TABLES)
+                    && asking.entry(name).filter(table -> table.kind().isView()).isPresent();
+            asking.require(name, isView ? Privilege.SYSTEM_VIEWS : Privilege.SYSTEM_STREAMING_ENGINES);
+        } else if (privilege == Privilege.SYSTEM_MERGES || privilege == Privilege.SYSTEM_TTL_MERGES) {
+            AlterNeeds.holdersOfRows(name, asking).forEach(table -> asking.require(table, privilege));
+        } else {
+            asking.require(name, privilege);
+        }
+        // Whichever table they name, these recover the whole cluster.
+        if (command.action() == SystemAction.RESTORE_REPLICA
+                || command.action() == SystemAction.RESTORE_DATABASE_REPLICA) {
+            asking.require(GrantTarget.ALL, Privilege.SYSTEM_RECOVER);
+        }
+    }
+
+    private static Privilege privilegeOf(SystemAction action) {
+        return switch (action) {
+            case STOP, START, PAUSE, CANCEL, REFRESH, STOP_ALL_BACKGROUND, START_ALL_BACKGROUND, PAUSE_ALL_BACKGROUND,
+                    CANCEL_ALL_BACKGROUND, REFRESH_ALL_BACKGROUND ->
+                Privilege.SYSTEM_BACKGROUND;
+            case STOP_VIEW, STOP_VIEWS, STOP_REPLICATED_VIEW, START_VIEW, START_VIEWS, START_REPLICATED_VIEW,
+                    PAUSE_VIEW,
+                    PAUSE_VIEWS, CANCEL_VIEW, REFRESH_VIEW, WAIT_VIEW ->
+                Privilege.SYSTEM_VIEWS;
+            case SEEK -> Privilege.SYSTEM_SEEK_CONSUMERS;
+            case REPLAY_DEAD_LETTERS -> Privilege.SYSTEM_REPLAY_DEAD_LETTERS;
+            case STOP_MERGES, START_MERGES -> Privilege.SYSTEM_MERGES;
+            case STOP_TTL_MERGES, START_TTL_MERGES -> Privilege.SYSTEM_TTL_MERGES;
+            case STOP_CLEANUP, START_CLEANUP -> Privilege.SYSTEM_CLEANUP;
+            case STOP_DISTRIBUTED_SENDS, START_DISTRIBUTED_SENDS -> Privilege.SYSTEM_DISTRIBUTED_SENDS;
+            case STOP_FETCHES, START_FETCHES -> Privilege.SYSTEM_FETCHES;
+            case STOP_LISTEN, START_LISTEN -> Privilege.SYSTEM_LISTEN;
+            case STOP_MOVES, START_MOVES -> Privilege.SYSTEM_MOVES;
+            case STOP_PULLING_REPLICATION_LOG, START_PULLING_REPLICATION_LOG ->
+                Privilege.SYSTEM_PULLING_REPLICATION_LOG;
+            case STOP_REPLICATED_SENDS, START_REPLICATED_SENDS -> Privilege.SYSTEM_REPLICATED_SENDS;
+            case STOP_REPLICATION_QUEUES, START_REPLICATION_QUEUES -> Privilege.SYSTEM_REPLICATION_QUEUES;
+            case DROP_DNS_CACHE, CLEAR_DNS_CACHE -> Privilege.SYSTEM_DROP_DNS_CACHE;
+            case DROP_FORMAT_SCHEMA_CACHE, DROP_FORMAT_SCHEMA_CACHE_FOR_PROTOBUF, CLEAR_FORMAT_SCHEMA_CACHE ->
+                Privilege.SYSTEM_DROP_FORMAT_SCHEMA_CACHE;
+            case DROP_MARK_CACHE, CLEAR_MARK_CACHE -> Privilege.SYSTEM_DROP_MARK_CACHE;
+            case DROP_UNCOMPRESSED_CACHE, CLEAR_UNCOMPRESSED_CACHE -> Privilege.SYSTEM_DROP_UNCOMPRESSED_CACHE;
+            case DROP_COMPILED_EXPRESSION_CACHE -> Privilege.SYSTEM_DROP_COMPILED_EXPRESSION_CACHE;
+            case DROP_QUERY_CACHE -> Privilege.SYSTEM_DROP_QUERY_CACHE;
+            case DROP_SCHEMA_CACHE -> Privilege.SYSTEM_DROP_SCHEMA_CACHE;
+            case DROP_REPLICA, DROP_DATABASE_REPLICA -> Privilege.SYSTEM_DROP_REPLICA;
+            case ENABLE_FAILPOINT, DISABLE_FAILPOINT, WAIT_FAILPOINT -> Privilege.SYSTEM_FAILPOINT;
+            case FLUSH_ASYNC_INSERT_QUEUE -> Privilege.SYSTEM_FLUSH_ASYNC_INSERT_QUEUE;
+            case FLUSH_DISTRIBUTED -> Privilege.SYSTEM_FLUSH_DISTRIBUTED;
+            case FLUSH_LOGS -> Privilege.SYSTEM_FLUSH_LOGS;
+            case KILL, SHUTDOWN -> Privilege.SYSTEM_SHUTDOWN;
+            case RELOAD_CONFIG -> Privilege.SYSTEM_RELOAD_CONFIG;
+            case RELOAD_USERS -> Privilege.SYSTEM_RELOAD_USERS;
+            case RELOAD_DICTIONARY, RELOAD_DICTIONARIES -> Privilege.SYSTEM_RELOAD_DICTIONARY;
+            case RESTART_REPLICA, RESTART_REPLICAS -> Privilege.SYSTEM_RESTART_REPLICA;
+            case RESTORE_REPLICA -> Privilege.SYSTEM_RESTORE_REPLICA;
+            case RESTORE_DATABASE_REPLICA -> Privilege.SYSTEM_RESTORE_DATABASE_REPLICA;
+            case SYNC_REPLICA -> Privilege.SYSTEM_SYNC_REPLICA;
+            case SYNC_DATABASE_REPLICA -> Privilege.SYSTEM_SYNC_DATABASE_REPLICA;
+            case SYNC_FILE_CACHE -> Privilege.SYSTEM_SYNC_FILE_CACHE;
+            case UNFREEZE -> Privilege.SYSTEM_UNFREEZE;
+            case WAIT_LOADING_PARTS -> Privilege.SYSTEM_WAIT_LOADING_PARTS;
+        };
+    }
+}
