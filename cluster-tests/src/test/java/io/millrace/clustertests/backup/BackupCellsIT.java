@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The command {@code cluster-tests/backups}, and its short form. */
 final class BackupCellsIT {
-    private static final Series SERIES = new Series("backups", RecoveryPage.CELL.name());
+    private static final Series SERIES = new Series("backups", "W1");
 
     @RegisterExtension
     static final ClusterFixture FIXTURE = ClusterFixture.laidOut(BackupRig.spec());
