@@ -31,6 +31,7 @@ import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.resource.QueryThreads;
 import io.millrace.database.resource.TemporaryDisk;
+import io.millrace.database.system.AuditTables;
 import io.millrace.database.system.ShardWarning;
 import io.millrace.database.system.StorageFacts;
 import io.millrace.database.system.SystemTables;
@@ -154,7 +155,8 @@ final class TableParts {
         live.systemTables(new SystemTables(running, meters,
                 new StorageFacts(start.store(), storage.merges().history(), cluster.inspector,
                         live.services().contexts()),
-                Ticker.SYSTEM, live::collections, activity, history, backups.facts(), List.of()));
+                Ticker.SYSTEM, live::collections, activity, history, backups.facts(),
+                AuditTables.of(config.nodeName(), start.audit())));
         KafkaGauges.showIn(meters, running, InstantSource.system());
         TableGauges.showIn(meters, running, Ticker.SYSTEM);
     }
