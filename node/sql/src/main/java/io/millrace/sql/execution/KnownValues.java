@@ -5,6 +5,7 @@ import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.expression.SlotValues;
 import io.millrace.sql.plan.AggregateNode;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.LimitByNode;
 import io.millrace.sql.plan.LimitNode;
@@ -60,7 +61,7 @@ final class KnownValues {
                 yield inputs.getFirst().into(groups.layout().slots(), groups.keys());
             }
             case FilterNode filter -> inputs.getFirst().behind(filter.condition());
-            case SettingsNode _,SortNode _,LimitNode _,LimitByNode _ -> inputs.getFirst();
+            case BarrierNode _,SettingsNode _,SortNode _,LimitNode _,LimitByNode _ -> inputs.getFirst();
             default -> new KnownValues(); // it may add rows with other values, or leave none because of a known one
         };
     }

@@ -3,6 +3,7 @@ package io.millrace.sql.explain;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.sql.analysis.QueryPlanner;
 import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ScanNode;
@@ -52,6 +53,8 @@ public final class Explanation {
     private final Map<String, Boolean> options = new TreeMap<>();
     private final StringColumnBuilder lines = new StringColumnBuilder(0);
 
+    private boolean showsEstimates;
+
     private Explanation(Query query, QueryContext context, TableResolver tables) {
         this.query = query;
         this.context = context;
@@ -76,6 +79,7 @@ public final class Explanation {
             case AST -> Map.of("header", false);
         });
         Settings.texts(explain.settings()).forEach(this::set);
+        showsEstimates = explain.kind() == Statement.ExplainKind.ESTIMATE || isOn("indexes");
         return switch (explain.kind()) {
             case AST -> throw unsupported("AST");
             case SYNTAX -> syntax();
@@ -134,6 +138,10 @@ public final class Explanation {
         while (!open.isEmpty()) {
             Place place = open.pop();
             places.add(place);
+            if (place.node() instanceof BarrierNode policy && !context.principal().isUnrestricted()) {
+                refuseEstimates(policy);
+                continue; // the policy may have constants from tables that the user may not read
+            }
             if (place.node() instanceof SettingsNode view && view.definer().isPresent()
                     && !context.principal().isUnrestricted()) {
                 continue; // its constants and estimates come from rows that the reader may not see
@@ -145,6 +153,14 @@ public final class Explanation {
                     .forEach(input -> open.push(new Place(input, place.depth() + 1, inner)));
         }
         return places;
+    }
+
+    private void refuseEstimates(BarrierNode policy) {
+        if (showsEstimates) {
+            throw new UserException(ErrorCode.ACCESS_DENIED,
+                    context.principal().user() + ": Not enough privileges. This EXPLAIN counts all rows of "
+                            + policy.table() + ", and a row policy limits the user to some");
+        }
     }
 
     private Block steps(boolean showsMemory) {

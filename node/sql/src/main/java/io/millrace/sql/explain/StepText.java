@@ -5,6 +5,7 @@ import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.AsofCondition;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FillNode;
 import io.millrace.sql.plan.FilterNode;
@@ -56,6 +57,7 @@ record StepText(String name, String description, String memory, List<String> act
             case ValuesNode _ -> new StepText("ReadFromPreparedSource", "", STREAMS);
             case OuterRowsNode _ -> new StepText("ReadFromOuterQuery", "", STREAMS);
             case FilterNode node -> new StepText("Filter", "", STREAMS, "Condition: " + text.of(node.condition()));
+            case BarrierNode node -> new StepText("RowPolicy", node.table(), STREAMS);
             case ProjectNode node ->
                 new StepText("Expression", "", STREAMS, "Output: " + text.list(node.expressions()));
             case ArrayJoinNode node -> new StepText("ArrayJoin", node.keepEmpty() ? "LEFT" : "", STREAMS,

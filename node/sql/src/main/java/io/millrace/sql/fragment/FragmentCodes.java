@@ -8,7 +8,7 @@ final class FragmentCodes {
     static final int FIRST_USE = -1;
 
     enum StepKind {
-        SCAN, ONE_ROW, FILTER, PROJECT, ARRAY_JOIN, AGGREGATE, SORT, LIMIT, LIMIT_BY, SETTINGS, JOIN, UNION
+        SCAN, ONE_ROW, FILTER, PROJECT, ARRAY_JOIN, AGGREGATE, SORT, LIMIT, LIMIT_BY, SETTINGS, JOIN, UNION, BARRIER
     }
 
     enum ValueKind {

@@ -18,6 +18,7 @@ import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.AsofCondition;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.LimitByNode;
@@ -118,6 +119,7 @@ public final class FragmentReader {
                 binding.rowsOf(new Wanted(text(), flag(), list(this::text), layout(), expressions(), number()));
             case ONE_ROW -> ValuesNode.oneRow();
             case FILTER -> new FilterNode(step(), expression());
+            case BARRIER -> new BarrierNode(step(), text());
             case PROJECT -> new ProjectNode(step(), expressions(), layout());
             case ARRAY_JOIN -> new ArrayJoinNode(step(), expressions(), layout(), flag());
             case AGGREGATE -> new AggregateNode(step(), expressions(),

@@ -12,6 +12,7 @@ import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.JoinNode;
@@ -74,6 +75,10 @@ public final class FragmentWriter {
             case FilterNode node -> {
                 begin(StepKind.FILTER, node);
                 expression(node.condition());
+            }
+            case BarrierNode node -> {
+                begin(StepKind.BARRIER, node);
+                text(node.table());
             }
             case ProjectNode node -> {
                 begin(StepKind.PROJECT, node);

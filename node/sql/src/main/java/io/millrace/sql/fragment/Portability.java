@@ -10,6 +10,7 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FillNode;
 import io.millrace.sql.plan.FilterNode;
@@ -69,7 +70,7 @@ public final class Portability {
     public Optional<String> obstacleIn(PlanNode step) {
         Optional<String> ofKind = Optional.ofNullable(switch (step) {
             case SettingsNode node -> node.definer().isPresent() ? "a view with a definer" : null;
-            case ScanNode _,FilterNode _,ProjectNode _,ArrayJoinNode _,SortNode _,LimitNode _,LimitByNode _,JoinNode _,UnionNode _ ->
+            case ScanNode _,BarrierNode _,FilterNode _,ProjectNode _,ArrayJoinNode _,SortNode _,LimitNode _,LimitByNode _,JoinNode _,UnionNode _ ->
                 null;
             case AggregateNode node -> node.calls()
                     .stream()

@@ -5,6 +5,7 @@ import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.RowFilter;
 import io.millrace.sql.expression.SlotValues;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
@@ -40,7 +41,9 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
         List<PlanNode> steps = new ArrayList<>();
         PlanNode node = plan;
         for (; isPure(node); node = node.inputs().getFirst()) {
-            steps.addFirst(node);
+            if (!(node instanceof BarrierNode)) {
+                steps.addFirst(node);
+            }
         }
         return node instanceof ScanNode scan
                 ? scan.table()
@@ -66,6 +69,9 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
     }
 
     private static boolean isPure(PlanNode node) {
+        if (node instanceof BarrierNode) {
+            return true;
+        }
         return node instanceof FilterNode filter ? !filter.condition().isVolatile()
                 : node instanceof ProjectNode project && project.expressions().stream().noneMatch(Bound::isVolatile);
     }

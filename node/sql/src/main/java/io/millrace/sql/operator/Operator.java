@@ -3,6 +3,7 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FillNode;
 import io.millrace.sql.plan.FilterNode;
@@ -32,6 +33,7 @@ public interface Operator extends AutoCloseable {
         return switch (plan) {
             case AggregateNode node -> new AggregateOperator(node, run);
             case ArrayJoinNode node -> new ArrayJoinOperator(node, run);
+            case BarrierNode node -> open(node.input(), run);
             case GroupingNode node -> new GroupingOperator(node, run);
             case WindowNode node -> new WindowOperator(node, run);
             case FillNode node -> new FillOperator(node, run);

@@ -3,6 +3,7 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.RowRange;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.PlanNode;
@@ -53,6 +54,7 @@ interface RowRanges extends AutoCloseable {
                 open(node.input(), cut.withoutCodes(), run).map(batch -> FilterOperator.filter(node, batch));
             case ProjectNode node when node.expressions().stream().noneMatch(Bound::isVolatile) ->
                 open(node.input(), cut.withoutCodes(), run).map(batch -> ProjectOperator.project(node, batch));
+            case BarrierNode node -> open(node.input(), cut, run);
             case JoinNode node -> {
                 Operator join = run.join(node);
                 yield join instanceof HashJoin own ? own.asRanges()

@@ -4,6 +4,7 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.GroupingNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
@@ -26,7 +27,7 @@ public final class TotalsRow {
     public static @Nullable Batch of(PlanNode plan, Run run) {
         return switch (plan) {
             case GroupingNode node -> node.hasTotals() ? aggregated(node, run) : null;
-            case AggregateNode _ -> null;
+            case AggregateNode _,BarrierNode _ -> null; // totals of a view would count its hidden rows
             case SettingsNode node -> of(node.input(), run.below(node));
             case ProjectNode node ->
                 through(node.input(), run, row -> new ProjectNode(row, node.expressions(), node.layout()));

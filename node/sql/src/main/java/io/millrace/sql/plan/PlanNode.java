@@ -43,6 +43,7 @@ public sealed interface PlanNode
             case AggregateNode n ->
                 new AggregateNode(first, n.keys(), n.calls(), n.layout(), n.oneGroup(), n.enoughGroups());
             case ArrayJoinNode n -> new ArrayJoinNode(first, n.arrays(), layoutOver(others), n.keepEmpty());
+            case BarrierNode n -> new BarrierNode(first, n.table());
             case FillNode n -> new FillNode(first, n.prefix(), n.keys(), n.axes(), n.interpolations());
             case FilterNode n -> new FilterNode(first, n.condition());
             case GroupingNode n -> new GroupingNode((AggregateNode) first, n.sets(), n.groupings(), n.keepsEmptySet(),

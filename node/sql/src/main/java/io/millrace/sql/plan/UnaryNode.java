@@ -5,7 +5,8 @@ import java.util.List;
 
 /** A step with one input. Its batches have that input's layout, unless the step names its own. */
 public sealed interface UnaryNode extends PlanNode
-        permits AggregateNode, ArrayJoinNode, FillNode, FilterNode, GroupingNode, LimitByNode, LimitNode, ProjectNode,
+        permits AggregateNode, ArrayJoinNode, BarrierNode, FillNode, FilterNode, GroupingNode, LimitByNode, LimitNode,
+        ProjectNode,
         SettingsNode, SortNode, TiesNode, WindowNode {
     PlanNode input();
 

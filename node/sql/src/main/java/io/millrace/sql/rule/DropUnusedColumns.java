@@ -6,6 +6,7 @@ import io.millrace.sql.expression.Substitution;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.GroupingNode;
 import io.millrace.sql.plan.JoinNode;
@@ -61,7 +62,7 @@ final class DropUnusedColumns implements Rule {
                 used.addAll(Slots.readBy(node.expressions()));
                 yield node.withInputs(node.inputs().stream().map(side -> only(side, used, expressions)).toList());
             }
-            case FilterNode _,ArrayJoinNode _,LimitNode _,SettingsNode _,SortNode _,TiesNode _,LimitByNode _,WindowNode _ -> {
+            case FilterNode _,BarrierNode _,ArrayJoinNode _,LimitNode _,SettingsNode _,SortNode _,TiesNode _,LimitByNode _,WindowNode _ -> {
                 used.addAll(Slots.readBy(node.expressions()));
                 used.addAll(keysOf(node));
                 yield node.withInputs(List.of(narrowed(node.inputs().getFirst(), used, expressions)));

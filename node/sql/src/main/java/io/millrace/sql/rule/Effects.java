@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** What evaluating an expression may do besides giving a value. That decides where a rule may move it. */
-final class Effects {
+public final class Effects {
     /** Volatile functions whose values do not depend on the rows before. */
     private static final Pattern UNCOUNTING = Pattern.compile("rand.*|generateU.*|materialize");
     private static final Pattern OF_TIMES = Pattern
@@ -41,7 +41,7 @@ final class Effects {
      * Whether it may be evaluated for rows that the plain plan drops before. {@link Bound#mayThrow} is not enough for that: it leaves out
      * functions that fail only for odd values, such as a regular expression from a column.
      */
-    static boolean isHarmless(Bound expression) {
+    public static boolean isHarmless(Bound expression) {
         return !Parts.any(expression, part -> switch (part) {
             case Bound.Call call -> !neverFails(call);
             case Bound.HigherOrder call -> call.arrays().size() > 1 || !call.name().matches("arrayExists|arrayAll");

@@ -3,6 +3,7 @@ package io.millrace.sql.rule;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
@@ -40,6 +41,8 @@ record IndexHints(Rewrite rewrite) {
             case SortNode node when node.limit() == Long.MAX_VALUE -> node.withInput(into(node.input(), conditions));
             case SettingsNode view when view.definer().isPresent() ->
                 view.withInput(into(view.input(), conditions.stream().filter(Effects::isHarmless).toList()));
+            case BarrierNode node ->
+                node.withInput(into(node.input(), conditions.stream().filter(Effects::isHarmless).toList()));
             case FilterNode _,ArrayJoinNode _,SettingsNode _ ->
                 plan.withInputs(List.of(into(plan.inputs().getFirst(), conditions)));
             default -> plan;

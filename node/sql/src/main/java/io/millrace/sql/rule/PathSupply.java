@@ -3,6 +3,7 @@ package io.millrace.sql.rule;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.LimitByNode;
@@ -42,7 +43,7 @@ record PathSupply(ExpressionFactory expressions) {
                 int side = join.left().layout().has(json.id()) ? 0 : 1;
                 yield hasOnlyRealRows(join.kind(), side == 0) ? through(join, side, json, path) : null;
             }
-            case FilterNode _,SettingsNode _,SortNode _,LimitNode _,LimitByNode _,TiesNode _,ArrayJoinNode _,WindowNode _ ->
+            case FilterNode _,BarrierNode _,SettingsNode _,SortNode _,LimitNode _,LimitByNode _,TiesNode _,ArrayJoinNode _,WindowNode _ ->
                 through(plan, 0, json, path);
             default -> null;
         };

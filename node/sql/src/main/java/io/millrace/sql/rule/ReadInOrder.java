@@ -1,6 +1,7 @@
 package io.millrace.sql.rule;
 
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.OrderColumn;
 import io.millrace.sql.plan.PlanNode;
@@ -33,7 +34,8 @@ final class ReadInOrder implements Rule {
         List<Bound> keys = sort.keys().stream().<Bound> map(OrderColumn::slot).toList();
         PlanNode below = sort.input();
         PlanNode lowest = sort;
-        while ((below instanceof FilterNode || below instanceof ProjectNode) && !Effects.isVolatile(below)) {
+        while ((below instanceof FilterNode || below instanceof ProjectNode || below instanceof BarrierNode)
+                && !Effects.isVolatile(below)) {
             if (below instanceof ProjectNode project) {
                 keys = keys.stream()
                         .map(key -> key instanceof Bound.Slot slot ? Slots.valueOf(slot, project) : key)

@@ -3,6 +3,7 @@ package io.millrace.sql.rule;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.AggregateNode;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.LimitByNode;
 import io.millrace.sql.plan.LimitNode;
@@ -46,7 +47,8 @@ record RowCounts(QueryContext context, boolean asksIndexes) {
             case ScanNode node -> scanned(node);
             case ValuesNode node -> node.batches().stream().mapToDouble(Batch::rowCount).sum();
             case LimitNode node -> Math.min((double) node.limit(), below.applyAsDouble(node.input()));
-            case ProjectNode _,SettingsNode _,UnionNode _ -> plan.inputs().stream().mapToDouble(below).sum();
+            case ProjectNode _,BarrierNode _,SettingsNode _,UnionNode _ ->
+                plan.inputs().stream().mapToDouble(below).sum();
             default -> Double.NaN;
         };
     }

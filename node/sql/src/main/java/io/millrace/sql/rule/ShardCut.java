@@ -6,6 +6,7 @@ import io.millrace.sql.fragment.Portability;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.GroupingNode;
@@ -68,6 +69,7 @@ final class ShardCut {
                 List<Bound> outputs = sent.over(node.expressions());
                 yield new ProjectNode(sent.from(below), outputs, node.layout());
             }
+            case BarrierNode node -> moved(node, below);
             case ArrayJoinNode node when portability.allows(node) -> moved(node, below);
             case AggregateNode node ->
                 whole(node, node.keys(), below, rewrite).orElseGet(() -> grouped(node, below, rewrite));

@@ -9,9 +9,11 @@ import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,11 @@ public final class QueryContext implements FunctionContext {
      * @param user what {@code currentUser()} gives
      * @param view null outside of views that have a definer
      */
-    private record Acting(Principal principal, String user, @Nullable Definer view) {}
+    private record Acting(Principal principal, String user, @Nullable Definer view, boolean isOfPolicy) {
+        Acting(Principal principal, String user, @Nullable Definer view) {
+            this(principal, user, view, false);
+        }
+    }
 
     private QueryContext(Builder made, SettingValues settings, @Nullable QueryContext whole, Instant now,
             boolean hasGuards, Acting acting) {
@@ -54,6 +60,10 @@ public final class QueryContext implements FunctionContext {
 
     /** For binding a function as another node did, whose statement had these settings. */
     public FunctionContext forBinding(SettingValues theirs) {
+        if (made.nodeZone != null && !settings.text(FormatSetting.SESSION_TIMEZONE).isEmpty()
+                && theirs.text(FormatSetting.SESSION_TIMEZONE).isEmpty()) {
+            return forPolicy(currentDatabase(), theirs); // it was bound apart from the session, and must not get its zone here
+        }
         return new QueryContext(made, theirs, this, now, hasGuards, acting);
     }
 
@@ -94,6 +104,30 @@ public final class QueryContext implements FunctionContext {
     /** Whether the node runs a stored definition with the rights of a user. Nobody reads the notices of such work. */
     public boolean isWorkOfDefiner() {
         return made.principal.isNode() && !acting.principal().isNode();
+    }
+
+    /**
+    * The surroundings of the principal's row policy. They have nothing of the session or the statement but these settings.
+    *
+    * @param database of the policy's table
+    */
+    public QueryContext forPolicy(String database, SettingValues asked) {
+        Principal principal = acting.principal();
+        return new QueryContext(made, asked, this, now, false,
+                new Acting(principal, principal.user(), new Definer(principal, asked, zoneOfNode(), database), true));
+    }
+
+    public boolean isOfPolicy() {
+        return acting.isOfPolicy();
+    }
+
+    /** With whose rights tables are read: those of the {@link #principal}, but in a row policy the node's. */
+    public Principal reader() {
+        return acting.isOfPolicy() ? Principal.NODE : acting.principal();
+    }
+
+    private ZoneId zoneOfNode() {
+        return Objects.requireNonNullElse(made.nodeZone, made.serverZone);
     }
 
     /** These surroundings for work that another statement pays for. */
@@ -326,6 +360,7 @@ public final class QueryContext implements FunctionContext {
         private final QueryUsage usage = new QueryUsage();
         private Instant now = Instant.now();
         private ZoneId serverZone = ZoneId.of("UTC");
+        private @Nullable ZoneId nodeZone;
         private String currentDatabase = "default";
         private String hostName = "localhost";
         private String queryId = "";
@@ -368,6 +403,12 @@ public final class QueryContext implements FunctionContext {
 
         public Builder serverZone(ZoneId value) {
             this.serverZone = value;
+            return this;
+        }
+
+        /** Where the {@link #serverZone} may be a session's. */
+        public Builder nodeZone(ZoneId value) {
+            this.nodeZone = value;
             return this;
         }
 

@@ -1,25 +1,53 @@
 package io.millrace.sql.table;
 
+import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
- * The one place where tables, dictionaries and table functions are opened for reading, and so where a principal's rights to them are
- * asked. {@code ArchitectureTest} checks that nobody else asks a {@link TableResolver} for a table. Any thread.
+ * The one place where tables and dictionaries are opened for reading, and so where a principal's right to a table is asked. Its columns
+ * and rows are guarded where analysis binds them. {@code ArchitectureTest} checks that nobody else asks a {@link TableResolver} for a
+ * table. Any thread.
  */
 public record TableOpener(TableResolver resolver, Principal principal) {
-    /** The table, view or dictionary of a name with its database; empty if there is none. */
+    /**
+     * The table, view or dictionary of a name with its database; empty if there is none.
+     *
+     * @throws UserException ACCESS_DENIED (497) unless the principal {@link #mayOpen} it, whether it exists or not
+     */
     public Optional<TableSource> open(QualifiedName name) {
-        String database = Objects.requireNonNull(name.database());
-        return resolver.table(database, name.name())
+        if (!mayOpen(name)) {
+            throw principal.denial(new Need(Privilege.SELECT, GrantTarget.table(name)).text());
+        }
+        return find(name);
+    }
+
+    /** As {@link #open}, for a caller that has asked for another privilege, or that shows nothing of what it finds. */
+    public Optional<TableSource> find(QualifiedName name) {
+        return resolver.table(Objects.requireNonNull(name.database()), name.name())
                 .map(table -> table.openedFor(principal));
     }
 
-    /** What a table function reads. */
-    public <T> T openFunction(Supplier<T> function) {
-        return function.get();
+    /** Whether it may read some column. */
+    public boolean mayOpen(QualifiedName name) {
+        return principal.rights().grants().hasAnyIn(Privilege.SELECT, GrantTarget.table(name)) || isOpenToAll(name);
+    }
+
+    /** Whether it may read every column and every row. */
+    public boolean seesWhole(QualifiedName name) {
+        return principal.seesWhole(Objects.requireNonNull(name.database()), name.name());
+    }
+
+    /** Looks only into the built-in databases, since the error of a broken table would tell that it exists. */
+    public boolean isOpenToAll(QualifiedName name) {
+        String database = Objects.requireNonNull(name.database());
+        return (database.equals("system") || database.equalsIgnoreCase("information_schema"))
+                && find(name).or(() -> BuiltInTables.system(database, name.name()))
+                        .filter(TableSource::isOpenToAll)
+                        .isPresent();
     }
 }

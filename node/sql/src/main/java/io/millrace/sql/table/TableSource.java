@@ -79,6 +79,11 @@ public interface TableSource {
         return false;
     }
 
+    /** The tables behind a Buffer or Distributed table, up to the one that has the rows. */
+    default List<QualifiedName> destinations() {
+        return List.of();
+    }
+
     /** For a table that stands for others: the same, which opens them on behalf of this principal. */
     default TableSource openedFor(Principal principal) {
         return this;

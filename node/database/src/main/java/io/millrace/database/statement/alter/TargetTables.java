@@ -88,7 +88,7 @@ public record TargetTables(LiveTables tables, Merges merges, CurrentCatalog cata
     MergeTreeSource mergeTree(QualifiedName name, Function<QualifiedName, TableEntry> find, String statement,
             QueryContext context) {
         if ((!SystemTables.DATABASE.equals(name.database()) || DeadLetterTables.includes(name))
-                && new TableOpener(tables, context.principal()).open(find.apply(name).name())
+                && new TableOpener(tables, context.principal()).find(find.apply(name).name())
                         .orElse(null) instanceof MergeTreeSource table) {
             return table;
         }

@@ -76,7 +76,7 @@ public record DescribeTable(CatalogHolder catalog, TableResolver tables) impleme
 
     private List<Described> ofTable(QualifiedName name, QueryContext context) {
         tables.requireDatabase(Objects.requireNonNull(name.database()));
-        TableSource source = new TableOpener(tables, context.principal()).open(name)
+        TableSource source = new TableOpener(tables, context.principal()).find(name)
                 .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + name + " does not exist"));
         TableDefinition definition = source.definition();
         Optional<TableEntry> entry = catalog.catalog().attached(name);

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Reads the destination of a Buffer or Distributed table under the columns of that table. Any thread.
@@ -50,7 +51,7 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     private static final String INNER = "_destination";
 
     @Override
-    public TableSource openedFor(Principal principal) {
+    public ForwardedSource openedFor(Principal principal) {
         return new ForwardedSource(definition, destination, new TableOpener(tables.resolver(), principal), fillsMissing,
                 snapshotCheck);
     }
@@ -89,6 +90,11 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     @Override
     public Optional<TablePattern> mergedTables() {
         return storing().mergedTables().map(_ -> TablePattern.of(destination));
+    }
+
+    @Override
+    public List<QualifiedName> destinations() {
+        return Stream.concat(Stream.of(this), chain().stream()).flatMap(table -> behind(table).stream()).toList();
     }
 
     /** The table that has the rows. */
@@ -172,7 +178,8 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
                 throw new UserException(ErrorCode.INFINITE_LOOP,
                         "The destinations of " + definition.fullName() + " form a cycle at " + name);
             }
-            chain.add(tables.open(name)
+            chain.add(tables.find(name)
+                    .or(() -> tables.open(name)) // a denial comes before "does not exist"
                     .orElseThrow(() -> new UserException(
                             ErrorCode.UNKNOWN_TABLE,
                             "Table " + name + ", the destination of " + definition.fullName() + ", does not exist")));

@@ -2,6 +2,7 @@ package io.millrace.database.table.remote;
 
 import io.millrace.database.table.distributed.ForwardedSource;
 import io.millrace.database.table.mergetree.ScannedColumns;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.Fragments;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
@@ -31,6 +32,16 @@ record SpreadTable(TableDefinition definition, ClusterSpread nodes, Optional<For
     @Override
     public Optional<TableSpread> spread() {
         return Optional.of(nodes);
+    }
+
+    @Override
+    public List<QualifiedName> destinations() {
+        return local.map(ForwardedSource::destinations).orElse(List.of());
+    }
+
+    @Override
+    public TableSource openedFor(Principal principal) {
+        return new SpreadTable(definition, nodes, local.map(table -> table.openedFor(principal)), takesFinal);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.millrace.sql.expression.Substitution;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.ExchangeNode;
 import io.millrace.sql.plan.FillNode;
 import io.millrace.sql.plan.FilterNode;
@@ -177,6 +178,7 @@ final class Decorrelation {
             case SetFilterNode node ->
                 new SetFilterNode(inOrder(node.left()), inOrder(node.right()), node.keepsMatched());
             case SettingsNode node -> node.withInput(forAll(node.input()));
+            case BarrierNode node -> node.withInput(forAll(node.input()));
             case JoinNode node -> leftForAll(node);
             case GroupingNode _ -> throw refusal.apply("with ROLLUP, CUBE, GROUPING SETS or WITH TOTALS");
             case FillNode _ -> throw refusal.apply("with WITH FILL");

@@ -89,8 +89,12 @@ final class Identifiers {
             String prefix = String.join(".", parts.subList(table.qualifierLength(parts), parts.size())) + ".";
             List<Expression> names = new ArrayList<>();
             List<Bound> arguments = new ArrayList<>();
-            for (NamedColumn column : table.columns()) {
-                if (column.name().startsWith(prefix) && column.type() instanceof ArrayType) {
+            List<NamedColumn> arrays = table.columns()
+                    .stream()
+                    .filter(column -> column.name().startsWith(prefix) && column.type() instanceof ArrayType)
+                    .toList();
+            for (NamedColumn column : arrays) {
+                if (!column.isHidden() || arrays.stream().allMatch(NamedColumn::isHidden)) {
                     names.add(new Literal.StringLiteral(column.name().substring(prefix.length())));
                     arguments.add(column.value().get());
                 }
@@ -154,13 +158,14 @@ final class Identifiers {
         }
         Set<String> candidates = new LinkedHashSet<>();
         for (ScopeTable table : scope.from().tables()) {
-            table.columns().forEach(c -> candidates.add(c.name()));
+            table.columns().stream().filter(c -> !c.isHidden()).forEach(c -> candidates.add(c.name()));
         }
         candidates.addAll(scope.from().overlay().keySet());
         candidates.addAll(scope.aliases().names());
         candidates.remove(name);
         return new UserException(ErrorCode.UNKNOWN_IDENTIFIER, "Unknown expression identifier `" + name + "` in scope "
                 + scope.line()
-                + (identifier.parts().size() > 1 ? "" : NearestNames.hint(name, new ArrayList<>(candidates))));
+                + (identifier.parts().size() > 1 || scope.analyzer().context().isOfPolicy() ? ""
+                        : NearestNames.hint(name, new ArrayList<>(candidates))));
     }
 }

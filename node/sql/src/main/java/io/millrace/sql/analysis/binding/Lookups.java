@@ -1,5 +1,7 @@
 package io.millrace.sql.analysis.binding;
 
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.expression.Bound;
@@ -8,6 +10,8 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.DictionaryTable;
 import io.millrace.sql.table.KeySearch;
@@ -29,6 +33,7 @@ import io.millrace.values.type.string.StringType;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Calls that name a table: {@code joinGet}, IN with a Set table, {@code cluster}. A query sees one state of the table. */
@@ -75,8 +80,13 @@ public final class Lookups {
             throw new UserException(ErrorCode.INCOMPATIBLE_TYPE_OF_JOIN,
                     call.name() + " needs Join(ANY, LEFT, …), but " + name + " is another kind");
         }
+        Principal reader = analyzer.context().reader();
+        String database = Objects.requireNonNull(name.database());
+        reader.requireUnfiltered(database, name.name());
         KeyedRows rows = analyzer.lookup(table);
         String column = text(call, binder.bind(call.arguments().get(1)));
+        reader.requireColumns(Privilege.SELECT, database, name.name(),
+                Stream.concat(Stream.of(column), rows.keys().stream().map(Field::name)).toList());
         if (!isValue(rows, column)) {
             throw new UserException(ErrorCode.NO_SUCH_COLUMN_IN_TABLE,
                     "Table " + name + " has no column " + column + " outside its key");
@@ -95,12 +105,13 @@ public final class Lookups {
         return call.name().equals("joinGetOrNull") ? orNull(has(table.definition(), () -> rows, keys), value) : value;
     }
 
-    /** {@code values IN name} by the index of a Set table; null for another table, and if the types need a wider set. */
+    /** {@code values IN name} by the index of a Set table; null for another table, for one that the reader may see only in part, and if the types need a wider set. */
     @Nullable
     Bound membership(List<Bound> values, Expression.Identifier written, boolean isNegated) {
         QualifiedName name = nameOf(written.parts());
         if (binder.scope().commonTable(written.joined()) != null
                 || analyzer.context().temporaryTables().containsKey(written.joined())
+                || !analyzer.tables().seesWhole(name)
                 || !(analyzer.tables().open(name).orElse(null) instanceof LookupTable table
                         && table.purpose() instanceof LookupTable.Purpose.Membership)) {
             return null;
@@ -122,19 +133,33 @@ public final class Lookups {
 
     /** The one that the first argument names. */
     DictionaryTable dictionary(Expression.FunctionCall call) {
-        TableOpener dictionaries = new TableOpener(analyzer.resolver().dictionaries(call.name()),
-                analyzer.context().principal());
+        TableOpener dictionaries = dictionaries(call);
         QualifiedName name = tableName(call);
-        if (dictionaries.open(name).orElse(null) instanceof DictionaryTable dictionary) {
+        dictionaries.principal().require(new Need(Privilege.DICT_GET, GrantTarget.table(name)));
+        dictionaries.principal().requireUnfiltered(Objects.requireNonNull(name.database()), name.name());
+        return dictionaryIn(dictionaries, name);
+    }
+
+    private TableOpener dictionaries(Expression.FunctionCall call) {
+        return new TableOpener(analyzer.resolver().dictionaries(call.name()), analyzer.context().reader());
+    }
+
+    private static DictionaryTable dictionaryIn(TableOpener dictionaries, QualifiedName name) {
+        if (dictionaries.find(name).orElse(null) instanceof DictionaryTable dictionary) {
             return dictionary;
         }
         throw new UserException(ErrorCode.BAD_ARGUMENTS, "Dictionary " + name + " does not exist");
     }
 
-    /** What {@code dictionary(name)} reads. */
-    public FromItem behindDictionary(FromItem.Function function) {
+    /** What {@code dictionary(name)} reads. Either dictGet or SELECT allows that. */
+    public FromItem.Table behindDictionary(FromItem.Function function) {
         Signatures.count(function.call().name(), function.call().arguments(), 1);
-        TableDefinition found = dictionary(function.call()).definition();
+        TableOpener dictionaries = dictionaries(function.call());
+        QualifiedName name = tableName(function.call());
+        if (!dictionaries.mayOpen(name)) {
+            dictionaries.principal().require(new Need(Privilege.DICT_GET, GrantTarget.table(name)));
+        }
+        TableDefinition found = dictionaryIn(dictionaries, name).definition();
         return new FromItem.Table(QualifiedName.of(found.database(), found.name()), function.alias(), false, null);
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.sql.analysis.binding;
 
+import io.millrace.sql.access.Need;
 import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
 import io.millrace.sql.analysis.scope.ScopeTable;
@@ -11,7 +12,9 @@ import io.millrace.sql.syntax.Expression.Asterisk;
 import io.millrace.sql.syntax.Expression.ColumnTransformer;
 import io.millrace.sql.syntax.Expression.ColumnsListed;
 import io.millrace.sql.syntax.Expression.ColumnsMatching;
+import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -174,7 +177,7 @@ public final class Matchers {
         parts.add(column.name());
         Bound joined = scope.from().overlay().get(column.name());
         matches.add(new Match(table, "", column.name(), new Expression.Identifier(parts),
-                joined != null ? joined : column.value().get()));
+                joined != null || column.isHidden() ? joined : column.value().get()));
     }
 
     private List<Match> transformed(List<Match> matches, List<ColumnTransformer> transformers) {
@@ -201,11 +204,13 @@ public final class Matchers {
                     left.replaceAll(m -> applied(ColumnApplication.of(lambda, byName(m))));
             }
         }
+        left.forEach(this::requireGranted);
         return left;
     }
 
     /** Stored definitions must still open, so there the name goes on meaning the earlier table's column. */
     private Expression byName(Match match) {
+        requireGranted(match);
         ScopeTable own = match.table();
         boolean isHidden = own != null && own.qualifiers().isEmpty() && scope.from()
                 .tables()
@@ -217,6 +222,19 @@ public final class Matchers {
                     + ": give the second one an alias. In scope " + scope.line());
         }
         return match.expression();
+    }
+
+    /** The denial does not name the column: the reader has not written its name, and may not know it. */
+    private void requireGranted(Match match) {
+        GrantTarget table = match.table() == null || match.value() != null ? null
+                : match.table().column(match.column()).map(NamedColumn::hiddenIn).orElse(null);
+        if (table != null) {
+            throw scope.analyzer()
+                    .context()
+                    .principal()
+                    .denial(new Need(Privilege.SELECT, table).text()
+                            + ". In place of * or COLUMNS, name the columns that are granted");
+        }
     }
 
     /** Each APPLY can double the size of an expression. */
@@ -233,7 +251,10 @@ public final class Matchers {
         for (String name : names) {
             if (matches.stream().noneMatch(match -> match.column().equals(name))) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Column " + name + " after STRICT is not among "
-                        + matches.stream().map(Match::column).toList());
+                        + matches.stream()
+                                .filter(match -> match.table() == null || match.value() != null)
+                                .map(Match::column)
+                                .toList());
             }
         }
     }

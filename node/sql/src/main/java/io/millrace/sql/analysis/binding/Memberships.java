@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -184,7 +185,10 @@ final class Memberships {
     private boolean isOuterColumn(Expression.Identifier identifier) {
         QualifiedName name = QualifiedName.of(identifier.joined());
         return scope.commonTable(name.name()) == null && analyzer.context().temporaryTable(name).isEmpty()
-                && analyzer.tables().open(name.inDatabase(analyzer.context().currentDatabase())).isEmpty()
+                && Optional.of(name.inDatabase(analyzer.context().currentDatabase()))
+                        .filter(analyzer.tables()::mayOpen)
+                        .flatMap(analyzer.tables()::open)
+                        .isEmpty()
                 && scope.outerValue(identifier.parts()) != null;
     }
 

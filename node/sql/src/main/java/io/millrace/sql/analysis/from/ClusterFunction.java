@@ -9,6 +9,7 @@ import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
@@ -34,6 +35,9 @@ import java.util.UUID;
 
 /** The arguments of {@code cluster}, {@code clusterAllReplicas}, {@code remote} and {@code remoteSecure}. */
 final class ClusterFunction {
+    static final NamedColumn FIRST_SHARD = new NamedColumn(TableSpread.SHARD_NUMBER, NumberType.UINT32, false,
+            () -> new Bound.Constant(NumberType.UINT32, ColumnShapes.ofLongs(NumberType.UINT32, new long[] {1}, 1)));
+
     private final FromItem.Function function;
     private final ExpressionBinder binder;
     private final QueryContext context;
@@ -150,18 +154,35 @@ final class ClusterFunction {
             return local;
         }
         List<NamedColumn> columns = new ArrayList<>(table.columns());
-        columns.add(new NamedColumn(TableSpread.SHARD_NUMBER, NumberType.UINT32, false,
-                () -> new Bound.Constant(NumberType.UINT32,
-                        ColumnShapes.ofLongs(NumberType.UINT32, new long[] {1}, 1))));
+        columns.add(FIRST_SHARD);
         return FromClause.of(new ScopeTable("table_function", table.qualifiers(), function.call().name(), columns),
                 local.build(), local.owns(), local.only());
     }
 
-    /** The columns that the source has on this node, and the number of the shard. Each node computes those that {@code *} lacks. */
+    /** The shards know nothing of the columns that the reader may not read. Here they are denied, as in the source itself. */
+    FromClause withHiddenOf(FromClause local, FromClause shards) {
+        ScopeTable table = shards.tables().getFirst();
+        List<NamedColumn> columns = new ArrayList<>(table.columns());
+        for (NamedColumn column : local.tables().getFirst().columns()) {
+            GrantTarget hiddenIn = column.hiddenIn();
+            if (hiddenIn != null) {
+                columns.add(column.hidden(hiddenIn, () -> {
+                    throw context.principal()
+                            .denial("SELECT(" + SqlText.identifier(column.name()) + ") ON " + hiddenIn.text());
+                }));
+            }
+        }
+        return FromClause.of(table.withColumns(columns), shards.build(), shards.owns(), shards.only());
+    }
+
+    /** The columns that the reader may read of the source on this node, and the number of the shard. Each node computes those that {@code *} lacks. */
     TableDefinition definitionLike(FromClause local, List<Expression> sortingKey) {
         List<ColumnDefinition> ordinary = new ArrayList<>();
         List<Field> others = new ArrayList<>();
         for (NamedColumn column : local.tables().getFirst().columns()) {
+            if (column.isHidden()) {
+                continue;
+            }
             if (column.inStar()) {
                 ordinary.add(ColumnDefinition.plain(column.name(), column.value().get().declaredType()));
             } else if (!column.name().equals(TableSpread.SHARD_NUMBER)) {

@@ -1,5 +1,6 @@
 package io.millrace.sql.analysis.from;
 
+import io.millrace.sql.access.Need;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.binding.Lookups;
 import io.millrace.sql.analysis.scope.Analyzer;
@@ -16,6 +17,8 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
@@ -51,8 +54,8 @@ public final class FromAnalyzer {
     private final ExpressionBinder binder;
     private final List<ScanColumns> finalScans = new ArrayList<>();
     private final List<MergedTables> merges = new ArrayList<>();
-    /** The Merge tables whose own tables are being analysed. */
-    private final Set<String> openMerges = new LinkedHashSet<>();
+    /** The tables whose own tables are being analysed. */
+    private final Set<String> openTables = new LinkedHashSet<>();
     /** The aliases of the ARRAY JOIN clauses that are being analyzed. */
     private final List<String> comingElements = new ArrayList<>();
 
@@ -65,12 +68,20 @@ public final class FromAnalyzer {
     public FromClause analyze(@Nullable FromItem from) {
         return switch (from) {
             case null -> FromClause.nothing();
-            case FromItem.Table t -> table(t);
-            case FromItem.Function f -> analyzer.tables().openFunction(() -> call(f));
+            case FromItem.Table t -> table(t, false);
+            case FromItem.Function f -> call(f);
             case FromItem.QuerySource q -> subquery(analyzer.plan(q.query(), scope), q.alias(), List.of());
             case FromItem.ArrayJoin a -> arrayJoin(a);
             case FromItem.Join j -> new JoinAnalyzer(scope, binder, this).analyze(j);
         };
+    }
+
+    /**
+    * On a shard, for the source of a fragment. The asker has asked the grants of a table that it names, since only the asker knows which
+    * of the columns the user reads, and which a policy or an ALIAS. Row policies, and the grants of tables behind it, are asked here.
+    */
+    public FromClause analyzeForAsker(@Nullable FromItem from) {
+        return from instanceof FromItem.Table t ? table(t, true) : analyze(from);
     }
 
     private FromClause call(FromItem.Function f) {
@@ -81,13 +92,18 @@ public final class FromAnalyzer {
         return switch (name) {
             case "cluster", "clusterAllReplicas" -> cluster(f);
             case "remote", "remoteSecure" -> isView(f) ? function(f) : cluster(f);
-            case "dictionary" -> analyze(new Lookups(binder).behindDictionary(f));
+            case "dictionary" -> dictionary(new Lookups(binder).behindDictionary(f));
             case "merge" -> newMerge().ofFunction(f);
             default -> function(f);
         };
     }
 
+    private FromClause dictionary(FromItem.Table t) {
+        return table(t, analyzer.context().reader().may(new Need(Privilege.DICT_GET, GrantTarget.table(t.name()))));
+    }
+
     private FromClause cluster(FromItem.Function f) {
+        analyzer.context().reader().require(Need.source(Privilege.READ, Privilege.REMOTE));
         ClusterTables cluster = analyzer.resolver().cluster(f.call().name());
         ClusterFunction function = new ClusterFunction(f, binder);
         analyzer.context().usage().addClusterFunction();
@@ -98,32 +114,32 @@ public final class FromAnalyzer {
             FromClause local = analyze(function.source());
             return scope.asksForShard() ? function.asFirstShard(local) : local;
         }
+        // As the nodes will see it: without the names of this query, and without an effect on it.
+        SelectScope apart = new SelectScope(analyzer, null, null);
+        FromClause here = new FromAnalyzer(apart, new ExpressionBinder(apart)).analyze(function.source());
         boolean takesFinal = function.isOfMerge() || function.call().table().filter(this::takesFinal).isPresent();
         List<Expression> sortingKey = function.call()
                 .table()
-                .flatMap(analyzer.tables()::open)
+                .flatMap(analyzer.tables()::find)
                 .map(this::behindMaterializedViews)
                 .filter(table -> table.viewQuery().isEmpty())
                 .map(TableSource::sortingKey)
                 .orElse(List.of());
-        // As the nodes will see it: without the names of this query, and without an effect on it.
-        SelectScope apart = new SelectScope(analyzer, null, null);
-        TableDefinition definition = function
-                .definitionLike(new FromAnalyzer(apart, new ExpressionBinder(apart)).analyze(function.source()),
-                        sortingKey);
-        return scan(cluster.open(function.call(), definition, takesFinal), "table_function", f.alias(),
-                qualifiers(f.alias(), definition.database(), definition.name()),
-                takesFinal && (f.isFinal() || analyzer.setting(QuerySettings.FINAL)), null);
+        TableDefinition definition = function.definitionLike(here, sortingKey);
+        return function.withHiddenOf(here,
+                scan(cluster.open(function.call(), definition, takesFinal), "table_function", f.alias(),
+                        qualifiers(f.alias(), definition.database(), definition.name()),
+                        takesFinal && (f.isFinal() || analyzer.setting(QuerySettings.FINAL)), null));
     }
 
     /** A view with parameters is called like a function. */
     private boolean isView(FromItem.Function f) {
-        return analyzer.tables()
-                .open(QualifiedName.of(analyzer.context().currentDatabase(), f.call().name()))
-                .isPresent();
+        QualifiedName name = QualifiedName.of(analyzer.context().currentDatabase(), f.call().name());
+        return analyzer.tables().mayOpen(name) && analyzer.tables().open(name).isPresent();
     }
 
-    private FromClause table(FromItem.Table t) {
+    /** @param isGranted whether the reader may read all its columns, whatever its grants on the table */
+    private FromClause table(FromItem.Table t, boolean isGranted) {
         QualifiedName name = t.name();
 
         Supplier<PlannedQuery> common = name.database() == null ? scope.commonTable(name.name()) : null;
@@ -139,18 +155,64 @@ public final class FromAnalyzer {
         }
         String database = name.inDatabase(analyzer.context().currentDatabase()).database();
         String found = database == null ? "" : database;
-        Optional<TableSource> source = analyzer.context()
-                .temporaryTable(name)
-                .or(() -> analyzer.tables().open(QualifiedName.of(found, name.name())));
-        if (source.isEmpty()) {
-            source = BuiltInTables.system(found, name.name());
+        QualifiedName full = QualifiedName.of(found, name.name());
+        Optional<TableSource> temporary = analyzer.context().temporaryTable(name);
+        TableSource source = temporary.or(() -> open(full, isGranted)).orElseThrow(() -> unknownTable(t, found));
+        analyzer.context().usage().addTable(full);
+        List<List<String>> qualifiers = qualifiers(t.alias(), found, name.name());
+        FromClause rows = temporary.isPresent() ? read(t, source, qualifiers)
+                : guarded(t, full, source, qualifiers, isGranted);
+        return withViewColumns(new TableFilters(analyzer).apply(rows, found, t), source);
+    }
+
+    private Optional<TableSource> open(QualifiedName name, boolean isGranted) {
+        return (isGranted ? analyzer.tables().find(name) : analyzer.tables().open(name))
+                .or(() -> BuiltInTables.system(Objects.requireNonNull(name.database()), name.name()));
+    }
+
+    /** What the reader may see of a table. */
+    private FromClause guarded(FromItem.Table t, QualifiedName name, TableSource source, List<List<String>> qualifiers,
+            boolean isGranted) {
+        TableGuard guard = new TableGuard(analyzer, name);
+        FromClause rows = guard.filtered(
+                source.target().isPresent() && !seesWholeBehind(source) ? ofTarget(t, name, source, qualifiers)
+                        : read(t, source, qualifiers));
+        if (isGranted || source.isOpenToAll()) {
+            return rows;
         }
-        if (source.isEmpty()) {
-            throw unknownTable(t, found);
+        TableSource stored = behindMaterializedViews(source);
+        FromItem.Sample sample = t.sample();
+        if (sample != null) {
+            stored.samplingKey().ifPresent(key -> guard.requireSample(sample, key));
         }
-        analyzer.context().usage().addTable(QualifiedName.of(found, name.name()));
-        FromClause rows = read(t, source.get(), qualifiers(t.alias(), found, name.name()));
-        return withViewColumns(new TableFilters(analyzer).apply(rows, found, t), source.get());
+        return guard.granted(rows, column -> !column.inStar() && stored.viewQuery().isEmpty()
+                && stored.definition().column(column.name()).isEmpty());
+    }
+
+    /** Whether the targets of a materialized view may be read in its place without a guard. */
+    private boolean seesWholeBehind(TableSource view) {
+        Set<QualifiedName> seen = new HashSet<>();
+        Optional<QualifiedName> next = view.target();
+        while (next.filter(seen::add).isPresent()) {
+            if (!analyzer.tables().seesWhole(next.get())) {
+                return false;
+            }
+            next = analyzer.tables().find(next.get()).flatMap(TableSource::target);
+        }
+        return true;
+    }
+
+    private FromClause ofTarget(FromItem.Table t, QualifiedName name, TableSource view, List<List<String>> qualifiers) {
+        QualifiedName target = view.target().orElseThrow();
+        boolean isLent = lendsTarget(view);
+        TableSource source = open(target, isLent)
+                .orElseThrow(() -> unknownTable(FromItem.Table.of(target), Objects.requireNonNull(target.database())));
+        return once(name.toString(), () -> guarded(t, target, source, qualifiers, isLent));
+    }
+
+    /** Whether the grants on a materialized view suffice for its target. */
+    private static boolean lendsTarget(TableSource view) {
+        return view.target().orElseThrow().name().equals(".inner_id." + view.definition().uuid());
     }
 
     /**
@@ -168,9 +230,18 @@ public final class FromAnalyzer {
     private FromClause read(FromItem.Table t, TableSource source, List<List<String>> qualifiers) {
         TableSource stored = behindMaterializedViews(source);
         stored.snapshotCheck().ifPresent(analyzer.context().usage()::checkSnapshots);
+
+        List<QualifiedName> destinations = stored.destinations();
+        if (stored.spread().isPresent()) {
+            requireShardsCanFilter(destinations);
+        } else if (!destinations.stream().allMatch(analyzer.tables()::seesWhole)) {
+            return once(stored.definition().fullName(),
+                    () -> newMerge().ofDestination(t, stored.definition(), destinations.getFirst(), qualifiers));
+        }
         Optional<TablePattern> merged = stored.mergedTables();
         if (merged.isPresent()) {
-            return merge(t, stored.definition(), merged.get(), qualifiers);
+            return once(stored.definition().fullName(),
+                    () -> newMerge().ofTable(t, stored.definition(), merged.get(), qualifiers));
         }
         if (stored.samplingKey().isEmpty()) {
             refuseSample(t);
@@ -187,8 +258,21 @@ public final class FromAnalyzer {
             return scan(stored, "table", t.alias(), qualifiers, false, t.sample());
         }
         Optional<Query> view = source.viewQuery();
-        return view.isPresent() ? subquery(analyzer.plan(view.get(), null), t.alias(), qualifiers)
+        return view.isPresent()
+                ? subquery(analyzer.planView(view.get(),
+                        source.target().isEmpty() ? source.definer() : Optional.empty(), null), t.alias(), qualifiers)
                 : scan(source, "table", t.alias(), qualifiers, false, null);
+    }
+
+    /** The shards read the last of the tables behind a Distributed table, and know nothing of those on the way. */
+    private void requireShardsCanFilter(List<QualifiedName> destinations) {
+        for (int i = 0; i < destinations.size(); i++) {
+            QualifiedName name = destinations.get(i);
+            analyzer.tables().open(name);
+            if (i + 1 < destinations.size()) {
+                analyzer.context().reader().requireUnfiltered(Objects.requireNonNull(name.database()), name.name());
+            }
+        }
     }
 
     private MergedTables newMerge() {
@@ -196,23 +280,24 @@ public final class FromAnalyzer {
         return merges.getLast();
     }
 
-    private FromClause merge(FromItem.Table t, TableDefinition table, TablePattern pattern,
-            List<List<String>> qualifiers) {
-        if (!openMerges.add(table.fullName())) {
-            throw new UserException(ErrorCode.TOO_DEEP_RECURSION, "Table " + table.fullName() + " reads itself: "
-                    + String.join(" -> ", openMerges) + " -> " + table.fullName());
+    /** Analyzes the tables behind a table, which must not lead to it again. */
+    private FromClause once(String table, Supplier<FromClause> behind) {
+        if (!openTables.add(table)) {
+            throw new UserException(ErrorCode.TOO_DEEP_RECURSION,
+                    "Table " + table + " reads itself: " + String.join(" -> ", openTables) + " -> " + table);
         }
         try {
-            return newMerge().ofTable(t, table, pattern, qualifiers);
+            return behind.get();
         } finally {
-            openMerges.remove(table.fullName());
+            openTables.remove(table);
         }
     }
 
     /** Whether FINAL after this table's name has an effect. */
     boolean takesFinal(QualifiedName name) {
-        return analyzer.tables()
-                .open(name)
+        return Optional.of(name)
+                .filter(analyzer.tables()::mayOpen)
+                .flatMap(analyzer.tables()::find)
                 .map(this::behindMaterializedViews)
                 .filter(table -> table.supportsFinal() || table.mergedTables().isPresent())
                 .isPresent();
@@ -242,7 +327,7 @@ public final class FromAnalyzer {
         while (true) {
             Optional<TableSource> target = last.target()
                     .filter(seen::add)
-                    .flatMap(analyzer.tables()::open);
+                    .flatMap(analyzer.tables()::find);
             if (target.isEmpty()) {
                 return last;
             }
@@ -279,7 +364,11 @@ public final class FromAnalyzer {
     private UserException unknownTable(FromItem.Table t, String database) {
         String name = t.name().name();
         analyzer.resolver().requireDatabase(database);
-        List<String> similar = analyzer.resolver().similarTables(database, name);
+        List<String> similar = analyzer.resolver()
+                .similarTables(database, name)
+                .stream()
+                .filter(near -> analyzer.context().principal().maySee(database, near.substring(database.length() + 1)))
+                .toList();
         return new UserException(ErrorCode.UNKNOWN_TABLE, "Unknown table expression identifier '"
                 + SqlText.name(t.name())
                 + "' in scope " + scope.line() + (similar.isEmpty() ? ""
@@ -308,10 +397,17 @@ public final class FromAnalyzer {
 
     private FromClause view(FromItem.Function f) {
         String database = Objects.requireNonNullElse(f.database(), analyzer.context().currentDatabase());
-        PlannedQuery planned = new ViewCalls(binder).plan(database, f.call())
-                .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_FUNCTION,
-                        "Unknown table function " + f.call().name()));
-        return subquery(planned, f.alias(), qualifiers(f.alias(), database, f.call().name()));
+        QualifiedName name = QualifiedName.of(database, f.call().name());
+        // A mistyped table function is no view that the reader lacks a grant for.
+        boolean meansView = f.database() != null || f.hasNamedArguments() || analyzer.tables().mayOpen(name);
+        PlannedQuery planned = (meansView ? new ViewCalls(binder).plan(database, f.call())
+                : Optional.<PlannedQuery> empty()).orElseThrow(
+                        () -> new UserException(ErrorCode.UNKNOWN_FUNCTION,
+                                "Unknown table function " + f.call().name()));
+        TableGuard guard = new TableGuard(analyzer, name);
+        return guard.granted(
+                guard.filtered(subquery(planned, f.alias(), qualifiers(f.alias(), database, f.call().name()))),
+                _ -> false);
     }
 
     private FromClause scan(TableSource source, String kind, @Nullable String alias,

@@ -20,11 +20,14 @@ import io.millrace.sql.plan.UnionNode;
 import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TablePattern;
+import io.millrace.sql.table.TableSpread;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -59,6 +62,9 @@ final class MergedTables {
     private final Map<String, NamedColumn> columns = new LinkedHashMap<>();
     private final Map<String, Bound.Slot> used = new LinkedHashMap<>();
 
+    /** The surroundings of the policy that reads a column, unless the query itself reads it too. */
+    private final Map<String, QueryContext> onlyOfPolicy = new HashMap<>();
+
     MergedTables(ExpressionBinder binder, FromAnalyzer sources) {
         this.binder = binder;
         this.analyzer = binder.scope().analyzer();
@@ -88,6 +94,21 @@ final class MergedTables {
         matching(pattern).stream()
                 .filter(name -> !name.equals(self))
                 .forEach(name -> addMember(name, written.isFinal(), written.sample()));
+        return withColumnsOf(table, qualifiers);
+    }
+
+    /** A Buffer or Distributed table is a Merge table of its destination, so that the grants and policies of that hold. */
+    FromClause ofDestination(FromItem.Table written, TableDefinition table, QualifiedName destination,
+            List<List<String>> qualifiers) {
+        addMember(destination, written.isFinal(), written.sample());
+        if (table.virtualColumns().stream().anyMatch(column -> column.name().equals(TableSpread.SHARD_NUMBER))
+                && table.column(TableSpread.SHARD_NUMBER).isEmpty()) {
+            columns.put(TableSpread.SHARD_NUMBER, ClusterFunction.FIRST_SHARD);
+        }
+        return withColumnsOf(table, qualifiers);
+    }
+
+    private FromClause withColumnsOf(TableDefinition table, List<List<String>> qualifiers) {
         for (ColumnDefinition column : table.columns()) {
             if (column.isStored()) {
                 addColumn(column.name(), column.declaredType(), column.isOrdinary());
@@ -107,6 +128,8 @@ final class MergedTables {
                         .tableNames(database)
                         .stream()
                         .filter(isWanted)
+                        .filter(name -> analyzer.context().reader().maySee(database, name)
+                                || analyzer.tables().isOpenToAll(QualifiedName.of(database, name)))
                         .sorted()
                         .map(name -> QualifiedName.of(database, name)))
                 .toList();
@@ -120,7 +143,9 @@ final class MergedTables {
         String name = written instanceof Expression.Identifier word ? word.joined()
                 : ConstantValues.of(binder.bind(written), Expression.FunctionCall.of("merge", written)).toString();
         String database = name.isEmpty() ? analyzer.context().currentDatabase() : name;
-        analyzer.resolver().requireDatabase(database);
+        if (analyzer.context().reader().maySee(database)) {
+            analyzer.resolver().requireDatabase(database);
+        }
         return List.of(database);
     }
 
@@ -153,8 +178,21 @@ final class MergedTables {
     }
 
     private void addColumn(String name, DataType type, boolean inStar) {
-        columns.put(name, new NamedColumn(name, type.valueType(), inStar,
-                () -> used.computeIfAbsent(name, _ -> analyzer.newSlot(type, name))));
+        GrantTarget hiddenIn = members.values()
+                .stream()
+                .flatMap(member -> member.tables().getFirst().column(name).map(NamedColumn::hiddenIn).stream())
+                .findFirst()
+                .orElse(null);
+        columns.put(name, new NamedColumn(name, type.valueType(), inStar, () -> use(name, type), false, hiddenIn));
+    }
+
+    private Bound use(String column, DataType type) {
+        if (!analyzer.context().isOfPolicy()) {
+            onlyOfPolicy.remove(column);
+        } else if (!used.containsKey(column)) {
+            onlyOfPolicy.put(column, analyzer.context());
+        }
+        return used.computeIfAbsent(column, _ -> analyzer.newSlot(type, column));
     }
 
     private Bound computed(ColumnDefinition alias, TableDefinition table) {
@@ -212,7 +250,8 @@ final class MergedTables {
                 .tables()
                 .getFirst()
                 .column(slot.name())
-                .map(column -> column.value().get())
+                .map(column -> analyzer.within(onlyOfPolicy.getOrDefault(slot.name(), analyzer.context()),
+                        analyzer.clauseSettings(), column.value()))
                 .orElseGet(() -> switch (slot.name()) {
                     case "_database" -> text(Objects.requireNonNull(table.database()));
                     case "_table" -> text(table.name());

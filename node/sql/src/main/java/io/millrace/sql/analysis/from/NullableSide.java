@@ -48,7 +48,7 @@ final class NullableSide {
 
     private NamedColumn column(NamedColumn column) {
         return new NamedColumn(column.name(), TypeTraits.asNullable(column.type()), column.inStar(),
-                () -> value(column.name(), column.value().get()), column.isFallback());
+                () -> value(column.name(), column.value().get()), column.isFallback(), column.hiddenIn());
     }
 
     private Map<String, Bound> values(Map<String, Bound> byName) {

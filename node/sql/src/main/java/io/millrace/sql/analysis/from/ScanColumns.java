@@ -57,6 +57,8 @@ final class ScanColumns {
     private final boolean isFinal;
     private final Map<String, Bound.Slot> used = new LinkedHashMap<>();
     private final List<NamedColumn> columns = new ArrayList<>();
+    /** Of the tables behind a spread table. Their shards cannot tell which columns only a policy reads, so the grants are asked here. */
+    private final List<TableGuard> onShards;
     private @Nullable Bound inSample;
     private double sampleFactor = 1;
 
@@ -64,6 +66,12 @@ final class ScanColumns {
         this.analyzer = analyzer;
         this.source = source;
         this.isFinal = isFinal;
+        this.onShards = source.spread().isEmpty() ? List.of()
+                : source.destinations()
+                        .stream()
+                        .filter(name -> !analyzer.tables().isOpenToAll(name))
+                        .map(name -> new TableGuard(analyzer, name))
+                        .toList();
         TableDefinition definition = source.definition();
         String qualifier = alias != null ? alias + "."
                 : definition.database().isEmpty() || definition.database()
@@ -121,8 +129,12 @@ final class ScanColumns {
     }
 
     private NamedColumn stored(String name, DataType type, boolean inStar, String qualifier) {
-        return new NamedColumn(name, type.valueType(), inStar,
+        NamedColumn column = new NamedColumn(name, type.valueType(), inStar,
                 () -> used.computeIfAbsent(name, n -> analyzer.newSlot(type, qualifier + n)));
+        for (TableGuard guard : onShards) {
+            column = guard.guarded(column, source.definition().column(name).isEmpty());
+        }
+        return column;
     }
 
     private Bound computed(ColumnDefinition column) {
@@ -165,7 +177,7 @@ final class ScanColumns {
         if (used.isEmpty()) {
             // Rows are counted by some column: the narrowest.
             NamedColumn narrowest = columns.stream()
-                    .sorted(Comparator.comparingInt(ScanColumns::cost))
+                    .sorted(Comparator.comparing(NamedColumn::isHidden).thenComparingInt(ScanColumns::cost))
                     .filter(c -> isStored(c.name()))
                     .findFirst()
                     .orElseThrow(() -> new UserException(ErrorCode.EMPTY_LIST_OF_COLUMNS_QUERIED,

@@ -186,7 +186,7 @@ public final class Analyzer {
     }
 
     public TableOpener tables() {
-        return new TableOpener(resolver, context.principal());
+        return new TableOpener(resolver, context.reader());
     }
 
     public TableResolver resolver() {

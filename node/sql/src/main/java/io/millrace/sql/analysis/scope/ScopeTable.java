@@ -34,8 +34,12 @@ public record ScopeTable(String kind, List<List<String>> qualifiers, String disp
         columns.forEach(column -> others.put(column.name(), column));
         List<NamedColumn> all = new ArrayList<>();
         names.stream().filter(others::containsKey).forEach(name -> all.add(others.remove(name)));
-        others.values().forEach(c -> all.add(new NamedColumn(c.name(), c.type(), false, c.value(), c.isFallback())));
+        others.values().forEach(c -> all.add(c.outsideStar()));
         return new ScopeTable(kind, qualifiers, display, all);
+    }
+
+    public ScopeTable withColumns(List<NamedColumn> others) {
+        return new ScopeTable(kind, qualifiers, display, others);
     }
 
     /** How many parts of the identifier are a qualifier of this table; 0 when none. */

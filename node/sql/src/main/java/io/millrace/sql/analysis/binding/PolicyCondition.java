@@ -1,0 +1,100 @@
+package io.millrace.sql.analysis.binding;
+
+import io.millrace.sql.access.RowFilter;
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.FromClause;
+import io.millrace.sql.analysis.scope.NamedColumn;
+import io.millrace.sql.analysis.scope.ScopeTable;
+import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Evaluator;
+import io.millrace.sql.plan.ValuesNode;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Binds the row policies of a table, so that nothing of the user's statement or session changes what they mean. Stateless. */
+public final class PolicyCondition {
+    /** Their messages quote only the policy. Others may quote values that its subqueries have read. */
+    private static final Set<ErrorCode> OF_TEXT = Set.of(ErrorCode.UNKNOWN_IDENTIFIER, ErrorCode.UNKNOWN_FUNCTION,
+            ErrorCode.UNKNOWN_TABLE, ErrorCode.UNKNOWN_DATABASE, ErrorCode.UNKNOWN_SETTING,
+            ErrorCode.ILLEGAL_AGGREGATION, ErrorCode.ILLEGAL_TYPE_OF_COLUMN_FOR_FILTER, ErrorCode.NOT_IMPLEMENTED,
+            ErrorCode.TIMEOUT_EXCEEDED, ErrorCode.QUERY_WAS_CANCELLED, ErrorCode.MEMORY_LIMIT_EXCEEDED,
+            ErrorCode.TOO_DEEP_RECURSION);
+
+    private PolicyCondition() {}
+
+    /**
+     * @param table has its database
+     * @param columns of the table, also those that the user may not read
+     * @throws UserException if the policies do not fit the table
+     */
+    public static Bound bind(Analyzer analyzer, QualifiedName table, RowFilter filter, List<NamedColumn> columns) {
+        QueryContext user = analyzer.context();
+        if (!filter.isNamed()) {
+            String why = "Table " + table + " has row policies, and none of them names " + user.principal().user();
+            if (user.isWorkOfDefiner()) {
+                throw new UserException(ErrorCode.ACCESS_DENIED,
+                        user.principal().user() + ": Not enough privileges. " + why);
+            }
+            user.notice(why + ", who therefore sees no rows");
+        }
+        QueryContext clean = user.forPolicy(Objects.requireNonNull(table.database()),
+                user.settings().without(name -> !asksFor(filter.condition(), name)));
+        try {
+            Bound condition = analyzer.within(clean, SettingValues.DEFAULTS,
+                    () -> bound(analyzer, table, filter, columns));
+            requireWholeSubqueries(filter.condition(), user);
+            return condition;
+        } catch (UserException e) {
+            boolean isShown = OF_TEXT.contains(e.code()) || user.principal().isUnrestricted();
+            throw new UserException(e.code(), "Table " + table + " is closed to " + user.principal().user()
+                    + ", since its row policy cannot be applied"
+                    + (isShown ? ": " + e.getMessage()
+                            : ". An administrator sees why by running its condition in a WHERE"));
+        }
+    }
+
+    private static boolean asksFor(Expression condition, String setting) {
+        return SyntaxTrees.any(condition, node -> node instanceof Expression.FunctionCall call
+                && call.name().startsWith("getSetting")
+                && call.arguments().indexOf(new Literal.StringLiteral(setting)) == 0);
+    }
+
+    private static Bound bound(Analyzer analyzer, QualifiedName table, RowFilter filter, List<NamedColumn> columns) {
+        SelectScope scope = new SelectScope(analyzer, null, null);
+        List<List<String>> qualifiers = List.of(List.of(table.name()),
+                List.of(Objects.requireNonNull(table.database()), table.name()));
+        scope.use(FromClause.of(new ScopeTable("table", qualifiers, table.toString(), columns),
+                (_, _) -> ValuesNode.oneRow(), _ -> true, null));
+        Bound condition = scope.withoutAggregates("in a row policy",
+                () -> new ExpressionBinder(scope).bind(filter.condition()));
+        if (!scope.unfoldings().isEmpty()) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "arrayJoin is not supported in a row policy");
+        }
+        if (!Evaluator.isCondition(condition.type())) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_COLUMN_FOR_FILTER,
+                    "Invalid type for filter: " + condition.type().text());
+        }
+        return condition;
+    }
+
+    /** The time limit is the whole statement's, and a subquery that it ends early would let rows through NOT IN. */
+    private static void requireWholeSubqueries(Expression condition, QueryContext user) {
+        if (user.allowance().isTimeUp() || (user.settings().get(QuerySettings.TIMEOUT_OVERFLOW_MODE).equals("break")
+                && SyntaxTrees.any(condition, Query.class::isInstance))) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    QuerySettings.TIMEOUT_OVERFLOW_MODE + " = 'break' could cut it short");
+        }
+    }
+}

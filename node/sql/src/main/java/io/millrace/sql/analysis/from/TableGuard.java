@@ -1,0 +1,127 @@
+package io.millrace.sql.analysis.from;
+
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.access.RowFilter;
+import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.analysis.binding.PolicyCondition;
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.FromClause;
+import io.millrace.sql.analysis.scope.NamedColumn;
+import io.millrace.sql.analysis.scope.ScopeTable;
+import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Parts;
+import io.millrace.sql.plan.BarrierNode;
+import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.rule.Effects;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.sql.table.Sampling;
+import io.millrace.sql.table.TableSpread;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Puts the reader's row policies and column grants around the rows of a name in FROM, whatever stands behind that name.
+ *
+ * @param name has its database
+ */
+record TableGuard(Analyzer analyzer, QualifiedName name) {
+    /** Virtual columns that tell nothing of a row's values. Others do: the name of a part has its partition, for example. */
+    private static final Set<String> OF_PLACE = Set.of("_database", "_table", TableSpread.SHARD_NUMBER,
+            "_sample_factor");
+
+    private Principal reader() {
+        return analyzer.context().reader();
+    }
+
+    private String database() {
+        return Objects.requireNonNull(name.database());
+    }
+
+    /** Only the rows that the policies leave. */
+    FromClause filtered(FromClause rows) {
+        RowFilter policies = reader().rowFilter(database(), name.name()).orElse(null);
+        if (policies == null) {
+            return rows;
+        }
+        ScopeTable table = rows.tables().getFirst();
+        Bound visible = PolicyCondition.bind(analyzer, name, policies, table.columns());
+        ExpressionBinder binder = new ExpressionBinder(new SelectScope(analyzer, null, null));
+        return FromClause.of(table, (filter, _) -> {
+            // Indexes evaluate what they get on the values of hidden rows too.
+            List<Bound> hints = Stream.concat(Stream.of(visible),
+                    Stream.ofNullable(filter).flatMap(all -> Parts.conjuncts(all).stream()).filter(Effects::isHarmless))
+                    .toList();
+            PlanNode all = rows.build().apply(binder.calls().and(hints), Long.MAX_VALUE);
+            return new BarrierNode(new FilterNode(all, visible), name.toString());
+        }, rows.owns(), rows.only());
+    }
+
+    /** The same rows, of which asking for a column without its grant is denied. */
+    FromClause granted(FromClause rows, Predicate<NamedColumn> isVirtual) {
+        if (reader().may(wholeTable())) {
+            return rows;
+        }
+        ScopeTable table = rows.tables().getFirst();
+        List<NamedColumn> columns = table.columns()
+                .stream()
+                .map(column -> guarded(column, isVirtual.test(column)))
+                .toList();
+        return FromClause.of(table.withColumns(columns), rows.build(), rows.owns(), rows.only());
+    }
+
+    NamedColumn guarded(NamedColumn column, boolean isVirtual) {
+        if (allows(column.name(), isVirtual)) {
+            return column;
+        }
+        Principal reader = reader();
+        return column.hidden(GrantTarget.table(name), () -> {
+            // The policy of a Merge or Distributed table reads through the tables behind it.
+            if (!analyzer.context().isOfPolicy()) {
+                throw reader.denial(needOf(column.name(), isVirtual).text());
+            }
+            return column.value().get();
+        });
+    }
+
+    private boolean allows(String column, boolean isVirtual) {
+        return (isVirtual && OF_PLACE.contains(column)) || reader().may(needOf(column, isVirtual));
+    }
+
+    private void require(String column, boolean isVirtual) {
+        if (!allows(column, isVirtual)) {
+            throw reader().denial(needOf(column, isVirtual).text());
+        }
+    }
+
+    /** Narrow samples would tell the values of the sampling key, and the factor of {@code SAMPLE n} the number of all rows. */
+    void requireSample(FromItem.Sample sample, Expression key) {
+        SyntaxTrees.nodes(key).forEach(node -> {
+            if (node instanceof Expression.Identifier column) {
+                require(column.joined(), false);
+            }
+        });
+        if (Sampling.countsRows(sample)) {
+            reader().requireUnfiltered(database(), name.name());
+        }
+    }
+
+    private Need needOf(String column, boolean isVirtual) {
+        return isVirtual ? wholeTable()
+                : new Need(Privilege.SELECT, GrantTarget.column(database(), name.name(), column));
+    }
+
+    private Need wholeTable() {
+        return new Need(Privilege.SELECT, GrantTarget.table(name));
+    }
+}
