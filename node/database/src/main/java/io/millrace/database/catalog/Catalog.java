@@ -1,5 +1,6 @@
 package io.millrace.database.catalog;
 
+import io.millrace.database.access.Directory;
 import io.millrace.database.namedcollection.CollectionArguments;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.sql.syntax.QualifiedName;
@@ -24,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  * @param formatLevel 1 if a node of level 1 applied the log and may have skipped statements; otherwise {@link #COMPLETE}
  * @param dropped tables that still have their data, oldest first
  * @param collections those made by SQL
+ * @param directory users, roles and their rights
  * @param staged what RESTOREs have not published yet; it is in none of the others
  */
 public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel,
         List<DroppedTable> dropped, Map<String, NamedCollection> collections, UserFunctions functions,
-        List<StagedRestore> staged) {
+        List<StagedRestore> staged, Directory directory) {
     /** The database that is there from the start and cannot be dropped away for good. */
     public static final String DEFAULT_DATABASE = "default";
 
@@ -54,9 +56,10 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
         this(databases, ddlIndex, formatLevel, List.of(), Map.of(), UserFunctions.NONE);
     }
 
+    /** With nothing staged, and without users. */
     public Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel, List<DroppedTable> dropped,
             Map<String, NamedCollection> collections, UserFunctions functions) {
-        this(databases, ddlIndex, formatLevel, dropped, collections, functions, List.of());
+        this(databases, ddlIndex, formatLevel, dropped, collections, functions, List.of(), Directory.EMPTY);
     }
 
     public Optional<DatabaseEntry> database(String name) {
@@ -111,13 +114,13 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     Catalog with(DatabaseEntry database) {
         Map<String, DatabaseEntry> more = new TreeMap<>(databases);
         more.put(database.name(), database);
-        return new Catalog(more, ddlIndex, formatLevel, dropped, collections, functions, staged);
+        return new Catalog(more, ddlIndex, formatLevel, dropped, collections, functions, staged, directory);
     }
 
     Catalog withoutDatabase(String name) {
         Map<String, DatabaseEntry> fewer = new TreeMap<>(databases);
         fewer.remove(name);
-        return new Catalog(fewer, ddlIndex, formatLevel, dropped, collections, functions, staged);
+        return new Catalog(fewer, ddlIndex, formatLevel, dropped, collections, functions, staged, directory);
     }
 
     Catalog with(TableEntry table) {
@@ -130,16 +133,16 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
 
     /** This catalog as of a later entry of the DDL log. */
     public Catalog at(long index) {
-        return new Catalog(databases, index, formatLevel, dropped, collections, functions, staged);
+        return new Catalog(databases, index, formatLevel, dropped, collections, functions, staged, directory);
     }
 
     /** The same, known to have skipped no statement. */
     public Catalog asComplete() {
-        return new Catalog(databases, ddlIndex, COMPLETE, dropped, collections, functions, staged);
+        return new Catalog(databases, ddlIndex, COMPLETE, dropped, collections, functions, staged, directory);
     }
 
     public Catalog withDropped(List<DroppedTable> tables) {
-        return new Catalog(databases, ddlIndex, formatLevel, tables, collections, functions, staged);
+        return new Catalog(databases, ddlIndex, formatLevel, tables, collections, functions, staged, directory);
     }
 
     /** The entry that ATTACH or UNDROP has made this one of; empty for a new table. */
@@ -155,11 +158,15 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     Catalog withCollection(String name, @Nullable NamedCollection collection) {
         Map<String, NamedCollection> next = new TreeMap<>(collections);
         next.compute(name, (_, _) -> collection);
-        return new Catalog(databases, ddlIndex, formatLevel, dropped, next, functions, staged);
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, next, functions, staged, directory);
     }
 
     Catalog with(UserFunctions next) {
-        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, next, staged);
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, next, staged, directory);
+    }
+
+    public Catalog with(Directory next) {
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, functions, staged, next);
     }
 
     public Optional<StagedRestore> staged(UUID restore) {
@@ -180,14 +187,15 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     }
 
     public Catalog withoutStaged() {
-        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, functions);
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, functions, List.of(), directory);
     }
 
     /** @param restore null removes it */
     public Catalog withStaged(UUID id, @Nullable StagedRestore restore) {
         return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, functions,
                 Stream.concat(staged.stream().filter(each -> !each.id().equals(id)), Stream.ofNullable(restore))
-                        .toList());
+                        .toList(),
+                directory);
     }
 
     /** With the definitions of another catalog, which take the place of those of the same names. Databases are joined. */
@@ -196,7 +204,8 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
         other.databases.forEach((name, database) -> allDatabases.merge(name, database,
                 (own, added) -> new DatabaseEntry(name, own.uuid(), joined(own.tables(), added.tables()))));
         return new Catalog(allDatabases, ddlIndex, formatLevel, dropped, joined(collections, other.collections),
-                new UserFunctions(joined(functions.byName(), other.functions.byName())), staged);
+                new UserFunctions(joined(functions.byName(), other.functions.byName())), staged,
+                directory.plus(other.directory.entities()));
     }
 
     /** One catalog for each definition. {@link #plus} makes the whole of them again. */
@@ -212,7 +221,8 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
                 functions.byName()
                         .entrySet()
                         .stream()
-                        .map(each -> NOTHING.with(UserFunctions.NONE.with(each.getKey(), each.getValue()))))
+                        .map(each -> NOTHING.with(UserFunctions.NONE.with(each.getKey(), each.getValue()))),
+                directory.entities().map(each -> NOTHING.with(Directory.EMPTY.with(each))))
                 .flatMap(each -> each);
     }
 
@@ -230,7 +240,7 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
             tables.values().removeIf(isKept.negate());
             return new DatabaseEntry(name, database.uuid(), tables);
         });
-        return new Catalog(fewer, ddlIndex, formatLevel, dropped, collections, functions, staged);
+        return new Catalog(fewer, ddlIndex, formatLevel, dropped, collections, functions, staged, directory);
     }
 
     /** The tables that use a named collection, detached ones too. */

@@ -3,6 +3,8 @@ package io.millrace.database.catalog;
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.database.access.Directory;
+import io.millrace.database.access.EntityCodec;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * It is written only when needed. Format 3 is the same, but leaves out the tables of a base catalog.
  * Format 4 is format 2 with the list {@code "functions"} (CREATE statements), which format 3 may have too.
  * Format 5 is format 4 with the list {@code "staged"}, which format 3 may have too: id, node, instance, held tables and a catalog.
+ * Format 6 is format 5 with the list {@code "access"}, see {@link EntityCodec}. Format 3 never has it.
  */
 public final class CatalogCodec {
     private static final int FORMAT = 1;
@@ -41,10 +44,14 @@ public final class CatalogCodec {
     private static final int ADDITIONS_FORMAT = 3;
     private static final int FUNCTIONS_FORMAT = 4;
     private static final int STAGED_FORMAT = 5;
+    private static final int ACCESS_FORMAT = 6;
 
     private CatalogCodec() {}
 
     public static byte[] encode(Catalog catalog) {
+        if (!catalog.directory().isEmpty()) {
+            return encode(catalog, ACCESS_FORMAT, _ -> true);
+        }
         if (!catalog.staged().isEmpty()) {
             return encode(catalog, STAGED_FORMAT, _ -> true);
         }
@@ -54,7 +61,7 @@ public final class CatalogCodec {
         return encode(catalog, needsSecondFormat(catalog) ? SECOND_FORMAT : FORMAT, _ -> true);
     }
 
-    /** The other tables must be exactly those of the base. */
+    /** The other tables must be exactly those of the base. The directory is left out. */
     public static byte[] encodeAdditions(Catalog catalog, Predicate<TableEntry> isAdded) {
         return encode(catalog, ADDITIONS_FORMAT, isAdded);
     }
@@ -82,6 +89,9 @@ public final class CatalogCodec {
         }
         if (!catalog.staged().isEmpty()) {
             root = root.withObjects("staged", catalog.staged().stream().map(CatalogCodec::encodeStaged).toList());
+        }
+        if (format == ACCESS_FORMAT) {
+            root = root.withObjects("access", catalog.directory().entities().map(EntityCodec::encode).toList());
         }
         List<Fields> dropped = catalog.dropped()
                 .stream()
@@ -135,11 +145,11 @@ public final class CatalogCodec {
             Catalog before = Catalog.EMPTY;
             if (base != null && root.longValue("format") == ADDITIONS_FORMAT) {
                 before = decode(base);
-            } else if (root.longValue("format") != FORMAT && root.longValue("format") != SECOND_FORMAT
-                    && root.longValue("format") != FUNCTIONS_FORMAT && root.longValue("format") != STAGED_FORMAT) {
+            } else if (root.longValue("format") < FORMAT || root.longValue("format") > ACCESS_FORMAT
+                    || root.longValue("format") == ADDITIONS_FORMAT) {
                 throw new CorruptionException(
                         "format " + root.longValue("format") + ", expected " + FORMAT + ", " + SECOND_FORMAT + ", "
-                                + FUNCTIONS_FORMAT + " or " + STAGED_FORMAT);
+                                + FUNCTIONS_FORMAT + ", " + STAGED_FORMAT + " or " + ACCESS_FORMAT);
             }
             Map<String, DatabaseEntry> databases = new TreeMap<>();
             for (Fields database : root.objects("databases")) {
@@ -161,7 +171,9 @@ public final class CatalogCodec {
                     (int) root.longValue("formatLevel", FormatLevel.FIRST), dropped, collections(root),
                     functions(root),
                     root.has("staged") ? root.objects("staged").stream().map(CatalogCodec::decodeStaged).toList()
-                            : List.of());
+                            : List.of(),
+                    root.has("access") ? Directory.EMPTY.plus(root.objects("access").stream().map(EntityCodec::decode))
+                            : Directory.EMPTY);
         } catch (CorruptionException e) {
             throw new CorruptionException("stored catalog cannot be read: " + e.getMessage(), e);
         } catch (UserException | IllegalArgumentException | IllegalStateException e) {

@@ -42,7 +42,7 @@ public final class CatalogMachine {
             case DdlStatement.Undrop s -> DroppedTables.undrop(catalog, s.name(), s.uuid());
             case DdlStatement.Optimize s -> throw unsupported("OPTIMIZE");
             case DdlStatement.DeleteFrom s -> throw unsupported("DELETE FROM");
-            case AccessStatement s -> throw unsupported("Access control in SQL");
+            case AccessStatement s -> throw unsupported("An access statement without its author"); // see AccessStep
             case DdlStatement.CreateFunction s -> createFunction(catalog, s);
             case DdlStatement.DropFunction s -> dropFunction(catalog, s);
             case DdlStatement.CreateNamedCollection s -> createCollection(catalog, s);

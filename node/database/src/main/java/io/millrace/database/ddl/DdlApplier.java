@@ -14,6 +14,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.znode.SessionState;
+import io.millrace.database.catalog.AccessStep;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogStep;
 import io.millrace.sql.parser.SqlParser;
@@ -68,6 +69,7 @@ public final class DdlApplier implements Runnable {
     private final AtomicLong absences = new AtomicLong();
     /** That count, as it was before the last read that found the end of the log. */
     private volatile long absencesMadeUp = -1;
+    private volatile boolean isCutOff;
     private volatile long appliedIndex;
     private volatile boolean stopping;
     private boolean hasRepeatedDrops;
@@ -120,6 +122,7 @@ public final class DdlApplier implements Runnable {
 
     /** For any thread. */
     public void sessionChanged(SessionState state) {
+        isCutOff = !state.isConnected();
         if (state.isConnected()) {
             wake();
         } else {
@@ -130,6 +133,11 @@ public final class DdlApplier implements Runnable {
     /** Whether the tables have all statements that were logged while this node was stopped or cut off. For any thread. */
     public boolean hasCaughtUp() {
         return absencesMadeUp == absences.get();
+    }
+
+    /** Whether it has caught up, or had done so since its start and has now lost ZooKeeper. For any thread. */
+    public boolean knowsAllItCan() {
+        return hasCaughtUp() || (isCutOff && absencesMadeUp >= 0);
     }
 
     /** The last statement that the tables have followed. The catalog shows a statement a little earlier. For any thread. */
@@ -293,6 +301,7 @@ public final class DdlApplier implements Runnable {
     private static CatalogStep stepOf(LoggedStatement entry, Catalog catalog) {
         return StagingEntries.decode(entry)
                 .map(staging -> staging.apply(catalog))
+                .or(() -> AccessEntries.decode(entry).map(change -> AccessStep.apply(catalog, change)))
                 .orElseGet(() -> new StatementTerms(entry.attributes()).apply(catalog,
                         (DdlStatement) SqlParser.parse(entry.statement()).statement()));
     }

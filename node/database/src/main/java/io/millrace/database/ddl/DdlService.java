@@ -15,6 +15,7 @@ import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.access.change.AccessChange;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogMachine;
 import io.millrace.database.catalog.CatalogStep;
@@ -110,6 +111,15 @@ public final class DdlService {
                 LOG.debug("The statement is checked again: {}", e.getMessage());
             }
         }
+    }
+
+    /** The same for an access statement. */
+    public void execute(AccessChange change, Duration timeout) {
+        requireLevelFor("Access control in SQL");
+        Deadline deadline = Deadline.after(ticker, timeout);
+        long index = append(AccessEntries.encode(change, UUID.randomUUID().toString(), node), deadline);
+        failpoints.reach(DdlFailpoints.AFTER_APPEND);
+        await(index, deadline, timeout, "The statement is logged and every node will run it, but ");
     }
 
     /** Refuses a statement that does not fit the catalog, or the rows of this node. Logs nothing. */

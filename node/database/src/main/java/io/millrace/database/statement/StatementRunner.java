@@ -111,7 +111,7 @@ public final class StatementRunner implements QueryService {
             settings = limits.held(settings);
             life.tracked().settings(settings);
         }
-        Principal principal = request.principal();
+        Principal principal = tables.principals().admit(request.principal());
         if (isReadOnly(profile) || isReadOnly(request.session().settings())) {
             principal = principal.readOnly("readonly is set in the user's profile or in the session");
         } else if (wasReadOnly || isReadOnly(settings)) {

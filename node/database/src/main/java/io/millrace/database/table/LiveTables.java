@@ -1,5 +1,6 @@
 package io.millrace.database.table;
 
+import io.millrace.database.access.Principals;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
@@ -41,6 +42,7 @@ public final class LiveTables implements TableResolver {
     private final ShardReads reads;
     private volatile Catalog catalog = Catalog.EMPTY;
     private volatile @Nullable SystemTables systemTables;
+    private volatile Principals principals = Principals.of(() -> catalog.directory());
 
     public LiveTables(TableServices services) {
         this.services = new TableServices(services.server().withDictionaries(this), services.storage(),
@@ -57,6 +59,15 @@ public final class LiveTables implements TableResolver {
     /** Names the system tables, which themselves look at this. */
     public void systemTables(SystemTables system) {
         this.systemTables = system;
+    }
+
+    /** Call this before the start, to bring in the node's configuration. */
+    public void principals(Principals ofNode) {
+        this.principals = ofNode;
+    }
+
+    public Principals principals() {
+        return principals;
     }
 
     Map<UUID, TableEngine> engines() {

@@ -1,11 +1,13 @@
 package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.access.AccessConfig;
 import io.millrace.database.backup.place.BackupConfig;
 import io.millrace.database.backup.schedule.BackupSchedule;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.table.definition.AllowedHosts;
+import io.millrace.sql.access.Identity;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.storage.replica.ChoreLimits;
 import io.millrace.storage.transfer.ClusterSecret;
@@ -204,6 +206,14 @@ public record NodeConfig(
                 + macros + ", profile=" + profile + ", users="
                 + users.keySet()
                 + ", zone=" + zone + ", logger=" + logger + (test.equals(Test.NONE) ? "" : ", test=" + test) + "]";
+    }
+
+    public AccessConfig access() {
+        return new AccessConfig(users.keySet()
+                .stream()
+                .collect(Collectors.toMap(name -> name,
+                        name -> Identity.Configured.unrestricted(name, name.equals("default")))),
+                false, oidc.isPresent());
     }
 
     public DatabaseConfig database() {

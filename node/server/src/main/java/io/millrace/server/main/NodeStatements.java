@@ -6,6 +6,7 @@ import io.millrace.database.activity.Activity;
 import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.refresh.RefreshCommands;
 import io.millrace.database.statement.StatementTasks;
+import io.millrace.database.statement.access.ChangeAccess;
 import io.millrace.database.statement.alter.AlterIndexes;
 import io.millrace.database.statement.alter.AlterParts;
 import io.millrace.database.statement.alter.AlterRows;
@@ -50,6 +51,7 @@ import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.formatschema.NodeSchemas;
+import io.millrace.sql.syntax.AccessStatement;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SystemAction;
@@ -76,6 +78,7 @@ final class NodeStatements {
 
     /** Before all others, which act on this node or its shard. */
     void addOnCluster(ShardChanges changes) {
+        tasks.add(AccessStatement.class, new ChangeAccess(changes.logged()));
         tasks.add(Statement.class, new AllNodes(changes.logged(), tasks));
         tasks.add(Statement.class, new AllShards(changes));
     }

@@ -11,6 +11,8 @@ import io.millrace.coordination.order.OrderRunner;
 import io.millrace.coordination.shard.OwnNode;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.access.AccessConfig;
+import io.millrace.database.access.Principals;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.MeterHistory;
 import io.millrace.database.backup.cut.ClusterCuts;
@@ -73,6 +75,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The catalog and the tables: made in step 4 of the start, opened in step 5. Used by the thread {@code startup}. */
@@ -103,6 +106,9 @@ final class TableParts {
     private final MeterHistory history;
     /** Of the default profile, for what belongs to no session. Follows the configuration. */
     private volatile SettingValues serverSettings;
+    /** Follows the configuration too. */
+    private volatile AccessConfig access;
+    private volatile BooleanSupplier knowsAllItCan = () -> false;
     private volatile boolean isOpen;
 
     /** What statements need, and what exists only when the tables are open. */
@@ -130,6 +136,10 @@ final class TableParts {
         CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
         retention = new Retention(storage.context(), storage.merges(), current);
         live = new LiveTables(services(schemas));
+        access = start.inForce().get().access();
+        start.inForce().follow(next -> () -> access = next.access());
+        live.principals(new Principals(() -> catalog.catalog().directory(), () -> access,
+                () -> knowsAllItCan.getAsBoolean() || cluster.rescue.isOn(), Ticker.SYSTEM, InstantSource.system()));
         live.inserts().holdForOtherShards();
         new LiveMoves(live).serve();
         heldCuts = new NodeCuts(storage.context(), storage.replicas());
@@ -188,6 +198,7 @@ final class TableParts {
         AsyncInserts asyncInserts = new AsyncInserts(storage.memory(),
                 activity.asyncInserts(), start.meters());
         applier.runChangesIn(asyncInserts::change);
+        knowsAllItCan = applier::knowsAllItCan;
         applier.afterEachBatch(last -> cluster.known
                 .remember(new ClusterMemory.KnownStatement(last.index(), last.statement().token())));
         DdlService ddl = new DdlService(config.nodeName(), log, cluster.members, new ClusterLevel(cluster.znodes),

@@ -83,6 +83,11 @@ public final class Grants {
         return combine(other, PrivilegeBits::both);
     }
 
+    /** What only these have. */
+    public Grants minus(Grants other) {
+        return combine(other, PrivilegeBits::without);
+    }
+
     /** Only the privileges that these may pass on. */
     public Grants grantable() {
         return combine(this, (bits, _) -> {

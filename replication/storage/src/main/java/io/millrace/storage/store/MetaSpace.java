@@ -41,6 +41,11 @@ public final class MetaSpace {
         store.commit(new StoreBatch().delete(this, key));
     }
 
+    /** All of its changes or none. */
+    public void commit(StoreBatch batch) {
+        store.commit(batch);
+    }
+
     /** All entries whose key starts with {@code prefix}, in order; made for small spaces. */
     public Map<String, byte[]> scan(String prefix) {
         Map<String, byte[]> out = new LinkedHashMap<>();

@@ -1,0 +1,14 @@
+package io.millrace.database.catalog;
+
+import io.millrace.database.access.change.AccessChange;
+import java.util.List;
+
+/** The pure step of the catalog for an access statement. It has no effects: no table is opened anew for a change of rights. */
+public final class AccessStep {
+    private AccessStep() {}
+
+    /** @throws UserException when the statement cannot be; the catalog stays as it was */
+    public static CatalogStep apply(Catalog catalog, AccessChange change) {
+        return new CatalogStep(catalog.with(change.apply(catalog.directory())), List.of());
+    }
+}

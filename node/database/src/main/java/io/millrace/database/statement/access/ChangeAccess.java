@@ -1,0 +1,55 @@
+package io.millrace.database.statement.access;
+
+import io.millrace.database.access.change.AccessChange;
+import io.millrace.database.catalog.AccessStep;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.statement.define.LoggedDdl;
+import io.millrace.database.statement.need.Asking;
+import io.millrace.database.statement.need.StoredExpressions;
+import io.millrace.sql.syntax.AccessStatement;
+import io.millrace.sql.syntax.AccessStatement.DefinePolicy;
+import io.millrace.sql.syntax.AccessStatement.DefineUser;
+import io.millrace.sql.syntax.AccessStatement.PolicyName;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.table.QueryContext;
+import java.util.Objects;
+import java.util.UUID;
+
+/**
+ * Sends an access statement through the DDL log, with or without ON CLUSTER. Its step decides whether the principal may run it. Any
+ * thread.
+ */
+public record ChangeAccess(LoggedDdl logged) implements StatementTask<AccessStatement> {
+
+    @Override
+    public QueryResult run(AccessStatement statement, StatementCall call) {
+        QueryContext context = call.context();
+        context.principal().requireWrite();
+        AccessChange.Logins logins = statement instanceof DefineUser define
+                ? new WrittenLogins(logged.config().get().zone()).read(define.clauses())
+                : AccessChange.Logins.NONE;
+        AccessChange change = new AccessChange(statement, context.principal(), context.currentDatabase(),
+                UUID.randomUUID(), logins, AccessChange.Outsiders.of(logged.tables().principals().config()));
+        AccessStep.apply(logged.catalog().catalog(), change); // what is refused here need not be logged
+        if (statement instanceof DefinePolicy policy) {
+            checkCondition(policy, context);
+        }
+        logged.ddl().execute(change, logged.timeout(context));
+        return call.done();
+    }
+
+    /** A condition reads other tables with the node's rights, so its author must be able to read them. */
+    private void checkCondition(DefinePolicy policy, QueryContext context) {
+        Expression condition = policy.condition();
+        if (condition == null) {
+            return;
+        }
+        for (PolicyName name : policy.names()) {
+            String database = Objects.requireNonNullElse(name.database(), context.currentDatabase());
+            StoredExpressions.requireTables(condition, new Asking(context.forPolicy(database, context.settings()),
+                    logged.catalog().catalog(), logged.tables()::collections));
+        }
+    }
+}
