@@ -1,5 +1,6 @@
 package io.millrace.sql.function;
 
+import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
@@ -16,6 +17,7 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.nothing.NothingType;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /** Resolves a function and puts around its kernel what most functions have in common: constants, dictionaries, NULLs. */
 public final class FunctionBinder {
@@ -91,9 +93,10 @@ public final class FunctionBinder {
         return new Resolved(type, (columns, rowCount) -> {
             DictionaryColumn source = dictionaryAt >= 0 && columns[dictionaryAt] instanceof DictionaryColumn d ? d
                     : null;
+            Supplier<Column> byRows = () -> new DictionaryEncoder(type)
+                    .encode(Columns.full(inner.kernel().apply(undictionaried(columns, isLow), rowCount)));
             if (source == null || source.dictionary().rowCount() > rowCount) {
-                Column flat = inner.kernel().apply(undictionaried(columns, isLow), rowCount);
-                return new DictionaryEncoder(type).encode(Columns.full(flat));
+                return byRows.get();
             }
             int entries = source.dictionary().rowCount();
             Column[] over = new Column[columns.length];
@@ -102,7 +105,8 @@ public final class FunctionBinder {
                         : new ConstColumn(Columns.full(ColumnShapes.withoutDictionary(columns[i]).slice(0, 1)),
                                 entries);
             }
-            return new DictionaryEncoder(type).remap(source, inner.kernel().apply(over, entries));
+            return Casts.byEntriesOrRows(
+                    () -> new DictionaryEncoder(type).remap(source, inner.kernel().apply(over, entries)), byRows);
         });
     }
 

@@ -41,9 +41,10 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
         List<PlanNode> steps = new ArrayList<>();
         PlanNode node = plan;
         for (; isPure(node); node = node.inputs().getFirst()) {
-            if (!(node instanceof BarrierNode)) {
-                steps.addFirst(node);
-            }
+            // As a projection, a barrier hands on the columns, but nothing that the policy has computed of them.
+            steps.addFirst(node instanceof BarrierNode barrier
+                    ? new ProjectNode(barrier.input(), List.copyOf(barrier.layout().slots()), barrier.layout())
+                    : node);
         }
         return node instanceof ScanNode scan
                 ? scan.table()

@@ -5,7 +5,6 @@ import io.millrace.sql.expression.Parts;
 import io.millrace.sql.expression.Substitution;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
-import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.LimitByNode;
@@ -57,7 +56,7 @@ final class FilterDescent {
             case UnionNode _ -> intoEach(step, take(true, condition -> condition));
             case SetFilterNode _ -> intoEach(step, takeOver(step.layout().slots()));
             case SortNode node when node.limit() == Long.MAX_VALUE -> below(node, takeOf(node.input()));
-            case BarrierNode node -> below(node, takeOf(node.input()));
+
             case ArrayJoinNode node -> below(node, takeOf(node.input()));
             case LimitByNode node -> below(node, takeOver(node.keys()));
             case WindowNode node -> below(node, takeOver(node.partitionBy().stream().map(OrderColumn::slot).toList()));

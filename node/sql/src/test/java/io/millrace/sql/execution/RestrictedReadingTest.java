@@ -39,9 +39,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Alice may read some columns of {@code t}, and the rows of her tenant. {@code visible} has just these. */
 class RestrictedReadingTest {
     private static final String ROWS = """
-            SELECT number AS id, if(id % 2 = 0, 'alice', 'bob') AS tenant, if(id % 2 = 0, toString(id), 'hidden') AS text,
+            SELECT number AS id, if(id % 2 = 0, 'alice', 'bob') AS tenant, if(id % 2 = 0, toString(id % 4),  'hidden') AS text,
                 toLowCardinality(text) AS low, (id, 1)::Tuple(x UInt64, y UInt8) AS pair, toUInt8(id + 100) AS secret,
-                [id] AS `n.x`, [secret] AS `n.y`, toDateTime('2024-01-01 23:00:00') AS ts, 'p' AS _part FROM numbers(6)""";
+                [id] AS `n.x`, [secret] AS `n.y`, toDateTime('2024-01-01 23:00:00') AS ts, 'p' AS _part FROM numbers(20)""";
     private static final List<String> GRANTED = List.of("id", "text", "low", "pair", "n.x", "shown");
 
     private final MemoryTables tables = new MemoryTables();
@@ -110,6 +110,7 @@ class RestrictedReadingTest {
         "SELECT 'bob' AS tenant, id FROM $", "WITH 'alice' AS tenant SELECT id FROM (SELECT id FROM $)",
         "SELECT id FROM $ WHERE toUInt8(text) > 0", "SELECT id FROM $ PREWHERE NOT throwIf(id = 1)",
         "SELECT toUInt8(low), throwIf(low = 'hidden') FROM $", "SELECT id FROM $ WHERE toUInt8(low) > 0",
+        "SELECT CAST(low, 'UInt8'), CAST(low, 'LowCardinality(FixedString(1))') FROM $",
         "SELECT id FROM (SELECT id, text FROM $) WHERE id > 0 AND toUInt8(text) > 0",
         "SELECT a.id FROM $ a JOIN $ b ON a.id = toUInt8(b.text) WHERE intDiv(1, b.id - 1) < 5",
         "SELECT number FROM numbers(6) WHERE number IN (SELECT id FROM $)",
@@ -179,14 +180,15 @@ class RestrictedReadingTest {
                 .nodeZone(ZoneId.of("UTC"))
                 .settings(SettingValues.of(Map.of("additional_table_filters", "{'default.banned': '0'}")))
                 .build();
-        assertThat(Answers.rows("WITH banned AS (SELECT 'alice') SELECT id FROM default.t", session, tables))
+        assertThat(
+                Answers.rows("WITH banned AS (SELECT 'alice') SELECT id FROM default.t WHERE id < 6", session, tables))
                 .containsExactly("0", "2", "4");
     }
 
     @Test
     void aPolicyReadsTheSettingsThatItAsksFor() {
         policy = "tenant = getSetting('log_comment')";
-        assertThat(Answers.rows("SELECT id FROM t",
+        assertThat(Answers.rows("SELECT id FROM t LIMIT 3",
                 alice().settings(SettingValues.of(Map.of("log_comment", "bob"))).build(), tables))
                 .containsExactly("1", "3", "5");
     }

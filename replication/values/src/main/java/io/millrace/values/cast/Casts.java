@@ -30,6 +30,7 @@ import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import java.time.ZoneId;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Finds the conversion between two types: what is around the values (constants, dictionaries, NULLs) is taken off here. */
 public final class Casts {
@@ -261,6 +262,18 @@ public final class Casts {
         return new NullableColumn(mask, 0, entries);
     }
 
+    /**
+    * Computes for the entries of a dictionary, and if that fails for the rows. A dictionary keeps the entries of rows that a filter or a
+    * row policy has dropped, and no error may tell of those.
+    */
+    public static Column byEntriesOrRows(Supplier<Column> byEntries, Supplier<Column> byRows) {
+        try {
+            return byEntries.get();
+        } catch (UserException _) {
+            return byRows.get();
+        }
+    }
+
     private static Column dictionary(DictionaryColumn column, LowCardinalityType to, Conversion inner) {
         Column entries = entries(column);
         if (column.isNullable() && !to.isNullable()) {
@@ -271,16 +284,23 @@ public final class Casts {
             }
             entries = new NullableColumn(new byte[entries.rowCount()], 0, column.dictionary());
         }
-        return new DictionaryEncoder(to).remap(column, Columns.full(inner.apply(entries)));
+        Column all = entries;
+        DictionaryEncoder encoder = new DictionaryEncoder(to);
+        return byEntriesOrRows(() -> encoder.remap(column, Columns.full(inner.apply(all))),
+                () -> encoder.encode(Columns.full(inner.apply(byCodes(all, column)))));
     }
 
     private static Column undictionary(DictionaryColumn column, Conversion inner) {
         if (column.dictionary().rowCount() > column.rowCount() || column.isNullable()) {
             return inner.apply(column.copyFlat());
         }
-        Column mapped = Columns.full(inner.apply(column.dictionary()));
+        return byEntriesOrRows(() -> byCodes(Columns.full(inner.apply(column.dictionary())), column),
+                () -> inner.apply(column.copyFlat()));
+    }
+
+    private static Column byCodes(Column entries, DictionaryColumn column) {
         int[] codes = new int[column.rowCount()];
         System.arraycopy(column.codes(), column.offset(), codes, 0, codes.length);
-        return mapped.gather(codes, codes.length);
+        return entries.gather(codes, codes.length);
     }
 }
