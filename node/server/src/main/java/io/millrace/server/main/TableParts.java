@@ -216,7 +216,8 @@ final class TableParts {
         applier.applyUpTo(orders::lastDdlIndex);
         storage.calls()
                 .addGate(service -> FragmentService.NAMES.contains(service) ? Optional.empty() : orders.backlog());
-        new FragmentService(live.reads(), resources, activity, () -> start.inForce().get().database(), orders::backlog)
+        new FragmentService(live.reads(), resources, activity, live.principals(),
+                () -> start.inForce().get().database(), orders::backlog)
                 .serve();
         live.consumption()
                 .holdBlocksUnless(() -> applier.hasCaughtUp() && orders.backlog().isEmpty(), applier::appliedIndex);

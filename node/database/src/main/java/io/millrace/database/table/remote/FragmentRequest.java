@@ -26,6 +26,7 @@ record FragmentRequest(Work work, int shardNumber, Duration patience, boolean ac
     /**
      * What is the same for all shards. Nobody changes the array.
      *
+     * @param principal    on the shard it has no rights until it is resolved there
      * @param readsAsItIs  each replica is wanted for itself, so it does not catch up
      * @param depth        how often the query was passed on, this time included
      * @param mayBePartial see {@link io.millrace.sql.table.QueryContext#mayBePartial}
@@ -58,10 +59,7 @@ record FragmentRequest(Work work, int shardNumber, Duration patience, boolean ac
         instant(out, work.initial().startedAt());
         out.text(work.initial().text());
         FragmentReply.flag(out, work.initial().hasSecret());
-        out.text(work.principal().user());
-        FragmentReply.flag(out, work.principal().isReadOnly());
-        out.text(work.principal().readOnlyReason().orElse(""));
-        FragmentReply.flag(out, work.principal().isNode());
+        out.text(work.principal().encode());
         pairs(out, work.settings().texts());
         pairs(out, work.parameters());
         out.text(work.database());
@@ -78,7 +76,8 @@ record FragmentRequest(Work work, int shardNumber, Duration patience, boolean ac
         Duration patience = Duration.ofMillis(in.i64());
         boolean acceptsStale = in.u8() != 0;
         Work work = new Work(fragment, in.u8() != 0,
-                new InitialQuery(in.text(), address(in), instant(in), in.text(), in.u8() != 0), principal(in),
+                new InitialQuery(in.text(), address(in), instant(in), in.text(), in.u8() != 0),
+                Principal.decode(in.text()),
                 SettingValues.ofChecked(pairs(in)), pairs(in), in.text(), instant(in), ZoneId.of(in.text()), in.count(),
                 in.u8() != 0);
         in.expectEnd();
@@ -100,14 +99,6 @@ record FragmentRequest(Work work, int shardNumber, Duration patience, boolean ac
         } catch (UnknownHostException e) {
             throw new CorruptionException("a fragment's request has no address: " + e.getMessage(), e);
         }
-    }
-
-    private static Principal principal(ByteReader in) {
-        String user = in.text();
-        boolean isReadOnly = in.u8() != 0;
-        String reason = in.text();
-        Principal principal = in.u8() != 0 ? Principal.NODE : Principal.of(user);
-        return isReadOnly ? principal.readOnly(reason) : principal;
     }
 
     private static void pairs(ByteWriter out, Map<String, String> texts) {

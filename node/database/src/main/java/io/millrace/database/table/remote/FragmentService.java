@@ -3,6 +3,7 @@ package io.millrace.database.table.remote;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.database.access.Principals;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.TrackedQuery;
 import io.millrace.database.resource.QueryResources;
@@ -15,6 +16,7 @@ import io.millrace.database.session.UserErrors;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.remote.FragmentReply.Progress;
 import io.millrace.database.table.remote.FragmentRequest.Work;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.Fragments;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
@@ -26,6 +28,7 @@ import io.millrace.storage.call.PeerLostException;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
 import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,18 +58,20 @@ public final class FragmentService {
     private final StorageServices storage;
     private final QueryResources resources;
     private final Activity activity;
+    private final Principals principals;
     private final Supplier<DatabaseConfig> config;
     private final Supplier<Optional<String>> backlog;
     private final Instant startedAt = Instant.now();
 
     /** @param backlog why the node's tables may lack ON CLUSTER statements. No gate asks that, since system tables must stay readable */
-    public FragmentService(ShardReads reads, QueryResources resources, Activity activity,
+    public FragmentService(ShardReads reads, QueryResources resources, Activity activity, Principals principals,
             Supplier<DatabaseConfig> config, Supplier<Optional<String>> backlog) {
         this.backlog = backlog;
         this.reads = reads;
         this.storage = reads.storage();
         this.resources = resources;
         this.activity = activity;
+        this.principals = principals;
         this.config = config;
     }
 
@@ -168,12 +173,15 @@ public final class FragmentService {
     /** The asker has applied its limits to the settings. Those of this node's profiles hold besides. */
     private QueryContext contextOf(Work work) {
         DatabaseConfig node = config.get();
+        // The call has waited for the asker's DDL index, so these rights are no older than those there.
+        Principal principal = principals.resolve(work.principal());
         ProfileLimits limits = work.principal().isNode() ? ProfileLimits.NONE
                 : ProfileLimits.of(node.profile(),
                         node.userProfiles().getOrDefault(work.principal().user(), SettingValues.DEFAULTS));
-        QueryContext context = resources.newContext(work.principal(), limits.held(work.settings()))
+        QueryContext context = resources.newContext(principal, limits.held(work.settings()))
                 .now(work.now())
                 .serverZone(work.zone())
+                .nodeZone(work.settings().text(FormatSetting.SESSION_TIMEZONE).isEmpty() ? work.zone() : node.zone())
                 .currentDatabase(work.database())
                 .parameters(work.parameters())
                 .hostName(node.nodeName())
@@ -194,7 +202,7 @@ public final class FragmentService {
     private TrackedQuery track(Work work, QueryContext context, String asker) {
         Session session = new Session(work.database());
         session.client(new ClientFacts(ClientFacts.Door.TCP, work.initial().address(), "Millrace node", "", asker, ""));
-        TrackedQuery tracked = activity.track(new QueryRequest(context.queryId(), session, work.principal(),
+        TrackedQuery tracked = activity.track(new QueryRequest(context.queryId(), session, context.principal(),
                 InputStream.nullInputStream(), context.settings(), Map.of()));
         // A view may ask for each block from Kafka, and those are not logged.
         tracked.settings(work.principal().isNode() ? context.settings().with(QuerySettings.LOG_QUERIES, "0")
