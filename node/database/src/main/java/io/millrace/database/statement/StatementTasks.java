@@ -1,8 +1,11 @@
 package io.millrace.database.statement;
 
 import io.millrace.database.session.QueryResult;
+import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.syntax.SystemAction;
+import io.millrace.sql.syntax.ViewSecurity;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -39,6 +42,9 @@ public final class StatementTasks {
 
     /** @throws UserException NOT_IMPLEMENTED (48) for a SYSTEM command without a task */
     public QueryResult run(Statement statement, StatementCall call) {
+        if (statement instanceof DdlStatement && SyntaxTrees.any(statement, ViewSecurity.class::isInstance)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "DEFINER and SQL SECURITY are not supported");
+        }
         Optional<Entry<?>> taking = entries.stream()
                 .filter(entry -> entry.takes(statement, call.context()))
                 .findFirst();
@@ -50,7 +56,8 @@ public final class StatementTasks {
             return task.run(command, call);
         }
         return taking
-                .orElseThrow(() -> new IllegalStateException("no task takes " + statement.getClass().getSimpleName()))
+                .orElseThrow(() -> new UserException(ErrorCode.NOT_IMPLEMENTED,
+                        statement.getClass().getSimpleName() + " is not supported"))
                 .run(statement, call);
     }
 }

@@ -13,6 +13,9 @@ options {
 
 query: statement outputClause* EOF;
 
+// The statements about access are read by AccessReader; this is what may follow them.
+queryEnd: outputClause* EOF;
+
 expressionText: aliasedExpression EOF;
 
 typeText: typeName EOF;
@@ -123,18 +126,19 @@ createTable
         tableElements? storageClause* (EMPTY? AS selectUnion (COMMENT STRING)? | EMPTY? AS (functionCall | qualifiedName) storageClause*)?
     ;
 
-createView: CREATE (OR REPLACE)? VIEW ifNotExists? qualifiedName uuidClause? onCluster? tableElements? definer? (COMMENT STRING)?
+createView: CREATE (OR REPLACE)? definer* VIEW ifNotExists? qualifiedName uuidClause? onCluster? tableElements? (definer | COMMENT STRING)*
         AS selectUnion (COMMENT STRING)?;
 
 createMaterializedView
-    : CREATE (OR REPLACE MATERIALIZED VIEW | MATERIALIZED VIEW ifNotExists?) qualifiedName uuidClause? onCluster? refresh?
+    : CREATE (OR REPLACE definer* MATERIALIZED VIEW | definer* MATERIALIZED VIEW ifNotExists?) qualifiedName uuidClause? onCluster? refresh?
         (TO qualifiedName)? tableElements? (storageClause | POPULATE | EMPTY | definer)* AS selectUnion (COMMENT STRING)?
     ;
 
 createDictionary
     : CREATE (OR REPLACE)? DICTIONARY ifNotExists? qualifiedName uuidClause? onCluster?
         LPAREN dictionaryAttribute (COMMA dictionaryAttribute)* COMMA? RPAREN
-        PRIMARY KEY (columnName (COMMA columnName)* | LPAREN columnName (COMMA columnName)* RPAREN) dictionaryClause* (COMMENT STRING)?
+        PRIMARY KEY (columnName (COMMA columnName)* | LPAREN columnName (COMMA columnName)* RPAREN) (dictionaryClause | definer)*
+        (COMMENT STRING)?
     ;
 
 dictionaryAttribute: columnName typeName (DEFAULT absent=expression)? (EXPRESSION computed=expression)? identifier*;
@@ -150,7 +154,7 @@ refresh
 
 refreshInterval: (NUMBER identifier)+;
 
-definer: DEFINER EQUALS identifier | SQL SECURITY identifier;
+definer: DEFINER EQUALS? (anyName | STRING) | SQL SECURITY identifier;
 
 createNamedCollection
     : CREATE NAMED COLLECTION ifNotExists? identifier onCluster? AS collectionEntry (COMMA collectionEntry)*;
@@ -235,6 +239,7 @@ alterAction
     | COMMENT COLUMN? ifExists? columnName STRING # commentColumn
     | (MODIFY | ALTER) COLUMN? ifExists? columnName REMOVE columnProperty # removeColumnProperty
     | MODIFY TTL ttlElement (COMMA ttlElement)* # modifyTtl // before modifyColumn, which would read a column named TTL
+    | MODIFY securityChange definer? # modifySecurity // likewise
     | MODIFY COLUMN? ifExists? columnDefinition columnPlace? # modifyColumn
     | ALTER COLUMN? ifExists? columnName TYPE typeName columnClause* columnPlace? # alterColumnType
     | MODIFY SETTING settingList # modifySetting
@@ -253,6 +258,9 @@ alterAction
     | DELETE (IN PARTITION partition)? WHERE aliasedExpression # deleteRows
     | UPDATE assignment (COMMA assignment)* (IN PARTITION partition)? WHERE aliasedExpression # updateRows
     ;
+
+// Without the equals sign, MODIFY definer String would be no change of a column any more.
+securityChange: DEFINER EQUALS (anyName | STRING) | SQL SECURITY identifier;
 
 partitionCommand
     : DETACH partChoice # detachParts

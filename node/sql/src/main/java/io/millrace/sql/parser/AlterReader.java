@@ -24,6 +24,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.ModifyCommentContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyOrderByContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyQueryContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyRefreshContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ModifySecurityContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifySettingContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyTtlContext;
 import io.millrace.sql.grammar.SqlParserGrammar.PartitionContext;
@@ -38,6 +39,8 @@ import io.millrace.sql.syntax.AlterAction.ColumnProperty;
 import io.millrace.sql.syntax.AlterAction.Place;
 import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
 import java.util.Locale;
+import java.util.Objects;
+import org.antlr.v4.runtime.ParserRuleContext;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of ALTER TABLE. Owned by one parse. */
@@ -86,6 +89,8 @@ final class AlterReader {
             case ModifyQueryContext modify -> new AlterAction.ModifyQuery(tree.queries().union(modify.selectUnion()));
             case ModifyRefreshContext modify ->
                 new AlterAction.ModifyRefresh(RefreshReader.read(modify.refresh(), tree));
+            case ModifySecurityContext modify -> new AlterAction.ModifySecurity(Objects.requireNonNull(
+                    new SecurityReader(tree).read(modify.getRuleContexts(ParserRuleContext.class))));
             case ModifyCommentContext modify -> new AlterAction.ModifyComment(DdlReader.text(modify.STRING()));
             case ModifyOrderByContext modify ->
                 new AlterAction.ModifyOrderBy(tree.expressions().aliased(modify.aliasedExpression()));

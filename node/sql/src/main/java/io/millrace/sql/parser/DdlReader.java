@@ -203,22 +203,17 @@ final class DdlReader {
     }
 
     private DdlStatement createView(CreateViewContext context) {
-        if (context.definer() != null) {
-            throw SyntaxErrors.notSupported("DEFINER and SQL SECURITY of a view");
-        }
         return new DdlStatement.CreateView(context.REPLACE() != null, context.ifNotExists() != null,
                 tree.name(context.qualifiedName()), uuid(context.uuidClause()), cluster(context.onCluster()),
                 definitions.elements(context.tableElements()), tree.queries().union(context.selectUnion()),
-                context.STRING().isEmpty() ? null : text(once(context.STRING(), "COMMENT")), null);
+                context.STRING().isEmpty() ? null : text(once(context.STRING(), "COMMENT")),
+                new SecurityReader(tree).read(context.definer()));
     }
 
     private DdlStatement createMaterializedView(CreateMaterializedViewContext context) {
         RefreshClause refresh = context.refresh() == null ? null
                 : RefreshReader.read(context.refresh(), tree).withEmptyStart(!context.EMPTY().isEmpty());
         boolean populate = !context.POPULATE().isEmpty() && refresh == null; // the first refresh does the same
-        if (!context.definer().isEmpty()) {
-            throw SyntaxErrors.notSupported("DEFINER and SQL SECURITY of a view");
-        }
         if (!context.EMPTY().isEmpty() && refresh == null) {
             throw SyntaxErrors.notSupported("EMPTY in CREATE MATERIALIZED VIEW without REFRESH");
         }
@@ -233,7 +228,8 @@ final class DdlReader {
                 tree.name(context.qualifiedName(0)), uuid(context.uuidClause()), cluster(context.onCluster()), target,
                 definitions.elements(context.tableElements()), storage, populate, refresh,
                 tree.queries().union(context.selectUnion()),
-                definitions.comment(context.storageClause(), context.STRING()), null);
+                definitions.comment(context.storageClause(), context.STRING()),
+                new SecurityReader(tree).read(context.definer()));
     }
 
     private DdlStatement createFunction(CreateFunctionContext context) {

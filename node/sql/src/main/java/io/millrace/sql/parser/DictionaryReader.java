@@ -65,7 +65,7 @@ final class DictionaryReader {
                 new DdlStatement.CreateSource.OfDictionary(
                         new DictionaryClauses(expressions, injective, clause("SOURCE"),
                                 seconds(seconds.get("MIN")), seconds(seconds.get("MAX")), layout, range(), settings(),
-                                null)),
+                                new SecurityReader(tree).read(context.definer()))),
                 context.STRING() == null ? null : LiteralReader.text(context.STRING().getText()));
     }
 

@@ -103,6 +103,12 @@ final class LiteralReader {
         return string(token).value();
     }
 
+    /** The value of a query parameter of type String, which has escapes but no quotes. */
+    static String unescaped(String parameter) {
+        String bytes = new String(ByteText.encode(parameter), StandardCharsets.ISO_8859_1);
+        return ByteText.decode(unquoted(" " + bytes + "\\", Character.MAX_VALUE));
+    }
+
     static String identifier(String token) {
         char first = token.charAt(0);
         return first == '`' || first == '"' ? ByteText.decode(unquoted(token, first)) : token;

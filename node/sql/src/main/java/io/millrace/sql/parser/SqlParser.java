@@ -4,10 +4,12 @@ import io.millrace.sql.grammar.SqlParserGrammar;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.antlr.v4.runtime.BailErrorStrategy;
@@ -51,6 +53,16 @@ public final class SqlParser {
         if (tokens.tokens().size() == 1) {
             throw SyntaxErrors.empty();
         }
+        AccessCursor cursor = new AccessCursor(tokens, identifiers);
+        Statement access = new AccessReader(cursor).read();
+        if (access != null) {
+            if (!cursor.seesEnd(0)) {
+                throw cursor.failure("end of query");
+            }
+            refuseFurtherStatement(statementAndData, tokens.tokens().getLast().getStartIndex());
+            return StatementReader.withOutput(access, parse(cursor.rest(), SqlParserGrammar::queryEnd).outputClause(),
+                    List.of(), statementAndData.length);
+        }
         SqlParserGrammar.QueryContext tree = parse(tokens, SqlParserGrammar::query);
         if (tokens.dataOffset() < 0) {
             refuseFurtherStatement(statementAndData, tokens.tokens().getLast().getStartIndex());
@@ -82,7 +94,7 @@ public final class SqlParser {
         }
     }
 
-    private static <T extends ParserRuleContext> T parse(Tokens tokens, Function<SqlParserGrammar, T> rule) {
+    static <T extends ParserRuleContext> T parse(Tokens tokens, Function<SqlParserGrammar, T> rule) {
         Nesting.check(tokens.tokens());
         SqlParserGrammar parser = new SqlParserGrammar(new CommonTokenStream(new ListTokenSource(tokens.tokens())));
         parser.removeErrorListeners();

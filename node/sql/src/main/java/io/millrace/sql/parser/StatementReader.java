@@ -67,9 +67,21 @@ final class StatementReader {
     }
 
     ParsedStatement read(QueryContext context, int dataOffset) {
+        Statement statement = statement(context.statement());
+        List<Setting> settings = new ArrayList<>(ddl.querySettings());
+        if (context.statement() instanceof UpdateSetContext) {
+            // It is ALTER TABLE … UPDATE, but the next query on any live node must see the new values.
+            settings.addFirst(new Setting("mutations_sync", Literal.IntegerLiteral.of(3)));
+        }
+        return withOutput(statement, context.outputClause(), settings, dataOffset);
+    }
+
+    /** @param earlier settings that those of the clauses override */
+    static ParsedStatement withOutput(Statement statement, List<OutputClauseContext> clauses, List<Setting> earlier,
+            int dataOffset) {
         String format = null;
-        List<Setting> settings = new ArrayList<>();
-        for (OutputClauseContext clause : context.outputClause()) {
+        List<Setting> settings = new ArrayList<>(earlier);
+        for (OutputClauseContext clause : clauses) {
             switch (clause) {
                 case OutputFormatContext output -> {
                     if (format != null) {
@@ -80,12 +92,6 @@ final class StatementReader {
                 case OutputSettingsContext output -> settings.addAll(TreeReader.settings(output.settingList()));
                 default -> throw LiteralReader.unknown(clause);
             }
-        }
-        Statement statement = statement(context.statement());
-        settings.addAll(0, ddl.querySettings());
-        if (context.statement() instanceof UpdateSetContext) {
-            // It is ALTER TABLE … UPDATE, but the next query on any live node must see the new values.
-            settings.addFirst(new Setting("mutations_sync", Literal.IntegerLiteral.of(3)));
         }
         return new ParsedStatement(statement, format, settings, dataOffset);
     }

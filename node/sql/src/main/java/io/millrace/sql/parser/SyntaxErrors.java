@@ -52,7 +52,10 @@ final class SyntaxErrors {
 
     /** @param passed what could have come instead, from the decisions taken at the refused token */
     static UserException of(Tokens tokens, Parser parser, RecognitionException error, IntervalSet passed) {
-        Token token = error.getOffendingToken();
+        return of(tokens, error.getOffendingToken(), expected(parser, error, passed));
+    }
+
+    static UserException of(Tokens tokens, Token token, List<String> expected) {
         byte[] text = SecretText.cover(tokens.text());
         String reason = lexicalReason(token);
         if (reason != null) {
@@ -72,7 +75,7 @@ final class SyntaxErrors {
                 "Syntax error"
                         + place(text, token.getStartIndex(),
                                 end ? null : shown(text, token.getStartIndex(), token.getStopIndex() + 1))
-                        + expected(parser, error, passed));
+                        + (expected.size() == 1 ? "Expected " : "Expected one of: ") + String.join(", ", expected));
     }
 
     private static @Nullable String lexicalReason(Token token) {
@@ -140,7 +143,7 @@ final class SyntaxErrors {
         return open.peek();
     }
 
-    private static String expected(Parser parser, RecognitionException error, IntervalSet passed) {
+    private static List<String> expected(Parser parser, RecognitionException error, IntervalSet passed) {
         IntervalSet types = new IntervalSet(passed);
         if (error instanceof NoViableAltException noViable && noViable.getDeadEndConfigs() != null) {
             for (ATNConfig config : noViable.getDeadEndConfigs()) {
@@ -150,8 +153,7 @@ final class SyntaxErrors {
             types.addAll(error.getExpectedTokens());
         }
         types.remove(Token.EPSILON);
-        List<String> names = names(parser, types);
-        return names.size() == 1 ? "Expected " + names.getFirst() : "Expected one of: " + String.join(", ", names);
+        return names(parser, types);
     }
 
     /** Adds what may come at {@code state}, also after the rules around it have ended. */

@@ -37,7 +37,8 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
             }
             tokens.add(token);
             joinUnclosedComment(tokens);
-            if (isNoToken(tokens.getLast())) {
+            // The grammar refuses an at sign, but it may stand in the name of a user.
+            if (isNoToken(tokens.getLast()) && !token.getText().equals("@")) {
                 break;
             }
             if (tokens.size() == 1) {

@@ -7,20 +7,17 @@ import org.antlr.v4.runtime.Token;
 /** ClickHouse's statements that are refused by name. Asked only when the grammar has refused the text already. */
 final class Unsupported {
 
-    private static final List<String> STATEMENTS = List.of("CREATE USER", "CREATE ROLE", "CREATE ROW POLICY",
-            "CREATE QUOTA", "CREATE SETTINGS PROFILE", "CREATE LIVE VIEW",
+    private static final List<String> STATEMENTS = List.of("CREATE LIVE VIEW",
             "CREATE WINDOW VIEW",
-            "ALTER USER", "ALTER ROLE", "ALTER DATABASE", "DROP USER",
-            "DROP ROLE", "GRANT", "REVOKE",
-            "CHECK ALL", "CHECK GRANT", "CHECK DATABASE", "WATCH", "BEGIN", "COMMIT", "ROLLBACK", "SET ROLE",
-            "SET DEFAULT ROLE", "EXECUTE AS",
+            "ALTER DATABASE", "CHECK ALL", "CHECK DATABASE", "WATCH", "BEGIN", "COMMIT", "ROLLBACK", "EXECUTE AS",
+            "CREATE MASKING POLICY", "ALTER MASKING POLICY", "DROP MASKING POLICY",
             "MOVE", "RENAME DATABASE", "EXCHANGE DICTIONARIES", "TRUNCATE DATABASE",
             "TRUNCATE ALL TABLES", "EXPLAIN QUERY TREE",
             "EXPLAIN TABLE OVERRIDE");
 
     private static final List<String> ALTERATIONS = List.of(
             "ADD STATISTICS", "DROP STATISTICS", "MODIFY STATISTICS", "MODIFY SAMPLE BY", "REMOVE SAMPLE BY",
-            "MODIFY SQL SECURITY", "FETCH PARTITION", "MOVE PART", "TO DISK", "TO VOLUME",
+            "FETCH PARTITION", "MOVE PART", "TO DISK", "TO VOLUME",
             "FORGET PARTITION");
 
     private static final List<String> CLAUSES = List.of("INTO OUTFILE", "FROM INFILE",

@@ -102,7 +102,7 @@ final class AccessText {
             case ShowAccess.ShowEntities s -> {
                 boolean isOne = !s.which().isAll() && s.which().names().size() < 2;
                 out.text(s.withDefinitions() ? "SHOW CREATE " : "SHOW ").text(s.kind().words()).text(isOne ? "" : "S");
-                members(" ", s.which().names().isEmpty() ? null : s.which());
+                members(" ", s.which().isAll() ? null : s.which());
             }
             case ShowAccess.ShowPolicies s -> {
                 boolean isOne = s.which().size() == 1 && s.which().getFirst().isWhole();

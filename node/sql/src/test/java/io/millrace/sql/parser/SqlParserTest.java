@@ -263,13 +263,14 @@ class SqlParserTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"CREATE USER u|CREATE USER", "GRANT SELECT ON *.* TO u|GRANT",
+    @CsvSource(delimiter = '|', value = {"EXECUTE AS u|EXECUTE AS",
+        "CREATE USER u IDENTIFIED WITH kerberos|Authentication with kerberos",
         "ALTER TABLE t DROP STATISTICS p|ALTER TABLE DROP STATISTICS",
         "SELECT sum(a) OVER (GROUPS 1 PRECEDING) FROM t|The window frame GROUPS",
         "CREATE TABLE t (a Int8, PROJECTION p INDEX a TYPE basic) ENGINE = MergeTree|PROJECTION with INDEX",
         "CREATE MATERIALIZED VIEW v TO t EMPTY AS SELECT 1|EMPTY",
         "SELECT rank() OVER (ORDER BY a WITH FILL)|WITH FILL in a window", "SYSTEM RELOAD MODELS|SYSTEM RELOAD MODELS",
-        "SHOW GRANTS|SHOW GRANTS", "SELECT 1 INTO OUTFILE 'x'|INTO OUTFILE"})
+        "SHOW PLUGINS|SHOW PLUGINS", "SELECT 1 INTO OUTFILE 'x'|INTO OUTFILE"})
     void refusesByNameWhatIsKnownAndNotSupported(String statement, String what) {
         assertRefused(statement, ErrorCode.NOT_IMPLEMENTED, what);
     }
