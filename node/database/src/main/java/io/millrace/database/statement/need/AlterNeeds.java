@@ -171,11 +171,13 @@ record AlterNeeds(QualifiedName table, Asking asking) {
         }
     }
 
-    /** Subqueries run as the principal. Only in a table with parts are they unable to read the changed row. */
+    /** Subqueries run as the principal. Only in a table with parts are they unable to read the changed row, and is a row filter applied. */
     private void mutates(List<?> expressions) {
         boolean hasParts = asking.entry(table).filter(entry -> entry.kind().has(TableKind.Feature.PARTS)).isPresent();
         var _ = StoredExpressions.requireColumns(expressions, table, !hasParts, asking);
-        asking.requireUnfiltered(table);
+        if (!hasParts) {
+            asking.requireUnfiltered(table);
+        }
     }
 
     private static List<Expression> expressionsOf(DdlStatement.ColumnDefinition column) {

@@ -56,20 +56,17 @@ record NodeStatement(String text, Principal principal, String database, String q
     }
 
     byte[] encode() {
-        Fields f = new Fields().with("text", text)
-                .with("user", principal.user())
+        return bytes(FORMAT.encode(new Fields().with("text", text)
+                .with("principal", principal.encode())
                 .with("database", database)
                 .with("queryId", queryId)
                 .withMap("settings", new TreeMap<>(settings.texts()))
-                .withMap("parameters", new TreeMap<>(parameters));
-        principal.readOnlyReason().ifPresent(reason -> f.with("readOnly", reason));
-        return bytes(FORMAT.encode(f));
+                .withMap("parameters", new TreeMap<>(parameters))));
     }
 
     static NodeStatement decode(byte[] message) {
         Fields f = FORMAT.decode(new String(message, StandardCharsets.UTF_8), "(a statement of another node)");
-        Principal user = Principal.of(f.string("user"));
-        return new NodeStatement(f.string("text"), f.optionalString("readOnly").map(user::readOnly).orElse(user),
+        return new NodeStatement(f.string("text"), Principal.decode(f.string("principal")),
                 f.string("database"), f.string("queryId"), SettingValues.ofChecked(f.map("settings")),
                 f.map("parameters"));
     }

@@ -12,6 +12,8 @@ import io.millrace.database.catalog.TableKind;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.session.UserErrors;
 import io.millrace.database.statement.alter.ShardChanges;
+import io.millrace.database.statement.need.Asking;
+import io.millrace.database.statement.need.StatementNeeds;
 import io.millrace.database.statement.oncluster.OrderTerms.Kind;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.mutation.SharedValues;
@@ -73,9 +75,33 @@ public final class OrderExecution implements OrderWork {
         OrderTerms terms = OrderTerms.of(order);
         if (terms.kind() != Kind.MAINTAIN) {
             terms.renamed(statementOf(order), catalog())
-                    .ifPresent(statement -> within(terms, terms.settings().with(NO_WAITING),
-                            context -> make.accept(changesOf(statement, terms, context))));
+                    .ifPresent(statement -> within(terms, principalOf(statement, terms),
+                            terms.settings().with(NO_WAITING), context -> {
+                                if (ShardChanges.isMutation(statement) && isRenamed(terms)) {
+                                    StatementNeeds.check(statement,
+                                            new Asking(context, catalog(), tables::collections));
+                                }
+                                make.accept(changesOf(statement, terms, context));
+                            }));
         }
+    }
+
+    /**
+     * The node that got the statement has asked for its grants, and no later REVOKE stops it. Only conditions need rights here: for the
+     * tables that they read, and for the row filter. The order has its place among the DDL statements, so all shards find the same.
+     */
+    private Principal principalOf(Statement statement, OrderTerms terms) {
+        return terms.kind() == Kind.CHECK || ShardChanges.isMutation(statement) || statement instanceof Statement.Kill
+                ? tables.principals().resolve(terms.principal())
+                : terms.principal();
+    }
+
+    /** Grants and policies go by name, so what was allowed under the old one says nothing. */
+    private boolean isRenamed(OrderTerms terms) {
+        return terms.tables()
+                .keySet()
+                .stream()
+                .anyMatch(name -> terms.now(name, catalog()).filter(table -> !table.name().equals(name)).isPresent());
     }
 
     private List<Runnable> changesOf(Statement statement, OrderTerms terms, QueryContext context) {
@@ -98,7 +124,7 @@ public final class OrderExecution implements OrderWork {
             return;
         }
         try {
-            within(terms, terms.settings(), context -> table.get().ifPresent(now -> {
+            within(terms, terms.principal(), terms.settings(), context -> table.get().ifPresent(now -> {
                 switch (terms.kind()) {
                     case MAINTAIN -> heavy(() -> terms.renamed(statement, catalog())
                             .ifPresent(renamed -> changesOf(renamed, terms, context).forEach(Runnable::run)), context);
@@ -163,10 +189,11 @@ public final class OrderExecution implements OrderWork {
         return SqlParser.parse(order.statement()).statement();
     }
 
-    private void within(OrderTerms terms, SettingValues settings, Consumer<QueryContext> work) {
-        QueryContext context = resources.newContext(Principal.of(terms.user()), settings)
+    private void within(OrderTerms terms, Principal principal, SettingValues settings, Consumer<QueryContext> work) {
+        QueryContext context = resources.newContext(principal, settings)
                 .now(terms.now())
                 .serverZone(terms.zone())
+                .nodeZone(changes.logged().config().get().zone())
                 .currentDatabase(terms.database())
                 .hostName(tables.services().storage().nodeName())
                 .queryId(terms.queryId())

@@ -5,6 +5,7 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.statement.alter.ShardChanges;
 import io.millrace.database.table.mutation.SharedValues;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
@@ -27,10 +28,11 @@ import java.util.stream.Collectors;
 /**
  * What a shard needs besides the statement to run an order: its attributes.
  *
+ * @param principal each shard finds its rights by itself
  * @param tables those that the statement names, as they were called
  * @param values see {@link SharedValues#texts}
  */
-record OrderTerms(Kind kind, String user, String database, String queryId, Instant now, ZoneId zone,
+record OrderTerms(Kind kind, Principal principal, String database, String queryId, Instant now, ZoneId zone,
         SettingValues settings, Map<String, String> parameters, Map<QualifiedName, UUID> tables,
         Map<String, String> values, ShardChanges.AfterAlter afterAlter) {
 
@@ -56,7 +58,7 @@ record OrderTerms(Kind kind, String user, String database, String queryId, Insta
                         .ifPresent(table -> tables.put(table.name(), table.uuid()));
             }
         });
-        return new OrderTerms(kind, context.currentUser(), context.currentDatabase(), context.queryId(), context.now(),
+        return new OrderTerms(kind, context.principal(), context.currentDatabase(), context.queryId(), context.now(),
                 context.serverZone(), context.settings(), parametersOf(statement, context), tables, Map.of(), NOTHING);
     }
 
@@ -71,16 +73,19 @@ record OrderTerms(Kind kind, String user, String database, String queryId, Insta
     }
 
     OrderTerms with(SharedValues shared) {
-        return new OrderTerms(kind, user, database, queryId, now, zone, settings, parameters, tables, shared.texts(),
+        return new OrderTerms(kind, principal, database, queryId, now, zone, settings, parameters, tables,
+                shared.texts(),
                 afterAlter);
     }
 
     OrderTerms with(ShardChanges.AfterAlter after) {
-        return new OrderTerms(kind, user, database, queryId, now, zone, settings, parameters, tables, values, after);
+        return new OrderTerms(kind, principal, database, queryId, now, zone, settings, parameters, tables, values,
+                after);
     }
 
     Map<String, String> attributes() {
-        Map<String, String> all = new TreeMap<>(Map.of("kind", kind.name(), "user", user, "database", database,
+        Map<String, String> all = new TreeMap<>(Map.of("kind", kind.name(), "user", principal.user(), "principal",
+                principal.encode(), "database", database,
                 "queryId", queryId, "now", now.toString(), "zone", zone.getId(), "rewrite", afterAlter.rewrite(),
                 "changesTtl", Boolean.toString(afterAlter.changesTtl()), "appliesTtl",
                 Boolean.toString(afterAlter.appliesTtl())));
@@ -100,7 +105,8 @@ record OrderTerms(Kind kind, String user, String database, String queryId, Insta
         Map<QualifiedName, UUID> tables = new HashMap<>();
         below(all, "table.").forEach((uuid, name) -> tables.put(QualifiedName.of(one.apply("database." + uuid), name),
                 UUID.fromString(uuid)));
-        return new OrderTerms(Kind.valueOf(one.apply("kind")), one.apply("user"), one.apply("database"),
+        return new OrderTerms(Kind.valueOf(one.apply("kind")), Principal.decode(one.apply("principal")),
+                one.apply("database"),
                 one.apply("queryId"), Instant.parse(one.apply("now")), ZoneId.of(one.apply("zone")),
                 SettingValues.ofChecked(below(all, "setting.")), below(all, "parameter."), tables, below(all, "value."),
                 new ShardChanges.AfterAlter(one.apply("rewrite"), Boolean.parseBoolean(one.apply("changesTtl")),

@@ -8,6 +8,9 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.system.TextRows;
 import io.millrace.database.table.LiveTables;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
@@ -28,7 +31,7 @@ public record KillQuery(Activity activity, LiveTables tables) implements Stateme
         return statement.target() == Statement.KillTarget.QUERY;
     }
 
-    /** @throws UserException ACCESS_DENIED (497) if a read-only statement names a query of another user; then none is cancelled */
+    /** @throws UserException ACCESS_DENIED (497) if it names a query of another user and may not kill it; then none is cancelled */
     @Override
     public QueryResult run(Statement.Kill statement, StatementCall call) {
         QueryContext context = call.context();
@@ -42,10 +45,8 @@ public record KillQuery(Activity activity, LiveTables tables) implements Stateme
                         && !query.facts().id().equals(context.queryId()))
                 .toList();
         if (statement.mode() != Statement.KillMode.TEST) {
-            if (context.principal().isReadOnly()
-                    && chosen.stream().anyMatch(query -> !query.facts().user().equals(context.currentUser()))) {
-                throw new UserException(ErrorCode.ACCESS_DENIED,
-                        "In readonly mode, user " + context.currentUser() + " cannot kill the queries of other users");
+            if (chosen.stream().anyMatch(query -> !query.facts().user().equals(context.currentUser()))) {
+                requireMayKillOthers(context.principal());
             }
             chosen.forEach(query -> query.context().cancel());
         }
@@ -60,6 +61,14 @@ public record KillQuery(Activity activity, LiveTables tables) implements Stateme
             rows.add(List.of(status, query.facts().id(), query.facts().user(), query.facts().text().text()));
         }
         return call.texts(List.of("kill_status", "query_id", "user", "query"), rows);
+    }
+
+    private static void requireMayKillOthers(Principal principal) {
+        if (principal.isReadOnly()) {
+            throw new UserException(ErrorCode.ACCESS_DENIED,
+                    "In readonly mode, user " + principal.user() + " cannot kill the queries of other users");
+        }
+        principal.require(Need.global(Privilege.KILL_QUERY));
     }
 
     private boolean awaitEnd(Activity.RunningQuery query, Deadline deadline, QueryContext context) {

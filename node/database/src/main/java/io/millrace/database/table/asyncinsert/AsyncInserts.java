@@ -10,6 +10,7 @@ import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.insert.BatchCommit;
 import io.millrace.database.table.insert.SmallInsert;
 import io.millrace.database.table.insert.TableWriter;
+import io.millrace.sql.access.Identity;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,7 +61,8 @@ public final class AsyncInserts implements AutoCloseable {
     private boolean isClosed;
 
     /** What the inserts of a queue have in common. */
-    record Key(UUID table, String user, TableWriter.Options options, BatchLimits limits) {}
+    record Key(UUID table, Identity user, Optional<Set<String>> roles, TableWriter.Options options,
+            BatchLimits limits) {}
 
     public AsyncInserts(MemoryBudget budget, AsyncInsertLog log, Meters meters) {
         this.log = log;

@@ -94,7 +94,8 @@ public final class AsyncWriter implements InsertWriter {
         if (held == null) {
             return;
         }
-        AsyncInserts.Key key = new AsyncInserts.Key(table.uuid(), context.currentUser(),
+        AsyncInserts.Key key = new AsyncInserts.Key(table.uuid(), context.principal().identity(),
+                context.principal().chosenRoles(),
                 writer.options().withDeduplication(true, ""), limits);
         AsyncInsertLog.Sent sent = new AsyncInsertLog.Sent(context.queryId(), context.currentUser(),
                 "INSERT INTO " + SqlText.name(table.name()) + " FORMAT " + format, table.name(), format, writtenRows(),

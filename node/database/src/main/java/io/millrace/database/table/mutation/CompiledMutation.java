@@ -34,6 +34,7 @@ public final class CompiledMutation {
 
     private final MutationProgram program;
     private final int schemaVersion;
+    private final Optional<Stage> filter;
     private final List<Step> steps;
 
     /** @param dictionaries for the columns that it computes again */
@@ -49,15 +50,22 @@ public final class CompiledMutation {
                 .settings(program.settings())
                 .build();
         TableResolver tables = dictionaries.map(program.constants()::withDictionaries).orElse(program.constants());
+        this.filter = program.filter()
+                .map(it -> condition(it.condition(),
+                        QueryContext.builder(Principal.NODE).serverZone(it.zone()).build()));
         this.steps = program.steps().stream().map(step -> compile(step, context, tables)).toList();
     }
 
-    private Step compile(MutationProgram.Step step, QueryContext context, TableResolver tables) {
+    private Stage condition(Expression where, QueryContext context) {
         Expression zero = Literal.IntegerLiteral.of(0);
         Expression holds = Expression.FunctionCall.of("ifNull",
-                Expression.FunctionCall.of("notEquals", step.where(), zero), zero);
+                Expression.FunctionCall.of("notEquals", where, zero), zero);
         CompiledExpressions condition = CompiledExpressions.compileOnce(List.of(holds), List.of(NumberType.UINT8),
                 program.schema(), context, program.constants());
+        return new Stage(columns(condition.requiredColumns()::contains), condition, List.of());
+    }
+
+    private Step compile(MutationProgram.Step step, QueryContext context, TableResolver tables) {
         List<Stage> stages = new ArrayList<>();
         Set<String> assigned = new HashSet<>();
         for (Map<String, Expression> stage : step.stages()) {
@@ -71,7 +79,7 @@ public final class CompiledMutation {
         List<MutationProgram.UsedColumn> checked = columns(name -> assigned.contains(name)
                 || (!nestedPrefix(name).isEmpty()
                         && assigned.stream().anyMatch(other -> other.startsWith(nestedPrefix(name)))));
-        return new Step(step, new Stage(columns(condition.requiredColumns()::contains), condition, List.of()), stages,
+        return new Step(step, condition(step.where(), context), stages,
                 checked,
                 new NestedArrays(checked.stream()
                         .map(each -> ColumnDefinition.plain(each.field().name(), each.field().declaredType()))
@@ -89,6 +97,7 @@ public final class CompiledMutation {
 
     List<MutationProgram.UsedColumn> usedColumns() {
         Set<MutationProgram.UsedColumn> used = new HashSet<>();
+        filter.ifPresent(stage -> used.addAll(stage.inputs()));
         for (Step step : steps) {
             used.addAll(step.condition().inputs());
             used.addAll(step.checked());
@@ -136,23 +145,38 @@ public final class CompiledMutation {
         if (rows.rowCount() == 0 || !step.written().partition().map(rows.partition()::equals).orElse(true)) {
             return new int[0];
         }
-        ByteColumn holds = (ByteColumn) step.condition()
-                .values()
-                .apply(rows.read(step.condition().inputs(), schemaVersion))
+        if (filter.isEmpty()) {
+            return passing(step.condition(), rows);
+        }
+        int[] shown = passing(filter.get(), rows);
+        if (shown.length == 0) {
+            return shown;
+        }
+        ByteColumn holds = (ByteColumn) valuesAt(shown, step.condition(), rows).getFirst();
+        return IntStream.range(0, shown.length).filter(i -> holds.valueAt(i) != 0).map(i -> shown[i]).toArray();
+    }
+
+    private int[] passing(Stage condition, MutatedRows rows) {
+        ByteColumn holds = (ByteColumn) condition.values()
+                .apply(rows.read(condition.inputs(), schemaVersion))
                 .getFirst();
         return IntStream.range(0, rows.rowCount()).filter(row -> holds.valueAt(row) != 0).toArray();
+    }
+
+    private List<Column> valuesAt(int[] found, Stage stage, MutatedRows rows) {
+        Block all = rows.read(stage.inputs(), schemaVersion);
+        List<Column> inputs = all.schema()
+                .fields()
+                .stream()
+                .map(field -> MutatedRows.copy(all.column(field.name()), field.type(), found))
+                .toList();
+        return stage.values().apply(new Block(all.schema(), inputs, found.length));
     }
 
     /** New values are computed only for the rows found, so the condition can guard them. */
     private void update(Step step, MutatedRows rows, int[] found) {
         for (Stage stage : step.stages()) {
-            Block all = rows.read(stage.inputs(), schemaVersion);
-            List<Column> inputs = all.schema()
-                    .fields()
-                    .stream()
-                    .map(field -> MutatedRows.copy(all.column(field.name()), field.type(), found))
-                    .toList();
-            List<Column> values = stage.values().apply(new Block(all.schema(), inputs, found.length));
+            List<Column> values = valuesAt(found, stage, rows);
             for (int i = 0; i < values.size(); i++) {
                 rows.update(stage.targets().get(i), schemaVersion, found, values.get(i));
             }

@@ -6,6 +6,8 @@ import io.millrace.database.catalog.MergeVariant;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
+import io.millrace.sql.access.RowFilter;
+import io.millrace.sql.analysis.binding.PolicyCondition;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.AlterAction;
@@ -53,6 +55,7 @@ public final class MutationPlanner {
     private final ExpressionFixer fixer;
     /** For the expressions of columns. */
     private final ExpressionFixer defaultFixer;
+    private final Optional<MutationProgram.Filter> filter;
     private final List<MutationProgram.Step> steps = new ArrayList<>();
 
     /** @param inKeys the columns that the sorting key or the partition key reads */
@@ -74,10 +77,21 @@ public final class MutationPlanner {
                 && engine.ofVariant().getFirst() instanceof Expression.Identifier column) {
             keyColumns.add(column.joined());
         }
+        this.filter = context.principal()
+                .rowFilter(table.database(), table.name().name())
+                .map(rows -> fixed(rows, tables));
+    }
+
+    /** It shares no values: the statement could have a subquery with the same text, which means other tables. */
+    private MutationProgram.Filter fixed(RowFilter rows, TableResolver tables) {
+        return PolicyCondition.within(context, table.name(), rows, clean -> new MutationProgram.Filter(
+                condition(rows.condition(),
+                        new ExpressionFixer(table, clean, tables, constants, SharedValues.of(Map.of()), false)),
+                clean.serverZone()));
     }
 
     public void delete(Optional<String> partition, Expression where) {
-        steps.add(new MutationProgram.Step(partition, condition(where), true, List.of()));
+        steps.add(new MutationProgram.Step(partition, condition(where, fixer), true, List.of()));
     }
 
     public void update(Optional<String> partition, List<AlterAction.Assignment> assignments, Expression where) {
@@ -101,7 +115,7 @@ public final class MutationPlanner {
                         "Column " + column.name() + " is assigned twice");
             }
         }
-        assign(partition, condition(where), values);
+        assign(partition, condition(where, fixer), values);
     }
 
     /** @param name of a column, or of a nested table */
@@ -167,24 +181,24 @@ public final class MutationPlanner {
                 .map(each -> new MutationProgram.UsedColumn(each.id(), new Field(each.name(), each.declaredType())))
                 .toList();
         CompiledMutation checked = new CompiledMutation(
-                new MutationProgram(stored, steps, constants, context.serverZone(), context.settings()),
+                new MutationProgram(stored, steps, constants, context.serverZone(), context.settings(), filter),
                 table.schemaVersion(), context.dictionaries());
         String text = new MutationProgram(checked.usedColumns(), steps, constants, context.serverZone(),
-                context.settings())
+                context.settings(), filter)
                 .encode();
         var _ = new CompiledMutation(MutationProgram.decode(text), table.schemaVersion(), context.dictionaries()); // as every replica will
         replicas.require(steps.stream().flatMap(MutationProgram.Step::expressions).toList(), constants.types());
         return text;
     }
 
-    private Expression condition(Expression written) {
-        Expression where = fixer.fix(written);
+    private Expression condition(Expression written, ExpressionFixer by) {
+        Expression where = by.fix(written);
         ExpressionTraits.find(where, Trait.VOLATILE).ifPresent(call -> {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "The condition of a mutation must be deterministic, but it calls " + call.name()
                             + ". Use a hash of a column");
         });
-        DataType type = CompiledExpressions.compileOnce(List.of(where), null, layout.schema(), context, constants)
+        DataType type = CompiledExpressions.compileOnce(List.of(where), null, layout.schema(), by.context(), constants)
                 .fields()
                 .getFirst()
                 .type();

@@ -22,12 +22,16 @@ import java.util.stream.Stream;
  * @param columns   those that the steps use, as they were at submission
  * @param constants tables that the subqueries of the steps read
  * @param settings  those of the statement
+ * @param filter    what the row policies of its author leave of the table. Format level 7
  */
 record MutationProgram(List<UsedColumn> columns, List<Step> steps, FixedTables constants, ZoneId zone,
-        SettingValues settings) {
+        SettingValues settings, Optional<Filter> filter) {
     private static final ValueFormat FORMAT = new ValueFormat("mutation-program", 1);
 
     record UsedColumn(int id, Field field) {}
+
+    /** No step looks at a row that does not pass. It has a zone of its own and no settings, since the author chooses the program's. */
+    record Filter(Expression condition, ZoneId zone) {}
 
     /**
      * Deletes or updates the rows that match.
@@ -45,13 +49,15 @@ record MutationProgram(List<UsedColumn> columns, List<Step> steps, FixedTables c
     }
 
     String encode() {
-        return FORMAT.encode(new Fields()
+        Fields f = new Fields()
                 .withObjects("columns",
                         columns.stream().map(each -> FixedTables.fields(each.field()).with("id", each.id())).toList())
                 .withObjects("steps", steps.stream().map(MutationProgram::fields).toList())
                 .withObjects("constants", constants.encode())
                 .with("zone", zone.getId())
-                .withMap("settings", new TreeMap<>(settings.texts())));
+                .withMap("settings", new TreeMap<>(settings.texts()));
+        filter.ifPresent(it -> f.with("filter", SqlText.format(it.condition())).with("filterZone", it.zone().getId()));
+        return FORMAT.encode(f);
     }
 
     private static Fields fields(Step step) {
@@ -77,7 +83,10 @@ record MutationProgram(List<UsedColumn> columns, List<Step> steps, FixedTables c
                         .toList(),
                 f.objects("steps").stream().map(MutationProgram::step).toList(),
                 FixedTables.decode(f.objects("constants")), ZoneId.of(f.string("zone")),
-                SettingValues.ofChecked(f.map("settings")));
+                SettingValues.ofChecked(f.map("settings")),
+                f.optionalString("filter")
+                        .map(condition -> new Filter(SqlParser.parseExpression(condition),
+                                ZoneId.of(f.string("filterZone")))));
     }
 
     private static Step step(Fields f) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.order.Order;
 import io.millrace.database.statement.alter.ShardChanges;
+import io.millrace.sql.access.Identity;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.QualifiedName;
@@ -13,16 +14,20 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 final class OnClusterFormatsTest {
 
+    private static final Principal USER = Principal.of(new Identity.Stored(new UUID(0, 7), "u"))
+            .choosing(Optional.of(Set.of("r")));
     private static final SettingValues SETTINGS = SettingValues.of(Map.of("max_threads", "2"));
 
     @Test
     void messagesAreThoseOfTheGoldenFiles() throws IOException {
-        NodeStatement statement = new NodeStatement("SYSTEM FLUSH LOGS", Principal.of("u").readOnly("why"), "d", "q",
+        NodeStatement statement = new NodeStatement("SYSTEM FLUSH LOGS", USER.readOnly("why"), "d", "q",
                 SETTINGS, Map.of("p", "1"));
         assertThat(statement.encode()).isEqualTo(file("node-statement"));
         assertThat(NodeStatement.decode(file("node-statement"))).isEqualTo(statement);
@@ -34,11 +39,12 @@ final class OnClusterFormatsTest {
     @Test
     void theAttributesOfAnOrderKeepTheirNames() {
         UUID table = new UUID(1, 2);
-        OrderTerms terms = new OrderTerms(OrderTerms.Kind.FOLLOW, "u", "d", "q", Instant.ofEpochMilli(1500),
+        OrderTerms terms = new OrderTerms(OrderTerms.Kind.FOLLOW, USER, "d", "q", Instant.ofEpochMilli(1500),
                 ZoneId.of("Asia/Tokyo"), SETTINGS, Map.of("p", "1"), Map.of(QualifiedName.of("d", "t"), table),
                 Map.of("0", "{}"), new ShardChanges.AfterAlter("(DROP COLUMN x)", true, false));
         assertThat(terms.attributes()).hasToString("{appliesTtl=false, changesTtl=true, database=d, database." + table
-                + "=d, kind=FOLLOW, now=1970-01-01T00:00:01.500Z, parameter.p=1, queryId=q, rewrite=(DROP COLUMN x),"
+                + "=d, kind=FOLLOW, now=1970-01-01T00:00:01.500Z, parameter.p=1, principal=u stored " + new UUID(0, 7)
+                + " 0 true 1 r 0, queryId=q, rewrite=(DROP COLUMN x),"
                 + " setting.max_threads=2, table." + table + "=t, user=u, value.0={}, zone=Asia/Tokyo}");
         assertThat(OrderTerms.of(new Order("tok", "n1", "", 0, List.of(), false, "", terms.attributes())))
                 .isEqualTo(terms);

@@ -27,11 +27,24 @@ final class MutationProgramTest {
                 List.of(new MutationProgram.UsedColumn(4, new Field("x", NumberType.UINT64))),
                 List.of(new MutationProgram.Step(Optional.of("p"), SqlParser.parseExpression("x > 1"), false,
                         List.of(Map.of("x", seven)))),
-                constants, ZoneId.of("UTC"), SettingValues.DEFAULTS.with(QuerySettings.MUTATIONS_SYNC, "1"));
+                constants, ZoneId.of("UTC"), SettingValues.DEFAULTS.with(QuerySettings.MUTATIONS_SYNC, "1"),
+                Optional.empty());
         try (InputStream in = MutationProgramTest.class.getResourceAsStream("mutation-program-1.txt")) {
             String golden = new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
             assertThat(program.encode()).isEqualTo(golden);
             assertThat(MutationProgram.decode(golden).encode()).isEqualTo(golden);
+        }
+    }
+
+    @Test
+    void aRowFilterKeepsItsForm() throws IOException {
+        MutationProgram program = new MutationProgram(List.of(), List.of(), new FixedTables(), ZoneId.of("UTC"),
+                SettingValues.DEFAULTS,
+                Optional.of(new MutationProgram.Filter(SqlParser.parseExpression("x = 1"), ZoneId.of("Asia/Tokyo"))));
+        try (InputStream in = MutationProgramTest.class.getResourceAsStream("mutation-program-1-filter.txt")) {
+            String golden = new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
+            assertThat(program.encode()).isEqualTo(golden);
+            assertThat(MutationProgram.decode(golden).filter()).isEqualTo(program.filter());
         }
     }
 }

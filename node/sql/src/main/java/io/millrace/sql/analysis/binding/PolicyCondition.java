@@ -22,6 +22,7 @@ import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Binds the row policies of a table, so that nothing of the user's statement or session changes what they mean. Stateless. */
 public final class PolicyCondition {
@@ -41,6 +42,13 @@ public final class PolicyCondition {
      */
     public static Bound bind(Analyzer analyzer, QualifiedName table, RowFilter filter, List<NamedColumn> columns) {
         QueryContext user = analyzer.context();
+        return within(user, table, filter,
+                clean -> analyzer.within(clean, SettingValues.DEFAULTS, () -> bound(analyzer, table, filter, columns)));
+    }
+
+    /** Does something with the condition in the policy's own surroundings, and keeps what it has read out of errors. */
+    public static <T> T within(QueryContext user, QualifiedName table, RowFilter filter,
+            Function<QueryContext, T> work) {
         if (!filter.isNamed()) {
             String why = "Table " + table + " has row policies, and none of them names " + user.principal().user();
             if (user.isWorkOfDefiner()) {
@@ -52,10 +60,9 @@ public final class PolicyCondition {
         QueryContext clean = user.forPolicy(Objects.requireNonNull(table.database()),
                 user.settings().without(name -> !asksFor(filter.condition(), name)));
         try {
-            Bound condition = analyzer.within(clean, SettingValues.DEFAULTS,
-                    () -> bound(analyzer, table, filter, columns));
+            T result = work.apply(clean);
             requireWholeSubqueries(filter.condition(), user);
-            return condition;
+            return result;
         } catch (UserException e) {
             boolean isShown = OF_TEXT.contains(e.code()) || user.principal().isUnrestricted();
             throw new UserException(e.code(), "Table " + table + " is closed to " + user.principal().user()
