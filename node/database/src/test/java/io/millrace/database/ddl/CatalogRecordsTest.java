@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.database.access.Directories;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.Catalogs;
 import io.millrace.storage.memory.MemoryDisk;
+import io.millrace.storage.part.GoldenFile;
 import io.millrace.storage.store.MetaSpace;
 import io.millrace.storage.store.PartStore;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -70,5 +73,38 @@ final class CatalogRecordsTest {
             records.save(catalog);
             assertThat(new CatalogRecords(space).load()).as(statement).contains(catalog);
         }
+    }
+
+    @Test
+    void aGrantRewritesNeitherTablesNorOtherUsers() throws IOException {
+        Directories access = new Directories().admin("CREATE USER ann, bob");
+        records.save(LARGE.with(access.directory));
+        space.put("definitions", new byte[1]);
+        space.put("access/USER/bob", new byte[1]);
+        records.save(LARGE.with(access.admin("GRANT SELECT ON t TO ann").directory).at(500));
+        assertThat(space.get("definitions")).hasSize(1);
+        assertThat(space.get("access/USER/bob")).hasSize(1);
+        assertThat(space.get("catalog")).asString(StandardCharsets.UTF_8).isEqualTo("{\"format\":7,\"ddlIndex\":500}");
+        GoldenFile.check("access-record-v7.json", Objects.requireNonNull(space.get("access/USER/ann")));
+    }
+
+    @Test
+    void theDirectoryIsFoundAfterARestartAndLeavesNothingBehind() {
+        Directories access = new Directories();
+        Catalog catalog = LARGE;
+        CatalogRecords writer = records;
+        for (String statement : List.of(create("a"), create("b"), "CREATE USER u", create("c"), "CREATE ROLE r",
+                create("d"), "GRANT r TO u", "restart", "ALTER ROLE r RENAME TO s", "DROP TABLE c", create("e"),
+                "DROP ROLE s", "restart", "DROP USER u", create("f"))) {
+            if (statement.equals("restart")) {
+                writer = new CatalogRecords(space);
+                continue;
+            }
+            catalog = statement.contains("TABLE") ? Catalogs.after(catalog, statement)
+                    : catalog.with(access.admin(statement).directory).at(catalog.ddlIndex() + 1);
+            writer.save(catalog);
+            assertThat(new CatalogRecords(space).load()).as(statement).contains(catalog);
+        }
+        assertThat(space.scan("")).containsOnlyKeys("catalog", "base");
     }
 }
