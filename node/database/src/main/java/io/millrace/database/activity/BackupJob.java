@@ -1,5 +1,9 @@
 package io.millrace.database.activity;
 
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -98,6 +102,12 @@ public record BackupJob(Start start, Status status, String phase, Counts counts,
 
     public boolean isRunning() {
         return status.isRunning();
+    }
+
+    /** As in {@code system.backups}. */
+    public boolean isShownTo(Principal viewer) {
+        return start.user().equals(viewer.user())
+                || viewer.may(new Need(Privilege.SELECT, GrantTarget.table("system", "backups")));
     }
 
     /** A job that has not succeeded keeps the phase that it was in. */

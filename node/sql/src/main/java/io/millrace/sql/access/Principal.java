@@ -94,7 +94,7 @@ public record Principal(Identity identity, Optional<Set<String>> chosenRoles, Ri
     }
 
     public Optional<RowFilter> rowFilter(String database, String table) {
-        return rights.rowFilters().of(database, table);
+        return DeadLetterFilter.narrow(rights.rowFilters().of(database, table), rights.grants(), database, table);
     }
 
     /** Whether it may read every column and every row. */

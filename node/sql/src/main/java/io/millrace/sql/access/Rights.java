@@ -15,6 +15,7 @@ public record Rights(Grants grants, RowFilters rowFilters, Set<String> currentRo
     public static final Rights ALL = of(Grants.ALL, RowFilters.NONE);
 
     public Rights {
+        grants = DeadLetterFilter.withSelect(grants);
         currentRoles = Set.copyOf(currentRoles);
         enabledRoles = Set.copyOf(enabledRoles);
         defaultRoles = Set.copyOf(defaultRoles);

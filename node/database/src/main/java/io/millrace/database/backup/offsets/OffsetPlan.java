@@ -34,6 +34,11 @@ public final class OffsetPlan {
         return decision.held();
     }
 
+    /** Those of {@link #held} whose positions may change. */
+    public Set<UUID> rewound() {
+        return decision.restores().isEmpty() ? Set.of() : decision.held();
+    }
+
     /**
      * Step 5: the operations for the transaction that publishes. After a conflict, ask again.
      *

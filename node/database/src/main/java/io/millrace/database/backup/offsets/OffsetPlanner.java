@@ -40,12 +40,10 @@ public final class OffsetPlanner {
         this.watch = watch;
     }
 
-    /** Step 1. It moves no position. */
-    public OffsetPlan plan(RestorePlan plan) {
-        return plan(plan, Set.of());
-    }
-
-    /** Step 5, once no node consumes the {@code held} tables. Its refusals count, and its operations are the ones to publish. */
+    /**
+     * Step 1, and again step 5, once no node consumes the {@code held} tables. Then its refusals count, and its operations are the ones
+     * to publish. It moves no position.
+     */
     public OffsetPlan plan(RestorePlan plan, Set<UUID> held) {
         services.kafka().ledgers().restores().finish();
         Deadline deadline = Deadline.after(services.storage().ticker(), MEMBERS_TIME_OUT);

@@ -1,8 +1,10 @@
 package io.millrace.database.backup.plan;
 
+import io.millrace.database.backup.format.SavedSystemTable;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.BackupElement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;
@@ -24,16 +26,13 @@ import java.util.stream.Stream;
  * @param tables without the hidden tables of views
  * @param databases the new name of each that is restored as a whole
  */
-record RestoreChoice(List<Chosen> tables, Map<String, String> databases, boolean hasFunctions,
-        boolean hasCollections) {
-    private static final QualifiedName FUNCTIONS = QualifiedName.of("system", "functions");
-    private static final QualifiedName COLLECTIONS = QualifiedName.of("system", "named_collections");
+record RestoreChoice(List<Chosen> tables, Map<String, String> databases, Set<SavedSystemTable> systemTables) {
 
     /** @param partitions ids; empty for all. A backup of some partitions is never taken for the whole table */
     record Chosen(TableEntry saved, QualifiedName name, Optional<Set<String>> partitions) {}
 
     /** @throws UserException the backup lacks something that is named, or the elements contradict each other */
-    static RestoreChoice of(List<BackupElement> elements, RestoreSource source) {
+    static RestoreChoice of(List<BackupElement> elements, RestoreSource source, Principal author) {
         Catalog saved = source.catalog();
         Set<QualifiedName> hidden = saved.tables()
                 .flatMap(view -> view.innerTable().stream())
@@ -43,15 +42,16 @@ record RestoreChoice(List<Chosen> tables, Map<String, String> databases, boolean
         for (BackupElement element : elements) {
             switch (element) {
                 case BackupElement.Table table -> {
-                    if (!table.name().equals(FUNCTIONS) && !table.name().equals(COLLECTIONS)) {
-                        tables.merge(table.name(), chosen(table, source), RestoreChoice::both);
+                    if (SavedSystemTable.named(table.name()).isEmpty()) {
+                        tables.merge(table.name(), chosen(table, source, author), RestoreChoice::both);
                     }
                     continue;
                 }
                 case BackupElement.Database database -> {
                     if (saved.database(database.name()).isEmpty()) {
                         throw new UserException(ErrorCode.BACKUP_ENTRY_NOT_FOUND, "Database " + database.name()
-                                + " is not in the backup, which has " + saved.databases().keySet());
+                                + " is not in the backup, which has "
+                                + saved.databases().keySet().stream().filter(author::maySee).toList());
                     }
                     databases.put(database.name(), database.newName());
                 }
@@ -69,21 +69,27 @@ record RestoreChoice(List<Chosen> tables, Map<String, String> databases, boolean
                                     RestoreChoice::both)));
         }
         requireDistinct(tables);
-        return new RestoreChoice(List.copyOf(tables.values()), databases, takes(elements, FUNCTIONS),
-                takes(elements, COLLECTIONS));
+        return new RestoreChoice(List.copyOf(tables.values()), databases, SavedSystemTable.takenBy(elements));
     }
 
-    private static boolean takes(List<BackupElement> elements, QualifiedName systemTable) {
-        return elements.stream().anyMatch(element -> element.newNameOf(systemTable).isPresent());
+    boolean hasFunctions() {
+        return systemTables.contains(SavedSystemTable.FUNCTIONS);
     }
 
-    private static Chosen chosen(BackupElement.Table element, RestoreSource source) {
+    boolean hasCollections() {
+        return systemTables.contains(SavedSystemTable.NAMED_COLLECTIONS);
+    }
+
+    private static Chosen chosen(BackupElement.Table element, RestoreSource source, Principal author) {
         Catalog saved = source.catalog();
         TableEntry table = saved.entry(element.name())
                 .orElseThrow(() -> new UserException(ErrorCode.BACKUP_ENTRY_NOT_FOUND,
                         "Table " + element.name() + " is not in the backup"
                                 + NearestNames.of(element.name().toString(),
-                                        saved.tables().map(each -> each.name().toString()).toList())
+                                        saved.tables()
+                                                .filter(each -> author.maySee(each.database(), each.name().name()))
+                                                .map(each -> each.name().toString())
+                                                .toList())
                                         .stream()
                                         .findFirst()
                                         .map(near -> ". Maybe you meant " + near)

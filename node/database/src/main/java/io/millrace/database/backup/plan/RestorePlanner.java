@@ -51,7 +51,7 @@ public final class RestorePlanner {
 
     /**
      * @param present may have what this RESTORE has staged already
-     * @throws UserException the elements of the statement do not fit the backup
+     * @throws UserException the elements of the statement do not fit the backup, or its author lacks a grant
      */
     public RestorePlanner(RestoreRequest request, RestoreSource source, Catalog present) {
         this.request = request;
@@ -59,7 +59,10 @@ public final class RestorePlanner {
         this.source = source;
         this.hasRows = !settings.isStructureOnly() && !source.isStructureOnly();
         this.present = present.withStaged(request.id(), null);
-        this.choice = RestoreChoice.of(request.elements(), source);
+        RestoreNeeds needs = new RestoreNeeds(request, source, this.present);
+        needs.checkElements();
+        this.choice = RestoreChoice.of(request.elements(), source, request.author());
+        needs.check(choice);
         Renaming renaming = renaming();
         for (Chosen chosen : choice.tables()) {
             Optional<TableEntry> existing = present.entry(chosen.name());

@@ -1,6 +1,7 @@
 package io.millrace.database.backup.plan;
 
 import io.millrace.database.backup.job.RestoreSettings;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.BackupElement;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.UUID;
  * @param maxTableBytesToDrop in one shard; 0 is no limit, as for the next
  */
 public record RestoreRequest(UUID id, List<BackupElement> elements, RestoreSettings settings, long maxTableBytesToDrop,
-        long maxPartitionBytesToDrop) {
+        long maxPartitionBytesToDrop, Principal author) {
     public RestoreRequest {
         elements = List.copyOf(elements);
     }

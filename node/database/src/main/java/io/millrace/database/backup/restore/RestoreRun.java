@@ -78,6 +78,7 @@ final class RestoreRun {
     private final BackupWatch watch;
     private final OpenBackup source;
     private final OffsetPlanner offsets;
+    private final PlanNeeds needs;
     /** Those that take rows. */
     private final List<String> shards;
     private Set<UUID> held = Set.of();
@@ -91,7 +92,8 @@ final class RestoreRun {
         this.timeout = wish.timeout();
         this.request = new RestoreRequest(UUID.randomUUID(), wish.elements(), settings,
                 context.settings().get(QuerySettings.MAX_TABLE_SIZE_TO_DROP),
-                context.settings().get(QuerySettings.MAX_PARTITION_SIZE_TO_DROP));
+                context.settings().get(QuerySettings.MAX_PARTITION_SIZE_TO_DROP), context.principal());
+        this.needs = new PlanNeeds(context.principal(), reader.manifest(), wish.statementNeeds());
         this.dropsAtOnce = context.settings().get(QuerySettings.DATABASE_ATOMIC_WAIT_FOR_DROP_AND_DETACH_SYNCHRONOUSLY);
         this.reader = reader;
         this.watch = watch;
@@ -109,19 +111,30 @@ final class RestoreRun {
         }
     }
 
+    List<PlanLine> dryRun() {
+        return shown(plan().lines());
+    }
+
     // step 1
-    Planned plan() {
+    private Planned plan() {
         watch.phase("planning");
         RestorePlan plan = planDefinitions(false).withLines(reader.manifest()
                 .notices()
                 .stream()
                 .map(text -> PlanLine.notice(OF_BACKUP, reader.place().text(), "The BACKUP said: " + text))
                 .toList());
+        needs.check(plan);
         if (refusals(plan.lines()).isEmpty()) {
             plan = plan.withLines(new RunnableCheck(services.tables(), plan).lines())
                     .withLines(services.loader().check(plan, reader, settings));
         }
-        return new Planned(plan, refusals(plan.lines()).isEmpty() ? Optional.of(offsets.plan(plan)) : Optional.empty());
+        return new Planned(plan, refusals(plan.lines()).isEmpty() ? Optional.of(planOffsets(plan)) : Optional.empty());
+    }
+
+    private OffsetPlan planOffsets(RestorePlan plan) {
+        OffsetPlan kafka = offsets.plan(plan, held);
+        needs.checkPositions(plan, kafka.rewound());
+        return kafka;
     }
 
     void run() {
@@ -206,7 +219,7 @@ final class RestoreRun {
             watch.phase("publishing");
             RestorePlan plan = confirm(first);
             refuse(new RunnableCheck(services.tables(), plan).lines());
-            OffsetPlan kafka = offsets.plan(plan, held);
+            OffsetPlan kafka = planOffsets(plan);
             refuse(kafka.lines());
             if (!held.containsAll(kafka.held())) {
                 hold(staging, kafka.held().stream());
@@ -288,7 +301,7 @@ final class RestoreRun {
     /** The same plan on the newest catalog. */
     private RestorePlan confirm(RestorePlan plan) {
         RestorePlan now = planDefinitions(true);
-        Optional<String> change = refusals(now.lines()).stream()
+        Optional<String> change = shown(refusals(now.lines())).stream()
                 .map(PlanLine::text)
                 .findFirst()
                 .or(() -> IntStream.range(0, plan.tables().size())
@@ -334,8 +347,12 @@ final class RestoreRun {
         return lines.stream().filter(line -> line.severity() == Severity.REFUSAL).toList();
     }
 
-    private static void refuse(List<PlanLine> lines) {
-        List<PlanLine> refusals = refusals(lines);
+    private List<PlanLine> shown(List<PlanLine> lines) {
+        return needs.shown(lines, services.tables().names().catalog());
+    }
+
+    private void refuse(List<PlanLine> lines) {
+        List<PlanLine> refusals = shown(refusals(lines));
         if (!refusals.isEmpty()) {
             throw new UserException(Objects.requireNonNull(refusals.getFirst().code()), refusals.getFirst().text()
                     + (refusals.size() == 1 ? ""
@@ -344,7 +361,7 @@ final class RestoreRun {
     }
 
     private void tell(List<PlanLine> lines) {
-        lines.stream()
+        shown(lines).stream()
                 .filter(line -> line.severity() == Severity.NOTICE)
                 .forEach(line -> watch.notice(line.text()));
     }

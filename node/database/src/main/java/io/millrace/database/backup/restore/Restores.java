@@ -5,12 +5,15 @@ import io.millrace.database.backup.job.BackupWatch;
 import io.millrace.database.backup.job.RestoreSettings;
 import io.millrace.database.backup.load.RowLoader;
 import io.millrace.database.backup.plan.PlanLine;
+import io.millrace.database.catalog.Catalog;
 import io.millrace.database.ddl.StagingLog;
 import io.millrace.database.table.LiveTables;
 import io.millrace.sql.syntax.BackupElement;
+import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.QueryContext;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /** The RESTOREs of this node. Any thread; a call blocks until its RESTORE has ended. */
 public final class Restores {
@@ -26,8 +29,10 @@ public final class Restores {
     /**
      * @param elements with their databases
      * @param timeout for each wait for ZooKeeper or for other nodes
+     * @param statementNeeds throws unless the author may run the statement on that catalog
      */
-    public record Wish(List<BackupElement> elements, RestoreSettings settings, Duration timeout) {
+    public record Wish(List<BackupElement> elements, RestoreSettings settings, Duration timeout,
+            BiConsumer<DdlStatement, Catalog> statementNeeds) {
         public Wish {
             elements = List.copyOf(elements);
         }
@@ -35,7 +40,7 @@ public final class Restores {
 
     /** What {@link #run} would do, or why it would not. Changes nothing. */
     public List<PlanLine> plan(Wish wish, BackupReader reader, QueryContext context, BackupWatch watch) {
-        return new RestoreRun(services, wish, reader, context, watch).plan().lines();
+        return new RestoreRun(services, wish, reader, context, watch).dryRun();
     }
 
     /** @throws UserException nothing was restored, unless the message says otherwise */

@@ -66,7 +66,8 @@ public final class Archives {
         return backup(new BackupOrder(elements, place, base, settings,
                 context.settings().get(QuerySettings.MAX_BACKUP_BANDWIDTH),
                 (table, partition) -> new PartitionClause(MergeTreeDefinition.of(table, macros), context)
-                        .id(partition)),
+                        .id(partition),
+                context.principal()),
                 watch);
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.database.backup.write;
 
 import io.millrace.database.backup.format.BackupDefinitions;
+import io.millrace.database.backup.format.SavedSystemTable;
 import io.millrace.database.backup.plan.Renaming;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.DatabaseEntry;
@@ -42,11 +43,8 @@ import java.util.stream.Stream;
  * @param notices    what is left out
  */
 record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<String, String> databases,
-        boolean hasFunctions,
-        boolean hasCollections, List<String> notices) {
+        Set<SavedSystemTable> systemTables, List<String> notices) {
     private static final String SYSTEM = "system";
-    private static final QualifiedName FUNCTIONS = QualifiedName.of(SYSTEM, "functions");
-    private static final QualifiedName COLLECTIONS = QualifiedName.of(SYSTEM, "named_collections");
 
     /** @param partitions empty for all */
     record Chosen(TableEntry entry, QualifiedName newName, List<PartitionChoice> partitions) {}
@@ -62,7 +60,7 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
         for (BackupElement element : elements) {
             switch (element) {
                 case BackupElement.Table table -> {
-                    if (!table.name().equals(FUNCTIONS) && !table.name().equals(COLLECTIONS)) {
+                    if (SavedSystemTable.named(table.name()).isEmpty()) {
                         add(new Chosen(require(table.name(), catalog), table.newName(), table.partitions()), catalog,
                                 tables);
                     }
@@ -87,12 +85,16 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
                                             why -> notices.add("Table " + table.name() + " is not saved: " + why),
                                             () -> add(new Chosen(table, name, List.of()), catalog, tables))));
         }
-        return new BackupChoice(catalog, tables, databases, takes(elements, FUNCTIONS), takes(elements, COLLECTIONS),
+        return new BackupChoice(catalog, tables, databases, SavedSystemTable.takenBy(elements),
                 notices);
     }
 
-    private static boolean takes(List<BackupElement> elements, QualifiedName systemTable) {
-        return elements.stream().anyMatch(element -> element.newNameOf(systemTable).isPresent());
+    boolean hasFunctions() {
+        return systemTables.contains(SavedSystemTable.FUNCTIONS);
+    }
+
+    boolean hasCollections() {
+        return systemTables.contains(SavedSystemTable.NAMED_COLLECTIONS);
     }
 
     private static TableEntry require(QualifiedName name, Catalog catalog) {
@@ -188,7 +190,7 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
     private Catalog part(Set<QualifiedName> names) {
         Map<String, Map<String, TableEntry>> byDatabase = new TreeMap<>();
         databases.values().forEach(name -> byDatabase.put(name, new TreeMap<>()));
-        Map<String, NamedCollection> collections = new TreeMap<>(hasCollections ? catalog.collections() : Map.of());
+        Map<String, NamedCollection> collections = new TreeMap<>(hasCollections() ? catalog.collections() : Map.of());
         UnaryOperator<TableEntry> renaming = renaming();
         names.stream()
                 .flatMap(name -> catalog.entry(name).stream())
@@ -213,7 +215,7 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
                         .orElse(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))),
                 its)));
         return new Catalog(entries, catalog.ddlIndex(), catalog.formatLevel(), List.of(), collections,
-                hasFunctions ? catalog.functions() : UserFunctions.NONE);
+                hasFunctions() ? catalog.functions() : UserFunctions.NONE);
     }
 
     private UnaryOperator<TableEntry> renaming() {

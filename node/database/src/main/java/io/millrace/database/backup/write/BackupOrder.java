@@ -3,6 +3,7 @@ package io.millrace.database.backup.write;
 import io.millrace.database.backup.job.BackupSettings;
 import io.millrace.database.backup.place.BackupPlace;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.BackupElement;
 import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
 import java.util.List;
@@ -17,4 +18,8 @@ import java.util.function.BiFunction;
  */
 record BackupOrder(List<BackupElement> elements, BackupPlace place, Optional<BackupPlace> base, BackupSettings settings,
         long bytesPerSecond,
-        BiFunction<TableEntry, PartitionChoice, Optional<String>> partitionIds) {}
+        BiFunction<TableEntry, PartitionChoice, Optional<String>> partitionIds, Principal author) {
+    BackupNeeds needs() {
+        return new BackupNeeds(author, settings.isStructureOnly());
+    }
+}

@@ -61,7 +61,6 @@ final class BackupRun {
     }
 
     BackupHead run(Cuts cuts, UncutState uncut) {
-        boolean isStructureOnly = order.settings().isStructureOnly();
         try (BackupReader baseReader = order.base().map(this::openBase).orElse(null); Cut cut = takeCut(cuts)) {
             node.failpoints().reach(BackupFailpoints.AFTER_CUT);
             CutSelection selection = CutSelection.of(cut, order);
@@ -78,7 +77,7 @@ final class BackupRun {
 
             watch.phase("copying parts"); // step 5
             ContentsWriter contents = new ContentsWriter(node, site.store(), own.id(), own.key(), selection,
-                    isStructureOnly, watch);
+                    order.needs(), watch);
             contents.saveUncut(uncut);
             Map<PartId, BackupFile> inBase = base.map(BackupBase::files).orElse(Map.of());
             List<CutPart> ownParts = parts.stream().filter(part -> !inBase.containsKey(part.fact().partId())).toList();
@@ -127,6 +126,7 @@ final class BackupRun {
     private Cut takeCut(Cuts cuts) {
         watch.phase("taking the cut");
         return cuts.take(catalog -> {
+            order.needs().check(order.elements(), catalog); // tables may have come since the statement began
             Set<UUID> tables = BackupChoice.of(order.elements(), catalog).uuids();
             return order.settings().isStructureOnly() ? Set.of() : tables;
         }, this::check);

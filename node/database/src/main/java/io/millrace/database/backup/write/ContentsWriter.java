@@ -19,6 +19,7 @@ import io.millrace.database.backup.format.ContentsCodec;
 import io.millrace.database.backup.format.PieceWriter;
 import io.millrace.database.backup.job.BackupWatch;
 import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.HiddenNames;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.storage.cut.CutPart;
 import io.millrace.storage.object.ObjectStore;
@@ -44,25 +45,35 @@ final class ContentsWriter {
     private final Optional<BackupKey> key;
     private final CutSelection selection;
     private final boolean isStructureOnly;
+    /** Whether the password of the backup is enough to read the secrets. */
+    private final boolean hasPlainSecrets;
     private final BackupWatch watch;
     private final Map<UUID, BackupFile> keeperRows = new HashMap<>();
     private final List<BackupLedger> ledgers = new ArrayList<>();
     private final Set<String> notices = new LinkedHashSet<>();
 
     ContentsWriter(ArchiveNode node, ObjectStore store, String id, Optional<BackupKey> key, CutSelection selection,
-            boolean isStructureOnly,
-            BackupWatch watch) {
+            BackupNeeds needs, BackupWatch watch) {
         this.node = node;
         this.store = store;
         this.id = id;
         this.key = key;
         this.selection = selection;
-        this.isStructureOnly = isStructureOnly;
+        this.isStructureOnly = needs.isStructureOnly();
+        this.hasPlainSecrets = key.isPresent() && needs.maySeeSecrets();
         this.watch = watch;
         selection.choice().notices().forEach(this::notice);
         if (!isStructureOnly) {
-            selection.cut().notices().forEach(this::notice);
+            HiddenNames hidden = new HiddenNames(selection.cut().catalog().tables(), needs.author());
+            selection.cut().notices().stream().filter(text -> !hidden.areIn(text)).forEach(this::notice);
             selection.choice().rowsLeftOut().forEach(this::notice);
+            if (selection.definitions()
+                    .withFeeders()
+                    .tables()
+                    .count() < selection.choice().definitions().withFeeders().tables().count()) {
+                notice("A saved table gets rows from " + HiddenNames.SOMETHING
+                        + ". If they come from Kafka, the positions are not saved");
+            }
         }
     }
 
@@ -126,9 +137,9 @@ final class ContentsWriter {
                                     Optional.ofNullable(cut.placements().get(uuid)),
                                     rows.getOrDefault(uuid, List.of()), Optional.ofNullable(keeperRows.get(uuid)),
                                     cut.mayRepeat().contains(uuid))));
-            Optional<ContentsCodec.Secrets> secrets = key.isPresent() ? Optional.empty() : secrets(hidden);
+            Optional<ContentsCodec.Secrets> secrets = hasPlainSecrets ? Optional.empty() : secrets(hidden);
             out.write(ContentsCodec.encode(
-                    new BackupManifest(cut.time(), isStructureOnly, key.isPresent() ? selection.definitions() : hidden,
+                    new BackupManifest(cut.time(), isStructureOnly, hasPlainSecrets ? selection.definitions() : hidden,
                             cut.shards()
                                     .stream()
                                     .map(shard -> new BackupShard(shard.name(), shard.number(), shard.weight()))
@@ -180,7 +191,9 @@ final class ContentsWriter {
                             hidden.collectionsWithoutSecrets().stream().map(name -> "named collection " + name))
                             .sorted()
                             .collect(Collectors.joining(", "))
-                    + ". To save them, use the setting password, or configure backups.secret_key");
+                    + (key.isEmpty() ? ". To save them, use the setting password"
+                            : ". To save them, get the grants displaySecretsInShowAndSelect and SHOW NAMED COLLECTIONS SECRETS")
+                    + ", or configure backups.secret_key");
         }
         return secretKey.map(
                 text -> new ContentsCodec.Secrets(BackupKey.create(text, node.iterations()), selection.definitions()));

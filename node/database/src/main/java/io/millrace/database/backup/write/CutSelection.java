@@ -36,7 +36,7 @@ record CutSelection(Cut cut, BackupChoice choice, BackupDefinitions definitions,
                         ids.stream().flatMap(Optional::stream).distinct().sorted().toList());
             }
         }
-        return new CutSelection(cut, choice, choice.definitions(), partitions,
+        return new CutSelection(cut, choice, order.needs().visible(choice.definitions()), partitions,
                 cut.tables()
                         .stream()
                         .map(table -> narrowed(table, Set.copyOf(partitions.getOrDefault(table.table(), List.of()))))

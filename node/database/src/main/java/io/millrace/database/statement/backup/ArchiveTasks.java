@@ -9,11 +9,14 @@ import io.millrace.database.backup.job.StatementWatch;
 import io.millrace.database.backup.place.BackupPlace;
 import io.millrace.database.backup.write.Archives;
 import io.millrace.database.backup.write.BackupFault;
+import io.millrace.database.backup.write.BackupNeeds;
 import io.millrace.database.backup.write.ListedBackup;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.system.TypedRows;
+import io.millrace.sql.access.Need;
 import io.millrace.sql.syntax.BackupElement;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
@@ -35,11 +38,14 @@ public record ArchiveTasks(Archives archives, WrittenPlaces places, JobStarter s
     public QueryResult backup(Statement.Backup statement, StatementCall call) {
         QueryContext context = call.context();
         BackupSettings settings = BackupSettings.of(statement.clause().settings());
-        WrittenPlaces.Named named = places.backup(statement.clause(), context);
+
         List<BackupElement> elements = statement.elements()
                 .stream()
                 .map(element -> element.inDatabase(context.currentDatabase()))
                 .toList();
+        new BackupNeeds(context.principal(), settings.isStructureOnly()).check(elements,
+                places.tables().names().catalog());
+        WrittenPlaces.Named named = places.backup(statement.clause(), Privilege.WRITE, context);
         // The schedule has an age of its own.
         boolean countsAsGood = !settings.isStructureOnly() && !context.principal().isNode();
         return starter.run(JobStarter.wish(BackupJob.Kind.BACKUP, settings.job(), named, statement.clause()),
@@ -70,7 +76,7 @@ public record ArchiveTasks(Archives archives, WrittenPlaces places, JobStarter s
 
     public QueryResult check(Statement.CheckBackup statement, StatementCall call) {
         Optional<String> password = JobSettings.passwordOf("CHECK BACKUP", statement.clause().settings());
-        WrittenPlaces.Named named = places.backup(statement.clause(), call.context());
+        WrittenPlaces.Named named = places.backup(statement.clause(), Privilege.READ, call.context());
         List<BackupFault> faults = archives.verify(named.place(), password, named.base(), watch(call));
         return call.rows(TypedRows.block(CHECKED,
                 faults.isEmpty() ? List.of(List.of(true, named.place().text(), "", ""))
@@ -81,7 +87,9 @@ public record ArchiveTasks(Archives archives, WrittenPlaces places, JobStarter s
 
     public QueryResult drop(Statement.DropBackup statement, StatementCall call) {
         JobSettings.requireNone("DROP BACKUP", statement.clause());
-        BackupPlace place = places.backup(statement.clause(), call.context()).place();
+        // It may be anybody's, and an encrypted one does not tell what it holds.
+        call.context().principal().require(Need.global(Privilege.BACKUP));
+        BackupPlace place = places.backup(statement.clause(), Privilege.WRITE, call.context()).place();
         refuseWhileRestored(place);
         if (!archives.delete(place, watch(call)) && !statement.ifExists()) {
             throw new UserException(ErrorCode.BACKUP_NOT_FOUND, "There is no backup at " + place.text());

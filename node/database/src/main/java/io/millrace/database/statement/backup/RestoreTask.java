@@ -7,15 +7,21 @@ import io.millrace.database.backup.job.RestoreSettings;
 import io.millrace.database.backup.job.StatementWatch;
 import io.millrace.database.backup.plan.PlanLine;
 import io.millrace.database.backup.restore.Restores;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.define.LoggedDdl;
+import io.millrace.database.statement.need.Asking;
+import io.millrace.database.statement.need.StatementNeeds;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** RESTORE, and its {@code dry_run}, which answers the plan and is no job. Any thread. */
@@ -26,10 +32,11 @@ public record RestoreTask(Restores restores, BackupReaders readers, WrittenPlace
     public QueryResult run(Statement.Restore statement, StatementCall call) {
         QueryContext context = call.context();
         RestoreSettings settings = RestoreSettings.of(statement.clause().settings());
-        WrittenPlaces.Named named = places.backup(statement.clause(), context);
+        WrittenPlaces.Named named = places.backup(statement.clause(), Privilege.READ, context);
         Restores.Wish wish = new Restores.Wish(
                 statement.elements().stream().map(element -> element.inDatabase(context.currentDatabase())).toList(),
-                settings, ddl.timeout(context));
+                settings, ddl.timeout(context), (create, catalog) -> StatementNeeds.check(create,
+                        new Asking(context, catalog, () -> collections(catalog))));
         Supplier<BackupReader> open = () -> readers.open(named.place(), settings.password(), named.base());
         if (settings.isDryRun()) {
             try (BackupReader reader = open.get()) {
@@ -48,5 +55,9 @@ public record RestoreTask(Restores restores, BackupReaders readers, WrittenPlace
                         restores.run(wish, reader, context, watch);
                     }
                 });
+    }
+
+    private Map<String, NamedCollection> collections(Catalog catalog) {
+        return places.tables().services().kafka().setup().under(catalog).collections();
     }
 }

@@ -5,10 +5,13 @@ import io.millrace.database.backup.place.BackupPlaces;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.system.TextRows;
 import io.millrace.database.table.LiveTables;
+import io.millrace.sql.access.Need;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.BackupClause;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
@@ -25,9 +28,13 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
     /** The backup that a statement means, and its {@code base_backup}. */
     record Named(BackupPlace place, Optional<BackupPlace> base) {}
 
-    /** @throws UserException a place is malformed or not allowed, or has no name */
-    Named backup(BackupClause clause, QueryContext context) {
-        BackupPlace place = requireName(folder(clause.place(), context));
+    /**
+    * @param access READ or WRITE; a base is only read
+    * @throws UserException a place is malformed or not allowed, or has no name
+    */
+    Named backup(BackupClause clause, Privilege access, QueryContext context) {
+        BackupPlace place = requireName(
+                places.resolve(clause.place().engine(), arguments(clause.place(), access, context)));
         Optional<BackupPlace> base = Optional.ofNullable(clause.base())
                 .map(written -> requireName(base(written, place, context)));
         return new Named(place, base);
@@ -35,12 +42,12 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
 
     /** Its path may be empty. */
     public BackupPlace folder(BackupClause.Place written, QueryContext context) {
-        return places.resolve(written.engine(), arguments(written, context));
+        return places.resolve(written.engine(), arguments(written, Privilege.READ, context));
     }
 
     /** Without keys of its own, a base at the same endpoint is opened with those of the backup. */
     private BackupPlace base(BackupClause.Place written, BackupPlace of, QueryContext context) {
-        List<String> arguments = arguments(written, context);
+        List<String> arguments = arguments(written, Privilege.READ, context);
         return written.engine().equals("S3") && arguments.size() == 1
                 ? places.find("S3('" + arguments.getFirst().replaceAll("['\\\\]", "\\\\$0") + "')", of)
                 : places.resolve(written.engine(), arguments);
@@ -53,7 +60,8 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
         return place;
     }
 
-    private List<String> arguments(BackupClause.Place written, QueryContext context) {
+    private List<String> arguments(BackupClause.Place written, Privilege access, QueryContext context) {
+        context.principal().require(Need.source(access, written.engine().equals("S3") ? Privilege.S3 : Privilege.FILE));
         List<Expression> arguments = written.arguments();
         if (arguments.stream()
                 .anyMatch(argument -> argument instanceof Expression.FunctionCall call
@@ -63,6 +71,7 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
         }
         if (written.engine().equals("S3") && !arguments.isEmpty()
                 && arguments.getFirst() instanceof Expression.Identifier name) {
+            context.principal().require(new Need(Privilege.NAMED_COLLECTION, GrantTarget.named(name.joined())));
             return ofCollection(name.joined(), texts(arguments.subList(1, arguments.size()), context));
         }
         List<String> texts = texts(arguments, context);

@@ -58,8 +58,9 @@ public final class StatementNeeds {
                 onCluster(s.cluster(), asking);
                 SystemNeeds.check(s, asking);
             }
-            case Statement.AboutBackups _ -> asking.require(GrantTarget.ALL, Privilege.BACKUP, Privilege.SELECT,
-                    Privilege.CREATE, Privilege.DROP, Privilege.INSERT, Privilege.READ, Privilege.WRITE);
+            // Their tasks ask, since it depends on what the backup holds.
+            case Statement.AboutBackups _ -> {
+            }
             case DdlStatement s when TemporaryTable.isTargetOf(s, asking.context()) -> temporary(s, asking);
             case DdlStatement s -> {
                 onCluster(s.cluster(), asking);

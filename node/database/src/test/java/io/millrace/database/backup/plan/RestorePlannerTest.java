@@ -11,6 +11,7 @@ import io.millrace.database.catalog.KeeperMapDefinition;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.table.definition.Macros;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.SqlText;
@@ -38,6 +39,7 @@ class RestorePlannerTest {
     private Map<String, RowAmount> presentRows = Map.of("1", new RowAmount(5, 50));
     private Optional<String> shardOfBrokenReplica = Optional.empty();
     private long freeBytes = 1000;
+    private Principal author = Principal.NODE;
     private long maxBytesToDrop;
 
     /** Each table has 10 rows in each of the partitions 1 and 2. */
@@ -96,7 +98,8 @@ class RestorePlannerTest {
                 .statement();
         RestorePlanner planner = new RestorePlanner(new RestoreRequest(new UUID(1, 1),
                 statement.elements().stream().map(element -> element.inDatabase("default")).toList(),
-                RestoreSettings.of(statement.clause().settings()), maxBytesToDrop, maxBytesToDrop), new Source(),
+                RestoreSettings.of(statement.clause().settings()), maxBytesToDrop, maxBytesToDrop, author),
+                new Source(),
                 present);
         PresentRows rows = new PresentRows(List.of(new PresentRows.OfNode("n1", "01", freeBytes,
                 planner.tablesToCount().stream().collect(Collectors.toMap(TableEntry::uuid, _ -> presentRows)),

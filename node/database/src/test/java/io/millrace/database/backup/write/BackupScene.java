@@ -38,6 +38,7 @@ import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.AllowedHosts;
 import io.millrace.database.table.definition.Macros;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Statement;
@@ -184,7 +185,8 @@ final class BackupScene implements Cuts, UncutState, AutoCloseable {
         return on(node).backup(
                 new BackupOrder(statement.elements().stream().map(each -> each.inDatabase("default")).toList(), place,
                         Optional.ofNullable(base), BackupSettings.of(statement.clause().settings()), bytesPerSecond,
-                        (_, partition) -> Optional.of(((DdlStatement.PartitionChoice.ById) partition).id())),
+                        (_, partition) -> Optional.of(((DdlStatement.PartitionChoice.ById) partition).id()),
+                        Principal.NODE),
                 watch);
     }
 

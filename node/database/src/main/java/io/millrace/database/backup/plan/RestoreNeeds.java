@@ -1,0 +1,144 @@
+package io.millrace.database.backup.plan;
+
+import io.millrace.database.backup.format.SavedSystemTable;
+import io.millrace.database.backup.plan.RestoreChoice.Chosen;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.StagedRestore;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.BackupElement;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What a RESTORE needs of its author by the names alone. It is asked before anything is planned, since a plan and its refusals tell
+ * of the backup and of the cluster. Pure. All denials are ACCESS_DENIED (497).
+ */
+final class RestoreNeeds {
+    private final RestoreRequest request;
+    private final Principal author;
+    private final RestoreSource source;
+    private final Catalog present;
+    private final boolean hasRows;
+
+    RestoreNeeds(RestoreRequest request, RestoreSource source, Catalog present) {
+        this.request = request;
+        this.author = request.author();
+        this.source = source;
+        this.present = present;
+        this.hasRows = !request.settings().isStructureOnly() && !source.isStructureOnly();
+    }
+
+    /** Comes before the question whether the backup has what they name. */
+    void checkElements() {
+        for (BackupElement element : request.elements()) {
+            switch (element) {
+                case BackupElement.Table table -> {
+                    if (SavedSystemTable.named(table.name()).isEmpty()) {
+                        checkOriginal(table.name());
+                    }
+                }
+                case BackupElement.Database database -> {
+                    GrantTarget whole = GrantTarget.database(database.name());
+                    author.require(new Need(Privilege.SHOW_DATABASES, whole));
+                    checkVisible(element, whole);
+                }
+                case BackupElement.All all -> {
+                    if (source.catalog()
+                            .databases()
+                            .keySet()
+                            .stream()
+                            .anyMatch(name -> !all.exceptDatabases().contains(name) && !author.maySee(name))) {
+                        throw author.denial(Need.global(Privilege.SELECT).text());
+                    }
+                    checkVisible(element, GrantTarget.ALL);
+                }
+            }
+        }
+    }
+
+    /** So that no later denial names a table that the author may not see. */
+    private void checkVisible(BackupElement element, GrantTarget whole) {
+        Set<QualifiedName> inner = source.catalog()
+                .tables()
+                .flatMap(view -> view.innerTable().stream())
+                .collect(Collectors.toSet());
+        if (source.catalog()
+                .tables()
+                .filter(table -> !inner.contains(table.name()) && element.newNameOf(table.name()).isPresent())
+                .anyMatch(table -> !author.maySee(table.database(), table.name().name()))) {
+            throw author.denial(new Need(Privilege.SELECT, whole).text());
+        }
+    }
+
+    /** Under another name the rows would be open to those whom grants and policies keep from them now. */
+    private void checkOriginal(QualifiedName name) {
+        if (hasRows) {
+            author.requireWhole(Objects.requireNonNull(name.database()), name.name());
+        } else {
+            author.require(new Need(Privilege.SHOW_COLUMNS, GrantTarget.table(name)));
+        }
+    }
+
+    void check(RestoreChoice choice) {
+        choice.databases().values().forEach(this::checkDatabase);
+        choice.tables().forEach(this::checkTable);
+        if (choice.hasFunctions() && !source.catalog().functions().byName().isEmpty()) {
+            requireToWrite(Privilege.CREATE_FUNCTION, Privilege.DROP_FUNCTION);
+        }
+        if (choice.hasCollections() && !source.catalog().collections().isEmpty()) {
+            requireToWrite(Privilege.CREATE_NAMED_COLLECTION, Privilege.DROP_NAMED_COLLECTION);
+        }
+    }
+
+    private void requireToWrite(Privilege create, Privilege drop) {
+        author.require(Need.global(create));
+        if (request.settings().replacesExistingTables()) {
+            author.require(Need.global(drop));
+        }
+    }
+
+    private void checkDatabase(String name) {
+        if (!author.maySee(name) || present.database(name).isEmpty()) {
+            author.require(new Need(Privilege.CREATE_DATABASE, GrantTarget.database(name)));
+        }
+    }
+
+    /** Even rows for an existing table come through a new one, which has the backup's definition. */
+    private void checkTable(Chosen chosen) {
+        TableEntry saved = chosen.saved();
+        String database = Objects.requireNonNull(chosen.name().database());
+        GrantTarget target = GrantTarget.table(chosen.name());
+        checkOriginal(saved.name());
+        author.require(new Need(
+                byKind(saved, Privilege.CREATE_TABLE, Privilege.CREATE_VIEW, Privilege.CREATE_DICTIONARY), target));
+        checkDatabase(database);
+        boolean bringsRows = hasRows
+                && (StagedRestore.isOpened(saved) || saved.innerTable().isPresent() || saved.kind() == TableKind.KAFKA);
+        if (bringsRows) {
+            author.require(new Need(Privilege.INSERT, target));
+        }
+        present.entry(chosen.name()).ifPresent(existing -> {
+            // The plan compares the definitions, and counts the rows.
+            author.require(new Need(Privilege.SHOW_COLUMNS, target));
+            if (bringsRows || request.settings().replacesExistingTables()) {
+                author.requireUnfiltered(database, chosen.name().name());
+            }
+            if (request.settings().replacesExistingTables()) {
+                author.require(new Need(
+                        byKind(existing, Privilege.DROP_TABLE, Privilege.DROP_VIEW, Privilege.DROP_DICTIONARY),
+                        target));
+            }
+        });
+    }
+
+    private static Privilege byKind(TableEntry entry, Privilege table, Privilege view, Privilege dictionary) {
+        return entry.kind().isView() ? view : entry.kind() == TableKind.DICTIONARY ? dictionary : table;
+    }
+}
