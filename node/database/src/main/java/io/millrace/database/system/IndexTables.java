@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** {@code system.data_skipping_indices}. */
 final class IndexTables {
-    private static final Disclosure SHOWN = Disclosure.GRANTED
+    private static final Disclosure SHOWN = Disclosure.OPEN
             .where((viewer, row) -> CatalogTables.seesDefinition(viewer, row.text("database"), row.text("table")))
             .withholding("data_compressed_bytes data_uncompressed_bytes", Disclosure::isUnfiltered);
 

@@ -60,7 +60,10 @@ public record ShowLists(TableResolver tables) {
 
     private String inDatabase(@Nullable String written, StatementCall call) {
         String database = written == null ? call.context().currentDatabase() : written;
-        tables.requireDatabase(database);
+        // A hidden database looks empty, whether it exists or not.
+        if (call.context().principal().maySee(database)) {
+            tables.requireDatabase(database);
+        }
         return "database = " + SqlText.string(database);
     }
 
