@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,6 +94,21 @@ public sealed interface Origin {
             String name = address.getCanonicalHostName();
             // Without a name it is the address again.
             return !name.equals(address.getHostAddress()) && name.matches(pattern);
+        }
+    }
+
+    /** A pattern of LIKE: for the address if it has only digits and dots, or a colon; else for the name, as in {@link HostPattern}. */
+    record HostLike(String pattern) implements Origin {
+        @Override
+        public boolean contains(InetAddress address) {
+            String regex = pattern.chars().mapToObj(c -> switch (c) {
+                case '%' -> ".*";
+                case '_' -> ".";
+                default -> Pattern.quote(Character.toString(c));
+            }).collect(Collectors.joining("", "(?i)", ""));
+            // Whoever owns the name 10.0.0.example.com must not pass for 10.0.0.%.
+            boolean isOfAddresses = pattern.matches("[0-9.%_]*") || pattern.contains(":");
+            return isOfAddresses ? address.getHostAddress().matches(regex) : new HostPattern(regex).contains(address);
         }
     }
 

@@ -9,7 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** What a user's password is compared with: itself, or a hash of it as ClickHouse's {@code users.xml} has them. Never printed. */
-public record Password(Kind kind, String text) {
+public record Password(Kind kind, String text) implements Secret {
     /** An empty one, which only an empty password matches. */
     public static final Password NONE = plain("");
 
@@ -23,6 +23,7 @@ public record Password(Kind kind, String text) {
     }
 
     /** In a time that tells nothing about the password. */
+    @Override
     public boolean matches(String offered) {
         if (kind == Kind.BCRYPT) {
             // The rest of a password beyond 72 bytes does not count, here as everywhere.
@@ -50,7 +51,7 @@ public record Password(Kind kind, String text) {
         return !isSlow() && matches("");
     }
 
-    /** Whether comparing takes long on purpose. */
+    @Override
     public boolean isSlow() {
         return kind == Kind.BCRYPT;
     }

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  *
  * <p>Making one and {@link #matches} take long on purpose: neither is for event loops or the DDL thread. Immutable.
  */
-public final class PasswordHash {
+public final class PasswordHash implements Secret {
     private static final int COST = 10;
     /** Each step doubles the time for which any stranger's guess keeps a core. */
     private static final int MAX_GIVEN_COST = 14;
@@ -98,6 +98,12 @@ public final class PasswordHash {
         return declared;
     }
 
+    @Override
+    public boolean isSlow() {
+        return true;
+    }
+
+    @Override
     public boolean matches(String offered) {
         return slow.matches(Password.quickText(inner, offered + innerSalt));
     }

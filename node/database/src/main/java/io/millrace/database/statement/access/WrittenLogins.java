@@ -2,6 +2,7 @@ package io.millrace.database.statement.access;
 
 import io.millrace.database.access.LoginMethod;
 import io.millrace.database.access.change.AccessChange;
+import io.millrace.database.access.credential.Networks;
 import io.millrace.database.access.credential.PasswordHash;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.UserClauses;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,8 @@ record WrittenLogins(ZoneId zone) {
     /** @throws UserException BAD_ARGUMENTS (36), CANNOT_PARSE_DATETIME (41) */
     AccessChange.Logins read(UserClauses clauses) {
         LoginMethod.requireFew(clauses.methods().size());
+        var _ = Networks.of(Objects.requireNonNullElse(clauses.hosts(), List.of()));
+        var _ = Networks.of(clauses.addedHosts());
         return new AccessChange.Logins(clauses.methods().stream().map(this::method).toList(),
                 end(clauses.validUntil()));
     }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.millrace.database.access.credential.PasswordHash.Declared;
 import io.millrace.values.error.UserException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +17,19 @@ class PasswordHashTest {
     private static final String SHA256 = "0b9ec68f204e39413bd95d9d52a3fb076937f9e738d012caef2f59c4ce0beeb8";
     /** Of "test", by openssl. */
     private static final String DOUBLE_SHA1 = "94bdcebe19083ce2a1f959fd02f964c7af4cfc29";
+
+    /** Of "test", by libxcrypt. */
+    @Test
+    void readsVersion1() throws IOException {
+        try (InputStream in = PasswordHashTest.class.getResourceAsStream("/golden/password-hashes-v1.txt")) {
+            assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()).hasSize(4).allSatisfy(line -> {
+                PasswordHash hash = PasswordHash.decode(line);
+                assertThat(hash.encode()).isEqualTo(line);
+                assertThat(hash.matches("test")).isTrue();
+                assertThat(hash.matches("tesu")).isFalse();
+            });
+        }
+    }
 
     @Test
     void allOfALongPasswordCounts() {
