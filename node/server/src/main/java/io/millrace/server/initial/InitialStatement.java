@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * One statement of a file.
@@ -12,10 +14,14 @@ import java.util.HexFormat;
  */
 public record InitialStatement(String file, int number, String text) {
 
-    /** Tells it from others, also when the file is changed between two starts. */
+    private static final Pattern UP_TO_PASSWORD = Pattern.compile("(?is)\\bUSER\\b.*?\\bIDENTIFIED\\b");
+
+    /** Tells it from others, also when the file is changed between two starts. It is stored, so no user's password goes into it. */
     String hash() {
+        Matcher login = UP_TO_PASSWORD.matcher(text);
+        String hashed = login.find() ? text.substring(0, login.end()) : text;
         try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(hashed.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest, 0, 8);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);

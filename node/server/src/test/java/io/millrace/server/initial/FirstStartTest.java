@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -123,6 +124,13 @@ final class FirstStartTest {
                 #43e9d492""";
         assertThat(progress.encode()).isEqualTo(golden);
         assertThat(InitialProgress.decode(golden)).isEqualTo(progress);
+    }
+
+    @Test
+    void noPasswordCanBeGuessedFromWhatIsStored() {
+        assertThat(Stream.of("a IDENTIFIED BY 'x'", "a IDENTIFIED BY 'y'", "b IDENTIFIED BY 'x'")
+                .map(rest -> new InitialStatement("a.sql", 1, "CREATE USER " + rest).hash())
+                .distinct()).hasSize(2);
     }
 
     /** Runs statements by remembering them; those but USE come into the DDL log. */
