@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** {@code millrace admin}: one run of it, on the caller's thread. */
 public final class AdminCli {
@@ -95,7 +96,7 @@ public final class AdminCli {
     }
 
     private int run() {
-        try (Nodes nodes = new Nodes(options, credentials(), options.tls().load())) {
+        try (Nodes nodes = new Nodes(options, authorization(), options.tls().load())) {
             int status = round(nodes);
             if (options.watch().isEmpty()) {
                 return status;
@@ -112,6 +113,12 @@ public final class AdminCli {
             }
             return status;
         }
+    }
+
+    private Optional<Supplier<String>> authorization() {
+        return options.token()
+                .authorization(options.password().isGiven() || !options.user.isEmpty(), System.getenv())
+                .or(() -> credentials().map(sent -> sent::toBasic));
     }
 
     private Optional<Credentials> credentials() {

@@ -1,12 +1,16 @@
 package io.millrace.client.admin;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.millrace.api.http.Credentials;
 import io.millrace.api.rpc.CurrentSslContext;
 import io.millrace.api.rpc.ErrorTrailers;
 import io.millrace.api.rpc.proto.AdminGrpc;
@@ -94,20 +98,24 @@ public final class AdminClient implements AutoCloseable {
 
     /**
      * @param timeout of each call
-     * @param credentials sent with each call
+     * @param authorization asked for each call, for the metadata of that name
      * @param tls empty for a plain connection
      */
-    public static AdminClient of(String host, int port, Duration timeout, Optional<Credentials> credentials,
+    public static AdminClient of(String host, int port, Duration timeout, Optional<Supplier<String>> authorization,
             Optional<TlsFiles> tls) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(host, port)
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
                 .maxInboundMetadataSize(MAX_TRAILER_BYTES);
         tls.ifPresentOrElse(files -> builder.sslContext(CurrentSslContext.ofClient(files)), builder::usePlaintext);
-        credentials.ifPresent(sent -> {
-            Metadata headers = new Metadata();
-            headers.put(AUTHORIZATION, sent.toBasic());
-            builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
-        });
+        authorization.ifPresent(value -> builder.intercept(new ClientInterceptor() {
+            @Override
+            public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions call,
+                    Channel next) {
+                Metadata headers = new Metadata();
+                headers.put(AUTHORIZATION, value.get());
+                return MetadataUtils.newAttachHeadersInterceptor(headers).interceptCall(method, call, next);
+            }
+        }));
         return new AdminClient(host, host + ":" + port, timeout, tls.isPresent(), builder.build());
     }
 

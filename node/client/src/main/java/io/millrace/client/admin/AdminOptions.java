@@ -9,6 +9,7 @@ import io.millrace.api.terminal.UsageException;
 import io.millrace.api.terminal.Within;
 import io.millrace.client.login.PasswordSource;
 import io.millrace.client.login.TlsOptions;
+import io.millrace.client.login.TokenSource;
 import io.millrace.values.calendar.GivenTime;
 import io.millrace.values.error.UserException;
 import java.nio.file.Path;
@@ -45,12 +46,20 @@ public final class AdminOptions {
     private @Nullable String password;
     @Option(names = "--password-file", paramLabel = "FILE", description = PasswordSource.FILE_HELP)
     private @Nullable String passwordFile;
+    @Option(names = "--jwt", paramLabel = "TOKEN", description = TokenSource.TEXT_HELP)
+    private @Nullable String token;
+    @Option(names = "--jwt-file", paramLabel = "FILE", description = TokenSource.FILE_HELP)
+    private @Nullable String tokenFile;
     @Option(names = "--secure", description = "over TLS, for nodes with rpc_secure")
     private boolean isSecure;
     @Option(names = "--ca-certificate", paramLabel = "FILE", description = TlsOptions.AUTHORITIES_HELP)
     private @Nullable String authorities;
     @Option(names = "--accept-invalid-certificate", description = TlsOptions.ACCEPT_HELP)
     private boolean acceptsAny;
+    @Option(names = "--client-certificate", paramLabel = "FILE", description = TlsOptions.CERTIFICATE_HELP)
+    private @Nullable String certificate;
+    @Option(names = "--client-key", paramLabel = "FILE", description = TlsOptions.KEY_HELP)
+    private @Nullable String key;
     @Option(names = "--all", description = "ask every member of the cluster")
     boolean isAll;
     @Option(names = "--json", description = "print one JSON document instead of tables")
@@ -182,8 +191,13 @@ public final class AdminOptions {
                 Optional.ofNullable(passwordFile), ASK.equals(password));
     }
 
+    TokenSource token() {
+        return new TokenSource(Optional.ofNullable(token), Optional.ofNullable(tokenFile));
+    }
+
     TlsOptions tls() {
-        return new TlsOptions(isSecure, Optional.ofNullable(authorities), acceptsAny);
+        return new TlsOptions(isSecure, Optional.ofNullable(authorities), acceptsAny, Optional.ofNullable(certificate),
+                Optional.ofNullable(key));
     }
 
     /** The time between two rounds. */

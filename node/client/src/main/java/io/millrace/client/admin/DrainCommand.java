@@ -46,8 +46,9 @@ final class DrainCommand {
             DrainAccess access = DrainAccess.read(dataDirectory);
             // The address is this machine's own, and need not be in the certificate.
             return AdminClient.of(access.host(), access.port(), timeout,
-                    Optional.of(DrainAccess.credentials(access.secret())),
-                    new TlsOptions(access.isSecure(), Optional.empty(), access.isSecure()).load());
+                    Optional.of(DrainAccess.credentials(access.secret())::toBasic),
+                    new TlsOptions(access.isSecure(), Optional.empty(), access.isSecure(), Optional.empty(),
+                            Optional.empty()).load());
         } catch (IOException | CorruptionException e) {
             throw AdminCallException
                     .unreachable("no node runs on " + dataDirectory + ", or this user may not read its files: " + e);

@@ -1,7 +1,6 @@
 package io.millrace.client.admin;
 
 import com.google.protobuf.Message;
-import io.millrace.api.http.Credentials;
 import io.millrace.api.rpc.proto.ListMembersRequest;
 import io.millrace.api.rpc.proto.Member;
 import io.millrace.client.admin.AdminCallException.Kind;
@@ -18,23 +17,24 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The nodes to ask: the one on the command line, or with {@code --all} every member it knows. */
 final class Nodes implements AutoCloseable {
     private final AdminClient first;
     private final boolean isAll;
     private final Duration timeout;
-    private final Optional<Credentials> credentials;
+    private final Optional<Supplier<String>> authorization;
     private final Optional<TlsFiles> tls;
 
     /**
-     * @param credentials the same for each node; nothing to come as whoever needs none
+     * @param authorization the same for each node; nothing to come as whoever needs none
      * @param tls         for each node; empty for plain connections
      */
-    Nodes(AdminOptions options, Optional<Credentials> credentials, Optional<TlsFiles> tls) {
-        this.credentials = credentials;
+    Nodes(AdminOptions options, Optional<Supplier<String>> authorization, Optional<TlsFiles> tls) {
+        this.authorization = authorization;
         this.tls = tls;
-        this.first = AdminClient.of(options.host, options.port, options.timeout, credentials, tls);
+        this.first = AdminClient.of(options.host, options.port, options.timeout, authorization, tls);
         this.isAll = options.isAll;
         this.timeout = options.timeout;
     }
@@ -109,7 +109,7 @@ final class Nodes implements AutoCloseable {
         String host = address.substring(0, colon);
         boolean isBracketed = host.startsWith("[") && host.endsWith("]");
         try (AdminClient client = AdminClient.of(isBracketed ? host.substring(1, host.length() - 1) : host, port,
-                timeout, credentials, tls)) {
+                timeout, authorization, tls)) {
             return question.apply(client);
         }
     }

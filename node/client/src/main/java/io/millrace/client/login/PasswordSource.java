@@ -44,18 +44,23 @@ public record PasswordSource(Optional<String> text, Optional<String> file, boole
             char[] typed = console.readPassword("Password for user %s: ", user);
             return typed == null ? "" : new String(typed);
         }
-        return file.map(PasswordSource::content)
+        return file.map(path -> content("--password-file", path))
                 .or(() -> text)
                 .or(() -> VARIABLES.stream().filter(environment::containsKey).findFirst().map(environment::get))
                 .orElse("");
     }
 
+    /** Whether the command line says anything. */
+    public boolean isGiven() {
+        return text.isPresent() || file.isPresent() || isAsked;
+    }
+
     /** Without the end of its last line, which editors and {@code echo} add. */
-    private static String content(String file) {
+    static String content(String option, String file) {
         try {
             return Files.readString(Path.of(file)).replaceFirst("\\R$", "");
         } catch (IOException e) {
-            throw new UsageException("--password-file " + file + " cannot be read: " + e, e);
+            throw new UsageException(option + " " + file + " cannot be read: " + e, e);
         }
     }
 

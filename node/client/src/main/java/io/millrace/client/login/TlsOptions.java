@@ -20,9 +20,14 @@ import org.jspecify.annotations.Nullable;
  * How a command line speaks to a node: {@code --secure} and what belongs to it.
  *
  * @param authorities file or directory of those whose certificates are believed; empty for the ones that this Java believes
+ * @param certificate the client's own
+ * @param key its private key; empty if that is in the same file
  */
-public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean acceptsAny) {
+public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean acceptsAny,
+        Optional<String> certificate, Optional<String> key) {
     public static final String AUTHORITIES_HELP = "the CA to trust instead of Java's defaults";
+    public static final String CERTIFICATE_HELP = "present this certificate; without a password, log in by it";
+    public static final String KEY_HELP = "its private key, if that is in another file";
     public static final String ACCEPT_HELP = "do not verify the certificate";
 
     /** @throws UsageException with a sentence for the user, when they contradict each other */
@@ -30,6 +35,12 @@ public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean
         if (!isSecure && (authorities.isPresent() || acceptsAny)) {
             throw new UsageException((acceptsAny ? "--accept-invalid-certificate" : "--ca-certificate")
                     + " needs --secure");
+        }
+        if (certificate.isPresent() && !isSecure) {
+            throw new UsageException("--client-certificate needs --secure");
+        }
+        if (key.isPresent() && certificate.isEmpty()) {
+            throw new UsageException("--client-key needs --client-certificate");
         }
         if (authorities.isPresent() && acceptsAny) {
             throw new UsageException(
@@ -47,8 +58,10 @@ public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean
             return Optional.empty();
         }
         try {
-            return Optional.of(TlsFiles.load(new TlsSettings(new Names("", "", "--ca-certificate"), null, null, null,
-                    authorities.orElse(null), acceptsAny ? Check.NONE : Check.STRICT, List.of()),
+            return Optional.of(TlsFiles.load(
+                    new TlsSettings(new Names("--client-certificate", "--client-key", "--ca-certificate"),
+                            certificate.orElse(null), key.or(() -> certificate).orElse(null), null,
+                            authorities.orElse(null), acceptsAny ? Check.NONE : Check.STRICT, List.of()),
                     InstantSource.system()));
         } catch (TlsException e) {
             throw new UsageException(e.getMessage(), e);
@@ -88,8 +101,8 @@ public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean
                     + "). Pass a name from the certificate to --host";
         }
         if (text.contains("certificate_required") || text.contains("bad_certificate")) {
-            return "it requires a client certificate (openSSL.server.verificationMode), which"
-                    + " this command cannot send. Set that key to relaxed on the node";
+            return "it requires a client certificate that its authority has signed"
+                    + " (openSSL.server.verificationMode). Pass one: --client-certificate FILE --client-key FILE";
         }
         if (last instanceof EOFException || text.contains("SSL/TLS record") || text.contains("SSL message")) {
             return "that port does not speak TLS. Leave --secure out, or name the port that does";

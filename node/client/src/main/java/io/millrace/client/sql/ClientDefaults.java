@@ -42,6 +42,9 @@ final class ClientDefaults {
         if (line.has("password-file")) {
             values.remove("password");
         }
+        if (line.has("jwt") || line.has("jwt-file")) {
+            values.keySet().removeAll(Set.of("user", "password"));
+        }
         if (!line.has("secure") && (line.has("no-secure") || !ClientSwitches.isOn(values, "secure"))) {
             values.keySet().removeAll(Set.of("secure", "ca-certificate", "accept-invalid-certificate"));
         }

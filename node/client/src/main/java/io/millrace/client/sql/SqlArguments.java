@@ -4,6 +4,7 @@ import io.millrace.api.terminal.Arguments;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.client.login.PasswordSource;
 import io.millrace.client.login.TlsOptions;
+import io.millrace.client.login.TokenSource;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.values.error.NearestNames;
@@ -74,10 +75,14 @@ public final class SqlArguments {
         add("--password", "[TEXT]", PasswordSource.TEXT_HELP);
         add("--ask-password", "", "");
         add("--password-file", "FILE", PasswordSource.FILE_HELP);
+        add("--jwt", "TOKEN", TokenSource.TEXT_HELP);
+        add("--jwt-file", "FILE", TokenSource.FILE_HELP);
         add("-s --secure", "", "over TLS, to the node's https_port");
         add("--no-secure", "", "without TLS, which is the default");
         add("--ca-certificate", "FILE", TlsOptions.AUTHORITIES_HELP);
         add("--accept-invalid-certificate", "", TlsOptions.ACCEPT_HELP);
+        add("--client-certificate", "FILE", TlsOptions.CERTIFICATE_HELP);
+        add("--client-key", "FILE", TlsOptions.KEY_HELP);
         add("-C -c --config-file", "FILE", "defaults for these options and for settings, in XML or YAML");
         add("--compression", "[on|off]", "compress statements, data and results on the network");
         add("--external", "", "give the statements a file as a table; may be repeated. It is followed by"

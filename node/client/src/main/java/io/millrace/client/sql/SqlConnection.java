@@ -1,6 +1,7 @@
 package io.millrace.client.sql;
 
 import com.github.luben.zstd.ZstdInputStream;
+import io.millrace.api.http.Credentials;
 import io.millrace.api.http.NoticeHeader;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.client.login.TlsOptions;
@@ -31,6 +32,7 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Statements to one server, in one session. One thread runs statements; any thread may {@link #cancel}. */
@@ -45,6 +47,7 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
 
     private final SqlOptions options;
     private final String password;
+    private final Optional<Supplier<String>> bearer;
     private final HttpClient http;
     private final String sessionId = UUID.randomUUID().toString();
     private final List<String> notices = new ArrayList<>();
@@ -54,10 +57,13 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
     private volatile @Nullable CompletableFuture<HttpResponse<InputStream>> running;
     private volatile @Nullable InputStream reading;
 
-    /** @throws UsageException when --ca-certificate cannot be used */
+    /** @throws UsageException when a certificate or the token cannot be used */
     SqlConnection(SqlOptions options, String password) {
         this.options = options;
         this.password = password;
+        this.bearer = options.token()
+                .authorization(options.password().isGiven() || !options.user().equals(Credentials.DEFAULT_USER),
+                        System.getenv());
         HttpClient.Builder builder = HttpClient.newBuilder().version(Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
         try {
             options.tls().load().ifPresent(tls -> builder.sslContext(tls.context()));
@@ -218,9 +224,14 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
     }
 
     private HttpRequest.Builder request(URI uri) {
-        return HttpRequest.newBuilder(uri)
-                .header("X-ClickHouse-User", options.user())
-                .header("X-ClickHouse-Key", password);
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri);
+        if (bearer.isPresent()) {
+            return request.header("Authorization", bearer.get().get());
+        }
+        request.header("X-ClickHouse-User", options.user());
+        return password.isEmpty() && options.tls().certificate().isPresent()
+                ? request.header("X-ClickHouse-SSL-Certificate-Auth", "on")
+                : request.header("X-ClickHouse-Key", password);
     }
 
     private void addSession(StringBuilder query) {

@@ -4,6 +4,7 @@ import io.millrace.api.http.Credentials;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.client.login.PasswordSource;
 import io.millrace.client.login.TlsOptions;
+import io.millrace.client.login.TokenSource;
 import io.millrace.client.sql.SqlArguments.Given;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.values.error.UserException;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param format for results without a FORMAT clause, or null for the default
  * @param parameters URL parameters as they are sent: settings by name, query parameters as {@code param_x}
  */
-record SqlOptions(String host, int port, String user, PasswordSource password, TlsOptions tls,
+record SqlOptions(String host, int port, String user, PasswordSource password, TokenSource token, TlsOptions tls,
         @Nullable String database, @Nullable String format, List<String> statements, List<String> files,
         Map<String, String> parameters,
         List<ExternalFile> externals, ClientSwitches switches, boolean help) {
@@ -91,8 +92,11 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
                 new PasswordSource(Optional.ofNullable(values.get("password")),
                         Optional.ofNullable(values.get("password-file")),
                         ClientSwitches.isOn(values, "ask-password")),
+                new TokenSource(Optional.ofNullable(values.get("jwt")), Optional.ofNullable(values.get("jwt-file"))),
                 new TlsOptions(isSecure, Optional.ofNullable(values.get("ca-certificate")),
-                        ClientSwitches.isOn(values, "accept-invalid-certificate")),
+                        ClientSwitches.isOn(values, "accept-invalid-certificate"),
+                        Optional.ofNullable(values.get("client-certificate")),
+                        Optional.ofNullable(values.get("client-key"))),
                 values.get("database"), values.get("format"),
                 statements, files, parameters, externals, ClientSwitches.of(values),
                 values.containsKey("help"));
