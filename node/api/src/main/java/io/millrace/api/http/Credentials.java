@@ -25,7 +25,7 @@ public record Credentials(String user, String password) {
         if (parts.length != 2 || !parts[0].toLowerCase(Locale.ROOT).equals("basic")) {
             throw new UserException(ErrorCode.AUTHENTICATION_FAILED,
                     "Invalid authentication: '" + (parts.length == 2 ? parts[0] : "")
-                            + "' HTTP Authorization scheme is not supported; use Basic");
+                            + "' HTTP Authorization scheme is not supported; use Basic or Bearer");
         }
         String decoded;
         try {

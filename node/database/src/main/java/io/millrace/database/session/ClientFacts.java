@@ -11,7 +11,7 @@ public record ClientFacts(Door door, InetAddress address, String name, String os
 
     /** How statements arrive. */
     public enum Door {
-        TCP(1), HTTP(2), LOCAL(6);
+        TCP(1), HTTP(2), GRPC(3), LOCAL(6);
 
         private final int number;
 

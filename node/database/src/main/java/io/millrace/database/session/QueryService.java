@@ -1,5 +1,8 @@
 package io.millrace.database.session;
 
+import io.millrace.database.access.Directory;
+import io.millrace.database.access.Principals;
+import io.millrace.sql.access.Principal;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -26,6 +29,11 @@ public interface QueryService {
         return Allowance.unlimited();
     }
 
+    /** The node's users. It may wait while the node starts. */
+    default Principals principals() {
+        return Principals.of(() -> Directory.EMPTY);
+    }
+
     /** Whether the database is known not to exist. Never waits. */
     default boolean lacksDatabase(String name) {
         return false;
@@ -33,11 +41,13 @@ public interface QueryService {
 
     /**
      * For the database that a client names when it connects or with a request. Drivers name {@code default} when the user gave none.
+    * Who could not see the database is not told that it is missing.
      *
      * @throws UserException UNKNOWN_DATABASE (81)
      */
-    default void requireDatabase(String name) {
-        if (!name.equals("default") && lacksDatabase(name)) {
+    default void requireDatabase(String name, Principal asker) {
+        if (!name.equals("default") && lacksDatabase(name)
+                && (asker.isUnrestricted() || principals().admit(asker).maySee(name))) {
             throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + name + " does not exist");
         }
     }

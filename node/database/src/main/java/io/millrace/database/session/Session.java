@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** What USE, SET and CREATE TEMPORARY TABLE change. Owned by one request at a time. */
 public final class Session {
@@ -14,6 +15,7 @@ public final class Session {
     private String database;
     private SettingValues settings = SettingValues.DEFAULTS;
     private ClientFacts client = ClientFacts.LOCAL;
+    private Optional<Set<String>> chosenRoles = Optional.empty();
     private boolean knowsOfShards;
 
     public Session(String database) {
@@ -26,10 +28,11 @@ public final class Session {
         this.tables = tables;
     }
 
-    /** A session in another database, with the present settings and the same temporary tables and parameters. */
+    /** A session in another database, with the present settings and roles, and the same temporary tables and parameters. */
     public Session in(String otherDatabase) {
         Session other = new Session(otherDatabase, tables, parameters);
         other.settings = settings;
+        other.chosenRoles = chosenRoles;
         return other;
     }
 
@@ -53,6 +56,15 @@ public final class Session {
     /** Takes these values where the session has none. */
     public void inherit(SettingValues values) {
         settings = values.with(settings);
+    }
+
+    /** By SET ROLE; empty for the user's default roles. */
+    public Optional<Set<String>> chosenRoles() {
+        return chosenRoles;
+    }
+
+    public void chooseRoles(Optional<Set<String>> roles) {
+        chosenRoles = roles.map(Set::copyOf);
     }
 
     /** Made by {@code SET param_NAME}, name to text; live view. */

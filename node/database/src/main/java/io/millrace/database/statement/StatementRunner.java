@@ -1,6 +1,7 @@
 package io.millrace.database.statement;
 
 import io.millrace.coordination.meter.Meters;
+import io.millrace.database.access.Principals;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.TrackedQuery;
 import io.millrace.database.audit.AuditTrail;
@@ -216,6 +217,11 @@ public final class StatementRunner implements QueryService {
     @Override
     public Allowance newAllowance() {
         return resources.newAllowance(SettingValues.DEFAULTS);
+    }
+
+    @Override
+    public Principals principals() {
+        return tables.principals();
     }
 
     @Override

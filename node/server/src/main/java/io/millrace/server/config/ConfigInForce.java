@@ -21,6 +21,7 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
 
     /** Read anew while the node runs. All other keys hold from its start to its end. */
     private static final Set<String> RELOADED = Set.of(
+            "access_control_improvements",
             "backups",
             "include_from",
             "interserver_http_credentials",

@@ -7,7 +7,6 @@ import io.millrace.database.backup.schedule.BackupSchedule;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.table.definition.AllowedHosts;
-import io.millrace.sql.access.Identity;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.storage.replica.ChoreLimits;
 import io.millrace.storage.transfer.ClusterSecret;
@@ -49,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * @param registryLogins bearer tokens for schema registries
  * @param profile settings of {@code profiles.default}
  * @param users by name; passwords are never printed
+ * @param readsWithoutPolicy whether a user whom no permissive row policy of a table names sees its rows
  * @param http what HTTP's clients may ask for
  * @param availability when they are to use this node
  * @param keepFreeBytes disk space that inserts and fetches leave free
@@ -85,6 +85,7 @@ public record NodeConfig(
         List<RegistryLogin> registryLogins,
         SettingValues profile,
         Map<String, User> users,
+        boolean readsWithoutPolicy,
         ZoneId zone,
         Logger logger,
         HttpLimits http,
@@ -131,6 +132,7 @@ public record NodeConfig(
                 next.registryLogins,
                 next.profile,
                 next.users,
+                next.readsWithoutPolicy,
                 zone,
                 next.logger,
                 http,
@@ -209,11 +211,11 @@ public record NodeConfig(
     }
 
     public AccessConfig access() {
-        return new AccessConfig(users.keySet()
-                .stream()
-                .collect(Collectors.toMap(name -> name,
-                        name -> Identity.Configured.unrestricted(name, name.equals("default")))),
-                false, oidc.isPresent());
+        return new AccessConfig(
+                users.entrySet()
+                        .stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, user -> user.getValue().identity(user.getKey()))),
+                readsWithoutPolicy, oidc.isPresent());
     }
 
     public DatabaseConfig database() {

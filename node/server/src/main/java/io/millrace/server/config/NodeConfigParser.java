@@ -20,6 +20,7 @@ import java.util.Set;
 /** Turns a configuration tree into a {@link NodeConfig}; every key is either understood or refused by name. */
 public final class NodeConfigParser {
     private static final Set<String> KEYS = Set.of(
+            "access_control_improvements",
             "background_pool_size",
             "block_cache_size",
             "display_name",
@@ -109,6 +110,7 @@ public final class NodeConfigParser {
                 RegistryLogin.parse(root),
                 DropLimitKeys.parse(root).under(users.defaultProfile()),
                 users.users(),
+                UserGrants.readsWithoutPolicy(root),
                 zone(root),
                 LoggerSection.parse(root),
                 HttpLimits.parse(root, users.defaultProfile()),

@@ -2,12 +2,16 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.access.LoginMethod;
 import io.millrace.database.access.credential.Networks;
 import io.millrace.database.access.credential.Origin;
 import io.millrace.database.access.credential.Password;
+import io.millrace.database.catalog.Catalog;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.UserClauses;
 import io.millrace.values.error.UserException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -22,11 +26,12 @@ final class UsersSection {
             "password_sha256_hex", Password.Kind.SHA256_HEX,
             "password_double_sha1_hex", Password.Kind.DOUBLE_SHA1_HEX, "password_bcrypt", Password.Kind.BCRYPT);
     private static final Set<String> KEYS = Set.of("password", "password_sha256_hex", "password_double_sha1_hex",
-            "password_bcrypt", "no_password", "networks", "profile");
+            "password_bcrypt", "no_password", "networks", "profile", "ssl_certificates", "grants", "access_management",
+            "default_database");
     private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-9])\\$[./A-Za-z0-9]{53}");
     /** Ways to come in that ClickHouse has besides. */
-    private static final Set<String> NOT_SUPPORTED = Set.of("password_scram_sha256_hex", "ldap", "kerberos",
-            "ssl_certificates", "ssh_keys", "http_authentication");
+    private static final Set<String> NOT_SUPPORTED = Set.of("password_scram_sha256_hex", "ldap", "kerberos", "ssh_keys",
+            "http_authentication");
     private static final String DEFAULT = "default";
 
     private final Map<String, SettingValues> profiles = new LinkedHashMap<>();
@@ -38,7 +43,7 @@ final class UsersSection {
     static UsersSection parse(ConfigNode root) {
         UsersSection section = new UsersSection();
         root.child("profiles").ifPresent(all -> all.children().forEach(p -> section.profile(all, p, 0)));
-        root.child("users").ifPresent(all -> all.children().forEach(section::user));
+        root.child("users").ifPresent(all -> all.children().forEach(u -> section.user(root, u)));
         if (section.users.isEmpty()) {
             section.users.put(DEFAULT,
                     new User(Password.NONE, Networks.THIS_MACHINE,
@@ -87,12 +92,18 @@ final class UsersSection {
         return settings;
     }
 
-    private void user(ConfigNode user) {
+    private void user(ConfigNode root, ConfigNode user) {
         String path = "users." + user.name() + ".";
         user.children().stream().map(ConfigNode::name).filter(NOT_SUPPORTED::contains).forEach(way -> {
             throw new ConfigException(
                     path + way + " is not supported. Give the user a password or password_sha256_hex");
         });
+        for (String key : List.of("databases", "allow_databases", "allow_dictionaries")) {
+            if (user.child(key).isPresent()) {
+                throw new ConfigException(
+                        path + key + " is not supported. Use " + path + "grants, and CREATE ROW POLICY for a filter");
+            }
+        }
         ConfigKeys.refuseUnknown(path, user, KEYS);
         List<ConfigNode> passwords = user.children().stream().filter(c -> PASSWORDS.containsKey(c.name())).toList();
         if (passwords.size() > 1) {
@@ -110,16 +121,24 @@ final class UsersSection {
             throw new ConfigException(path + "no_password conflicts with " + passwords.getFirst().name()
                     + "; remove one of them");
         }
+        List<LoginMethod> certificates = certificates(path, user);
+        if (!certificates.isEmpty() && (isOpen || !password.isEmpty())) {
+            throw new ConfigException(path + "ssl_certificates conflicts with "
+                    + (isOpen ? "no_password" : passwords.getFirst().name()) + "; remove one of them");
+        }
         String profile = user.value("profile").orElse(DEFAULT);
         SettingValues settings = profiles.get(profile);
         if (settings == null && !profile.equals(DEFAULT)) {
             throw new ConfigException(path + "profile names '" + profile + "', which is not in the section profiles");
         }
         // Nobody has written this user, or it is ClickHouse's own: no decision to let everybody in.
-        boolean isUndecided = user.name().equals(DEFAULT) && password.isEmpty() && !isOpen;
+        boolean isUndecided = user.name().equals(DEFAULT) && password.isEmpty() && !isOpen && certificates.isEmpty();
         users.put(user.name(), new User(password,
                 networks(path, user, isUndecided ? Networks.THIS_MACHINE : Networks.ALL),
-                withDefaultReadonly(settings == null || profile.equals(DEFAULT) ? SettingValues.DEFAULTS : settings)));
+                withDefaultReadonly(settings == null || profile.equals(DEFAULT) ? SettingValues.DEFAULTS : settings),
+                certificates,
+                user.value("default_database").filter(name -> !name.isEmpty()).orElse(Catalog.DEFAULT_DATABASE),
+                UserGrants.parse(root, user)));
     }
 
     /** Statements read the default profile themselves, but the admin RPC sees only the user. */
@@ -153,6 +172,29 @@ final class UsersSection {
                     + " hexadecimal digits; docs/operate/security.md shows how to create it");
         }
         return new Password(kind, hash);
+    }
+
+    private static List<LoginMethod> certificates(String path, ConfigNode user) {
+        List<LoginMethod> methods = new ArrayList<>();
+        for (ConfigNode section : user.all("ssl_certificates")) {
+            if (section.children().isEmpty()) {
+                throw new ConfigException(path + "ssl_certificates has no common_name or subject_alt_name");
+            }
+            for (ConfigNode name : section.children()) {
+                String key = path + "ssl_certificates." + name.name();
+                UserClauses.MethodKind kind = switch (name.name()) {
+                    case "common_name" -> UserClauses.MethodKind.CERTIFICATE_CN;
+                    case "subject_alt_name" -> UserClauses.MethodKind.CERTIFICATE_SAN;
+                    default -> throw new ConfigException(key + " is not known; write common_name or subject_alt_name");
+                };
+                if (kind == UserClauses.MethodKind.CERTIFICATE_SAN && !name.text().matches("(DNS|URI|EMAIL):.+")) {
+                    throw new ConfigException(
+                            key + " is '" + name.text() + "', but must begin with DNS:, URI: or EMAIL:");
+                }
+                methods.add(new LoginMethod(kind, Optional.empty(), List.of(name.text()), Optional.empty()));
+            }
+        }
+        return methods;
     }
 
     private static Networks networks(String path, ConfigNode user, Networks otherwise) {

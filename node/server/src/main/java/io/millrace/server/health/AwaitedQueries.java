@@ -4,6 +4,7 @@ import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.access.Principals;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
@@ -77,6 +78,11 @@ public final class AwaitedQueries implements QueryService {
     @Override
     public Allowance newAllowance() {
         return await().newAllowance();
+    }
+
+    @Override
+    public Principals principals() {
+        return await().principals();
     }
 
     @Override

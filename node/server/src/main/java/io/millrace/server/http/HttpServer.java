@@ -237,7 +237,7 @@ public final class HttpServer {
         } catch (UserException e) {
             return refusal(exchange, e);
         }
-        StatementExchange statement = new StatementExchange(exchange, options, queries, encodings, sessions,
+        StatementExchange statement = new StatementExchange(exchange, options, queries, encodings, sessions, admission,
                 slot);
         try {
             workers.execute(() -> {

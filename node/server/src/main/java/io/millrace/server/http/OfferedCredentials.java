@@ -1,19 +1,24 @@
 package io.millrace.server.http;
 
 import io.millrace.api.http.Credentials;
+import io.millrace.server.login.CertificateNames;
+import io.millrace.server.login.Offer;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Optional;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** How a request says who asks: X-ClickHouse-User and -Key, or Basic, or the parameters user and password; never two ways at once. */
+/**
+ * How a request says who asks: X-ClickHouse-User with a key or a certificate, or the header Authorization, or the parameters user and
+ * password; never two ways at once.
+ */
 final class OfferedCredentials {
     /** For who has sent none. */
-    static final String HOW = "Send it as X-ClickHouse-Key, by Basic authentication or as the parameter password";
+    private static final String HOW = "Send it as X-ClickHouse-Key, by Basic authentication or as the parameter password";
 
     private static final String USER = "X-ClickHouse-User";
     private static final String KEY = "X-ClickHouse-Key";
@@ -24,34 +29,45 @@ final class OfferedCredentials {
 
     /**
      * @param reserved URL parameters
-     * @return empty when there is neither a name nor a password
-     * @throws UserException AUTHENTICATION_FAILED (516) for what cannot be understood
+     * @param tls null without TLS
+    * @throws UserException AUTHENTICATION_FAILED (516) for what cannot be understood
      */
-    static Optional<Credentials> of(HttpHeaders headers, Map<String, String> reserved) {
+    static Offer of(HttpHeaders headers, Map<String, String> reserved, @Nullable SSLSession tls) {
         String user = header(headers, USER);
         String key = header(headers, KEY);
         String authorization = headers.get(HttpHeaderNames.AUTHORIZATION);
         boolean byParameter = reserved.containsKey("user") || reserved.containsKey("password");
-        if (headers.contains(CERTIFICATE)) {
-            throw failed("client certificates are not supported; send a user and a password");
+        // A browser sends its certificate with every request, also for a foreign page, so it counts only when it is asked to.
+        if ("on".equalsIgnoreCase(headers.get(CERTIFICATE))) {
+            if ((key != null && !key.isEmpty()) || authorization != null || byParameter) {
+                throw failed(
+                        "it is not allowed to use " + CERTIFICATE + " and other authentication methods simultaneously");
+            }
+            CertificateNames certificate = CertificateNames.of(tls);
+            if (certificate.isEmpty()) {
+                throw failed(CERTIFICATE + " needs a valid client certificate with a name. The node asks for one"
+                        + " only on https_port, with openSSL.server.verificationMode relaxed or strict");
+            }
+            return new Offer.Named(new Credentials(user == null ? "" : user, ""), certificate);
         }
         if (user != null || key != null) {
             if (authorization != null || byParameter) {
                 throw failed("it is not allowed to use X-ClickHouse HTTP headers and other authentication methods"
                         + " simultaneously");
             }
-            return Optional.of(new Credentials(user == null ? "" : user, key == null ? "" : key));
+            return new Offer.Named(new Credentials(user == null ? "" : user, key == null ? "" : key));
         }
         if (authorization != null) {
             if (byParameter) {
                 throw failed("it is not allowed to use Authorization HTTP header and authentication via parameters"
                         + " simultaneously");
             }
-            return Optional.of(Credentials.ofBasic(authorization));
+            return Offer.ofAuthorization(authorization, CertificateNames.NONE);
         }
         return byParameter
-                ? Optional.of(new Credentials(reserved.getOrDefault("user", ""), reserved.getOrDefault("password", "")))
-                : Optional.empty();
+                ? new Offer.Named(
+                        new Credentials(reserved.getOrDefault("user", ""), reserved.getOrDefault("password", "")))
+                : new Offer.Nothing(HOW, CertificateNames.NONE);
     }
 
     /** The Java client sends text outside ASCII as {@code Name*: UTF-8''text}, encoded as in a URL. */

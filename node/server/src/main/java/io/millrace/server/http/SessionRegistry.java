@@ -1,6 +1,7 @@
 package io.millrace.server.http;
 
 import io.millrace.database.session.Session;
+import io.millrace.server.login.Verdict;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionRegistry {
     static final int MAX_SESSIONS = 10_000;
-    private static final String DEFAULT_DATABASE = "default";
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
@@ -25,13 +25,17 @@ final class SessionRegistry {
     /** In order of last use. */
     private final Map<Key, Named> named = new LinkedHashMap<>();
 
-    private record Key(String user, String id) {}
+    private record Key(String owner, String id) {}
 
     private static final class Named {
-        final Session session = new Session(DEFAULT_DATABASE);
+        final Session session;
         boolean locked;
         long timeoutNs;
         long unusedSinceNs;
+
+        Named(String database) {
+            session = new Session(database);
+        }
     }
 
     /** A session that one request holds. {@link #release} gives it back, once; what the request changed stays. */
@@ -69,15 +73,15 @@ final class SessionRegistry {
      * @param database of this request alone, instead of the session's
      * @throws UserException SESSION_IS_LOCKED (373), SESSION_NOT_FOUND (372), INVALID_SESSION_TIMEOUT (374)
      */
-    Held hold(String user, StatementParameters parameters, Optional<String> database) {
+    Held hold(Verdict.Known user, StatementParameters parameters, Optional<String> database) {
         Optional<String> id = parameters.text("session_id");
         if (id.isEmpty()) {
-            return new Held(new Session(database.orElse(DEFAULT_DATABASE)), null, null, false);
+            return new Held(new Session(database.orElse(user.database())), null, null, false);
         }
         Duration timeout = timeout(parameters);
         boolean mustExist = parameters.flag("session_check");
         boolean forget = parameters.flag("close_session");
-        Key key = new Key(user, id.get());
+        Key key = new Key(user.owner(), id.get());
         synchronized (this) {
             expire();
             Named found = named.remove(key);
@@ -86,7 +90,7 @@ final class SessionRegistry {
                     throw new UserException(ErrorCode.SESSION_NOT_FOUND, "Session " + id.get() + " not found");
                 }
                 forgetOldest();
-                found = new Named();
+                found = new Named(user.database());
             } else if (found.locked) {
                 named.put(key, found);
                 throw new UserException(ErrorCode.SESSION_IS_LOCKED,
@@ -116,6 +120,7 @@ final class SessionRegistry {
         }
         if (held.databaseOverride != null) {
             found.session.settings(held.session.settings());
+            found.session.chooseRoles(held.session.chosenRoles());
             if (!held.session.database().equals(held.databaseOverride)) {
                 found.session.use(held.session.database());
             }

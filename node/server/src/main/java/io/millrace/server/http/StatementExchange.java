@@ -1,16 +1,19 @@
 package io.millrace.server.http;
 
 import io.millrace.api.http.ResponseCompression;
+import io.millrace.database.access.Principals;
 import io.millrace.database.session.ClientFacts;
 import io.millrace.database.session.ClientLink;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
+import io.millrace.database.session.RoleChoice;
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.login.Authentication;
+import io.millrace.server.login.Offer;
 import io.millrace.server.login.Verdict;
 import io.millrace.server.wire.Admission;
 import io.millrace.server.wire.ClientGoneException;
@@ -20,6 +23,7 @@ import io.millrace.server.wire.RowWindow;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.RoleSet;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -60,13 +64,14 @@ final class StatementExchange implements ClientLink {
     private final OutputEncodings encodings;
     private final Authentication authentication;
     private final SessionRegistry sessions;
-    private final Admission.Slot slot;
+    private final Admission admission;
     private final AnswerHeaders headers;
     private final AnswerBody answer;
     private final ZoneId zone;
     private final ProgressHeaders progressHeaders;
     private final FormTables externalTables = new FormTables();
 
+    private Admission.Slot slot;
     private Map<String, String> reserved = Map.of();
     private SessionRegistry.@Nullable Held held;
     private @Nullable QueryResult result;
@@ -83,12 +88,13 @@ final class StatementExchange implements ClientLink {
 
     /** @param slot released when nothing of the statement runs any more, before the end of its answer */
     StatementExchange(HttpExchange exchange, HttpServerOptions options, QueryService queries, OutputEncodings encodings,
-            SessionRegistry sessions, Admission.Slot slot) {
+            SessionRegistry sessions, Admission admission, Admission.Slot slot) {
         this.exchange = exchange;
         this.queries = queries;
         this.encodings = encodings;
         this.authentication = options.authentication();
         this.sessions = sessions;
+        this.admission = admission;
         this.slot = slot;
         this.zone = options.zone();
         this.progressHeaders = new ProgressHeaders(exchange);
@@ -160,7 +166,9 @@ final class StatementExchange implements ClientLink {
         List<UrlEncoding.Pair> pairs = new ArrayList<>(UrlEncoding.parse(exchange.target().queryString()));
         reserved = StatementParameters.reservedOf(pairs);
         headers.queryId(queryId());
-        Verdict.Known known = known();
+        ClientFacts client = ClientFacts.http(exchange.responses().clientAddress(),
+                exchange.header(HttpHeaderNames.USER_AGENT));
+        Verdict.Known known = known(client);
         if (exchange.method().equals(HttpMethod.POST) && !exchange.hasBodyLength()) {
             throw new UserException(ErrorCode.HTTP_LENGTH_REQUIRED,
                     "The Transfer-Encoding is not chunked and there is no Content-Length header for POST request");
@@ -177,13 +185,19 @@ final class StatementExchange implements ClientLink {
         StatementParameters parameters = StatementParameters.of(pairs);
         reserved = parameters.reserved();
         Optional<String> database = headerOr("X-ClickHouse-Database", parameters.text("database"));
-        database.ifPresent(queries::requireDatabase);
-        SessionRegistry.Held session = sessions.hold(known.name(), parameters, database);
+
+        SessionRegistry.Held session = sessions.hold(known, parameters, database);
         held = session;
-        session.session()
-                .client(ClientFacts.http(exchange.responses().clientAddress(),
-                        exchange.header(HttpHeaderNames.USER_AGENT)));
-        session.session().inherit(known.user().settings());
+        session.session().client(client);
+        Principal principal = known.principal(exchange.method().equals(HttpMethod.POST))
+                .choosing(parameters.roles().isEmpty() ? session.session().chosenRoles()
+                        : Optional.of(parameters.roles()));
+        if (!parameters.roles().isEmpty()) {
+            Principals principals = queries.principals();
+            var _ = RoleChoice.of(RoleSet.of(List.copyOf(parameters.roles())), principals.admit(principal), principals);
+        }
+        database.ifPresent(name -> queries.requireDatabase(name, principal));
+        session.session().inherit(known.settings());
         if (exchange.header(HttpHeaderNames.USER_AGENT).contains("clickhouse-java-v2/")) {
             // This client's Native reader does not know dictionaries: it returns empty rows, without an error.
             session.session()
@@ -194,7 +208,6 @@ final class StatementExchange implements ClientLink {
                 () -> parameters.settings()
                         .formats(session.session().settings().formats(FormatSettings.defaults(zone))),
                 queries);
-        Principal principal = known.principal(exchange.method().equals(HttpMethod.POST));
         try (InputStream text = statementText(parameters.query(), body)) {
             exchange.running(headers.queryId());
             QueryResult opened = queries
@@ -233,10 +246,16 @@ final class StatementExchange implements ClientLink {
         slot.release();
     }
 
-    private Verdict.Known known() {
-        return switch (authentication.check(OfferedCredentials.of(exchange.headers(), reserved),
-                exchange.responses().clientAddress(), OfferedCredentials.HOW)) {
-            case Verdict.Known known -> known;
+    private Verdict.Known known(ClientFacts client) {
+        Offer offer = OfferedCredentials.of(exchange.headers(), reserved, exchange.responses().tlsSession());
+        // Passwords that wait must not take the places of statements.
+        return switch (authentication.logIn(offer, client, slot::release)) {
+            case Verdict.Known known -> {
+                if (slot.isReleased()) {
+                    slot = admission.beginStatement();
+                }
+                yield known;
+            }
             case Verdict.Refused refused -> {
                 delay = refused.delay();
                 throw refused.why();

@@ -4,6 +4,7 @@ import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +17,10 @@ import java.util.Set;
  *
  * @param query empty without one
  * @param parameters name without {@code param_} to the text as it was sent
+ * @param roles for this statement alone; empty for those of the session
  */
 record StatementParameters(byte[] query, Map<String, String> reserved, SettingValues settings,
-        Map<String, String> parameters) {
+        Map<String, String> parameters, Set<String> roles) {
     private static final Set<String> RESERVED = Set.of("query_id", "database", "default_format", "user", "password",
             "quota_key", "compress", "decompress", "buffer_size", "session_id", "session_timeout", "session_check",
             "close_session", "role", "stacktrace", "client_protocol_version");
@@ -27,25 +29,26 @@ record StatementParameters(byte[] query, Map<String, String> reserved, SettingVa
     StatementParameters {
         reserved = Map.copyOf(reserved);
         parameters = Map.copyOf(parameters);
+        roles = Set.copyOf(roles);
     }
 
     /**
-     * A name that comes twice has its last value.
+     * A name that comes twice has its last value, except for {@code role}.
      *
-     * @throws UserException UNKNOWN_SETTING (115) and the like; UNKNOWN_ROLE (511) for a role, as there are none
+     * @throws UserException UNKNOWN_SETTING (115) and the like
      */
     static StatementParameters of(List<UrlEncoding.Pair> pairs) {
         byte[] query = new byte[0];
         Map<String, String> reserved = new LinkedHashMap<>();
         Map<String, String> settings = new LinkedHashMap<>();
         Map<String, String> parameters = new LinkedHashMap<>();
+        Set<String> roles = new HashSet<>();
         for (UrlEncoding.Pair pair : pairs) {
             String name = pair.name();
             if (name.equals("query")) {
                 query = pair.value();
             } else if (name.equals("role")) {
-                throw new UserException(ErrorCode.UNKNOWN_ROLE,
-                        "There is no role `" + pair.text() + "` in user directories");
+                roles.add(pair.text());
             } else if (RESERVED.contains(name)) {
                 reserved.put(name, pair.text());
             } else if (name.startsWith(PARAMETER)) {
@@ -54,7 +57,7 @@ record StatementParameters(byte[] query, Map<String, String> reserved, SettingVa
                 settings.put(name, KnownSettings.get().check(name, pair.text()));
             }
         }
-        return new StatementParameters(query, reserved, SettingValues.ofChecked(settings), parameters);
+        return new StatementParameters(query, reserved, SettingValues.ofChecked(settings), parameters, roles);
     }
 
     /** Without the settings, of which one may be wrong: enough to know who asks and how to answer. */

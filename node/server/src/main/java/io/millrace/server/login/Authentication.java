@@ -4,35 +4,76 @@ import io.millrace.api.http.Credentials;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.access.Directory;
 import io.millrace.database.access.credential.Networks;
 import io.millrace.database.access.credential.Password;
+import io.millrace.database.audit.AuditTrail;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.session.ClientFacts;
 import io.millrace.server.config.User;
 import io.millrace.server.login.Verdict.Known;
 import io.millrace.server.login.Verdict.Refused;
+import io.millrace.server.login.token.Tokens;
+import io.millrace.sql.access.Identity;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.UserClauses;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Decides who may come in, by the users of the moment. One for all faces of a node, so that they count together. Thread-safe. */
+/**
+ * Decides who may come in, by the users of the moment. One for all faces of a node, so that they count together. Thread-safe.
+ * A decision may wait for a slow hash, the name service or the issuer of tokens, so none is for event loops.
+ */
 public final class Authentication {
-    private final Supplier<Map<String, User>> users;
-    private final SlowPasswords passwords = new SlowPasswords();
+    private static final String PASSWORD = "password";
+    private static final String CERTIFICATE = "ssl_certificate";
+    private static final String TOKEN = "jwt";
+
+    private final Supplier<Map<String, User>> configured;
+    private final Supplier<Directory> directory;
+    private final Function<String, Identity.Token> tokens;
+    private final AuditTrail audit;
+    private final InstantSource clock;
+    private final Ticker ticker;
     private final WrongPasswords wrong;
+    private final SlowPasswords passwords;
     private final RefusalLog log;
     private final Counter wrongTotal;
 
-    /** @param users by name, asked at every decision */
-    public Authentication(Supplier<Map<String, User>> users, Ticker ticker, Meters meters) {
-        this.users = users;
+    /**
+     * @param configured by name, asked at every decision
+     * @param directory  asked for all other names; it may wait, and throw while the node does not know its users
+     * @param tokens     says who a token names, or throws why it names nobody
+     */
+    public Authentication(Supplier<Map<String, User>> configured, Supplier<Directory> directory,
+            Function<String, Identity.Token> tokens, AuditTrail audit, InstantSource clock, Ticker ticker,
+            Meters meters) {
+        this.configured = configured;
+        this.directory = directory;
+        this.tokens = tokens;
+        this.audit = audit;
+        this.clock = clock;
+        this.ticker = ticker;
         this.wrong = new WrongPasswords(ticker);
+        this.passwords = new SlowPasswords(new PasswordTurns(wrong));
         this.log = new RefusalLog(ticker);
         this.wrongTotal = meters.counter("millrace_wrong_passwords_total",
-                "Failed logins (wrong name, password or address) on any port.");
+                "Failed logins (wrong name, password, certificate, token or address) on any port.");
+    }
+
+    /** With the users of a configuration alone, and without an audit trail. */
+    public Authentication(Supplier<Map<String, User>> configured, Ticker ticker, Meters meters) {
+        this(configured, () -> Directory.EMPTY, Tokens.none()::verify, AuditTrail.NONE, InstantSource.system(), ticker,
+                meters);
     }
 
     /** As a node without a section {@code users}: user default, without a password, on this machine alone. */
@@ -43,56 +84,128 @@ public final class Authentication {
     }
 
     /**
-     * Some passwords take a while to check on purpose, so this is not for event loops.
-     *
-     * @param offered empty for somebody who gave neither name nor password: the default user, if that one has no password
-     * @param how     to send one, for the message
+     * @param beforeWaiting runs before a password waits for its turn, to give back what others need meanwhile
+     * @throws UserException if it cannot be decided now; the client may try again
      */
-    public Verdict check(Optional<Credentials> offered, InetAddress from, String how) {
-        return offered.map(credentials -> check(credentials, from)).orElseGet(() -> withoutCredentials(from, how));
+    public Verdict logIn(Offer offer, ClientFacts client, Runnable beforeWaiting) {
+        Verdict verdict = decide(offer, client, beforeWaiting);
+        if (verdict instanceof Known known) {
+            audit.login(known.name(), known.method(), client);
+        }
+        return verdict;
     }
 
-    private Verdict withoutCredentials(InetAddress from, String how) {
-        User user = users.get().get(Credentials.DEFAULT_USER);
-        return user == null || user.password().isEmpty()
-                ? check(new Credentials(Credentials.DEFAULT_USER, ""), from)
-                : new Refused(new UserException(ErrorCode.REQUIRED_PASSWORD,
-                        "Password required for user " + Credentials.DEFAULT_USER + ". " + how), Duration.ZERO);
+    /** Whether an open connection would still get in with what it offered, and as the same user. */
+    public Verdict confirm(Known before, Offer offer, ClientFacts client) {
+        Verdict verdict = decide(offer, client, () -> {});
+        if (verdict instanceof Known known && !known.owner().equals(before.owner())) {
+            return new Refused(failed(before.name() + ": Authentication failed: another user has this name now."
+                    + " Connect again"), Duration.ZERO);
+        }
+        return verdict;
     }
 
-    private Verdict check(Credentials offered, InetAddress from) {
-        String name = offered.user();
-        User user = users.get().get(name);
+    /** At the end of a connection that has logged in once for all its statements. */
+    public void logOut(Known known, ClientFacts client) {
+        audit.logout(known.name(), client);
+    }
+
+    private Verdict decide(Offer offer, ClientFacts client, Runnable beforeWaiting) {
+        return switch (offer) {
+            case Offer.Nothing nothing -> byNothing(nothing, client, beforeWaiting);
+            case Offer.Named named -> byName(named, client, beforeWaiting);
+            case Offer.Bearer bearer -> byToken(bearer.token(), client);
+        };
+    }
+
+    private Verdict byNothing(Offer.Nothing offer, ClientFacts client, Runnable beforeWaiting) {
+        User user = configured.get().get(Credentials.DEFAULT_USER);
+        if (user != null && !user.password().isEmpty()) {
+            return new Refused(new UserException(ErrorCode.REQUIRED_PASSWORD,
+                    "Password required for user " + Credentials.DEFAULT_USER + ". " + offer.how()), Duration.ZERO);
+        }
+        return byName(new Offer.Named(new Credentials(Credentials.DEFAULT_USER, ""), offer.certificate()), client,
+                beforeWaiting);
+    }
+
+    private Verdict byName(Offer.Named offer, ClientFacts client, Runnable beforeWaiting) {
+        String name = offer.credentials().user();
+        String password = offer.credentials().password();
+        InetAddress from = client.address();
+        User user = configured.get().get(name);
+        Optional<Account> found = user != null ? Optional.of(Account.of(name, user))
+                : directory.get().users().get(name).map(stored -> Account.of(stored, Set.of(), clock.instant()));
+        long startNs = ticker.nanoTime();
+        // From elsewhere, a user's passwords cannot even be tried.
+        Account account = found.filter(each -> each.networks().contains(from)).orElse(null);
+        if (account != null && account.isOpenTo(password)) {
+            return account.provedBy("no_password");
+        }
+        boolean isByCertificate = password.isEmpty() && !offer.certificate().isEmpty();
+        if (account != null && isByCertificate && account.methods().stream().anyMatch(offer.certificate()::satisfy)) {
+            return account.provedBy(CERTIFICATE);
+        }
+        if (user != null && user.isOpen() && password.isEmpty() && user.networks().equals(Networks.THIS_MACHINE)) {
+            audit.loginFailed(name, "no_password", client, "The user may connect only from the node's own machine");
+            return new Refused(failed("User " + name
+                    + " has no password, so it can connect only from the node's own machine, not from "
+                    + from.getHostAddress() + ". Set users." + name + ".password in the node's configuration, or users."
+                    + name + ".no_password to allow any address"), Duration.ZERO);
+        }
         // Compared also for a user there is not, so that time tells nothing.
-        boolean isRight = passwords.matches(user == null ? slowest() : user.password(), offered.password());
-        if (user != null && isRight) {
-            if (user.networks().contains(from)) {
-                return new Known(name, user);
+        if (passwords.matches(account == null ? List.of() : account.secrets(), offer.credentials(), from, beforeWaiting)
+                && account != null) {
+            return account.provedBy(PASSWORD);
+        }
+        Duration delay = count(name, isByCertificate ? CERTIFICATE : PASSWORD, client,
+                found.isEmpty() ? "There is no such user"
+                        : account == null ? "The user may not connect from this address"
+                                : "The password or certificate is wrong, or no longer valid");
+        return new Refused(failed(name + ": Authentication failed: password is incorrect, or there is no"
+                + " user with such name, or the user may not connect from " + from.getHostAddress()
+                + (isByCertificate ? " or with this certificate" : "")),
+                // The delay begins with the attempt, which hides how long the user's hashes take.
+                Duration.ofNanos(Math.max(0, delay.toNanos() - (ticker.nanoTime() - startNs))));
+    }
+
+    private Verdict byToken(String text, ClientFacts client) {
+        Identity.Token token;
+        try {
+            token = tokens.apply(text);
+        } catch (UserException e) {
+            return new Refused(e, count("", TOKEN, client, String.valueOf(e.getMessage())));
+        }
+        String name = token.name();
+        Directory known = directory.get();
+        Optional<Account> account = known.users()
+                .get(name)
+                .map(stored -> Account.of(stored, token.roles(), clock.instant()));
+        // Policies, profiles and quotas go by name, so a token must not take the name of another user or of a role.
+        if (!configured.get().containsKey(name)) {
+            if (account.isEmpty() && known.roles().get(name).isEmpty()) {
+                return new Known(token, TOKEN, SettingValues.DEFAULTS, Catalog.DEFAULT_DATABASE);
             }
-            if (user.networks().equals(Networks.THIS_MACHINE) && user.password().isEmpty()) {
-                return new Refused(new UserException(ErrorCode.AUTHENTICATION_FAILED, "User " + name
-                        + " has no password, so it can connect only from the node's own machine, not from "
-                        + from.getHostAddress() + ". Set users." + name
-                        + ".password in the node's configuration, or users."
-                        + name + ".no_password to allow any address"), Duration.ZERO);
+            if (account.isPresent() && account.get().has(UserClauses.MethodKind.JWT)
+                    && account.get().networks().contains(client.address())) {
+                return account.get().provedBy(TOKEN);
             }
         }
-        wrongTotal.increment();
-        log.add(name, from);
-        return new Refused(new UserException(ErrorCode.AUTHENTICATION_FAILED, name
-                + ": Authentication failed: password is incorrect, or there is no"
-                + " user with such name, or the user may not connect from " + from.getHostAddress()
-                + ". Users are defined in the users section of the node's configuration"), wrong.delay(name, from));
+        String reason = name + ": Authentication failed: the token has the name of a role, or of a user who is not"
+                + " IDENTIFIED WITH jwt, is no longer valid or may not connect from "
+                + client.address().getHostAddress();
+        return new Refused(failed(reason), count(name, TOKEN, client, reason));
     }
 
-    private Password slowest() {
-        return users.get()
-                .values()
-                .stream()
-                .map(User::password)
-                .filter(Password::isSlow)
-                .findAny()
-                .orElse(Password.NONE);
+    /** @return how long the answer to this failure waits */
+    private Duration count(String name, String method, ClientFacts client, String reason) {
+        wrongTotal.increment();
+        log.add(name, client.address());
+        audit.loginFailed(name, method, client, reason);
+        return wrong.delay(name, client.address());
+    }
+
+    private static UserException failed(String message) {
+        return new UserException(ErrorCode.AUTHENTICATION_FAILED, message);
     }
 
     /** How often somebody was refused for a wrong name, password or address since the node's start. */

@@ -1,87 +1,116 @@
 package io.millrace.server.login;
 
+import io.millrace.api.http.Credentials;
 import io.millrace.database.access.credential.Password;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
+import io.millrace.database.access.credential.Secret;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Compares passwords whose hashes take long on purpose, where each request brings one. What was right once is known again by a
- * fingerprint under a key of this process. One comparison runs at a time, so that those who guess get one core at most. Who offers the same waits for
- * the same comparison, and few others may wait: each holds one of the places for statements. Thread-safe.
+ * Compares passwords, where each request brings one. A password that was right from an address is known again at once, by a
+ * fingerprint under a key of this process. Any other waits for its turn, and a wrong one costs a slow hash whoever it is for. So
+ * guesses cannot run side by side, and take as long for a name that does not exist. Outcomes are kept by the secret that they were
+ * compared with, so none holds after a change. Thread-safe.
  */
 final class SlowPasswords {
     private static final String ALGORITHM = "HmacSHA256";
-
-    private static final int MAX_COMPARED = 32;
+    private static final int MAX_REMEMBERED = 50_000;
+    /** As slow as the hash of a user made by SQL. */
+    private static final Secret DECOY = new Password(Password.Kind.BCRYPT, "$2a$10$" + ".".repeat(53));
 
     private final SecretKeySpec key;
-    private final Map<Password, byte[]> right = new ConcurrentHashMap<>();
-    /** What is being compared, or waits for it. */
-    private final Map<Offer, CompletableFuture<Boolean>> compared = new ConcurrentHashMap<>();
+    private final PasswordTurns turns;
+    private final Remembered<Comparison> right = new Remembered<>();
+    private final Remembered<Arrival> arrived = new Remembered<>();
+    /** So that a client with an old password, which tries again and again, takes nobody's turn. */
+    private final Remembered<Miss> wrong = new Remembered<>();
 
-    private record Offer(Password password, ByteBuffer fingerprint) {}
+    private record Comparison(Secret secret, ByteBuffer fingerprint) {}
 
-    SlowPasswords() {
+    private record Arrival(Comparison comparison, InetAddress from) {}
+
+    private record Miss(List<Secret> secrets, ByteBuffer fingerprint) {}
+
+    /** Forgets what was not asked for longest. */
+    private static final class Remembered<T> {
+        private final LinkedHashMap<T, Boolean> byLastUse = new LinkedHashMap<>(16, 0.75f, true);
+
+        synchronized boolean has(T value) {
+            return byLastUse.get(value) != null;
+        }
+
+        synchronized void add(T value) {
+            byLastUse.put(value, true);
+            if (byLastUse.size() > MAX_REMEMBERED) {
+                byLastUse.pollFirstEntry();
+            }
+        }
+    }
+
+    SlowPasswords(PasswordTurns turns) {
+        this.turns = turns;
         byte[] random = new byte[32];
         new SecureRandom().nextBytes(random);
         key = new SecretKeySpec(random, ALGORITHM);
     }
 
-    boolean matches(Password password, String offered) {
-        if (!password.isSlow()) {
-            return password.matches(offered);
-        }
-        byte[] fingerprint = fingerprint(offered);
-        if (isKnown(password, fingerprint)) {
-            return true;
-        }
-        Offer offer = new Offer(password, ByteBuffer.wrap(fingerprint));
-        if (compared.size() >= MAX_COMPARED && !compared.containsKey(offer)) {
-            throw new UserException(ErrorCode.TOO_MANY_SIMULTANEOUS_QUERIES,
-                    "Too many passwords are being compared at the moment. Try again");
-        }
-        CompletableFuture<Boolean> mine = new CompletableFuture<>();
-        CompletableFuture<Boolean> sameBefore = compared.putIfAbsent(offer, mine);
-        if (sameBefore != null) {
-            return sameBefore.join();
-        }
-        try {
-            boolean isRight = compare(password, offered);
-            if (isRight) {
-                right.put(password, fingerprint);
+    /**
+     * @param secrets       empty if there is no such user
+     * @param beforeWaiting runs unless the outcome is known already
+     * @throws UserException TOO_MANY_SIMULTANEOUS_QUERIES (202) if it gets no turn
+     */
+    boolean matches(List<Secret> secrets, Credentials offered, InetAddress from, Runnable beforeWaiting) {
+        ByteBuffer fingerprint = fingerprint(offered);
+        for (Secret secret : secrets) {
+            if (arrived.has(new Arrival(new Comparison(secret, fingerprint), from))) {
+                return true;
             }
-            mine.complete(isRight);
-            return isRight;
-        } finally {
-            mine.complete(false); // unless it is told already
-            compared.remove(offer);
         }
+        if (wrong.has(new Miss(secrets, fingerprint))) {
+            return false;
+        }
+        beforeWaiting.run();
+        Optional<Secret> found = turns.during(offered.user(), from,
+                () -> compare(secrets, offered.password(), fingerprint));
+        found.ifPresent(secret -> arrived.add(new Arrival(new Comparison(secret, fingerprint), from)));
+        return found.isPresent();
     }
 
-    private synchronized boolean compare(Password password, String offered) {
-        return password.matches(offered);
+    private Optional<Secret> compare(List<Secret> secrets, String password, ByteBuffer fingerprint) {
+        Miss miss = new Miss(secrets, fingerprint);
+        // An earlier turn may have brought the same password.
+        if (wrong.has(miss)) {
+            return Optional.empty();
+        }
+        Optional<Secret> found = secrets.stream()
+                .filter(secret -> right.has(new Comparison(secret, fingerprint)))
+                .findFirst()
+                .or(() -> secrets.stream().filter(secret -> secret.matches(password)).findFirst());
+        if (found.isPresent()) {
+            right.add(new Comparison(found.get(), fingerprint));
+            return found;
+        }
+        if (secrets.stream().noneMatch(Secret::isSlow)) {
+            var _ = DECOY.matches(password);
+        }
+        wrong.add(miss);
+        return found;
     }
 
-    private boolean isKnown(Password password, byte[] fingerprint) {
-        byte[] known = right.get(password);
-        return known != null && MessageDigest.isEqual(known, fingerprint);
-    }
-
-    private byte[] fingerprint(String offered) {
+    private ByteBuffer fingerprint(Credentials offered) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
-            return mac.doFinal(offered.getBytes(StandardCharsets.UTF_8));
+            String both = offered.user().length() + ":" + offered.user() + offered.password();
+            return ByteBuffer.wrap(mac.doFinal(both.getBytes(StandardCharsets.UTF_8)));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has " + ALGORITHM, e);
         }

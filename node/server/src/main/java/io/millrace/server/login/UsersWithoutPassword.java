@@ -14,7 +14,7 @@ public final class UsersWithoutPassword {
 
     public static void tell(Map<String, User> users) {
         users.forEach((name, user) -> {
-            if (!user.password().isEmpty()) {
+            if (!user.isOpen()) {
                 return;
             }
             if (user.networks().equals(Networks.THIS_MACHINE)) {

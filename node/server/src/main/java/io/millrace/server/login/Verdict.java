@@ -1,18 +1,48 @@
 package io.millrace.server.login;
 
-import io.millrace.server.config.User;
+import io.millrace.sql.access.Identity;
 import io.millrace.sql.access.Principal;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 
 /** What became of somebody who wants to come in. */
 public sealed interface Verdict {
-    /** They may: who it is, by name, and what holds for them. */
-    record Known(String name, User user) implements Verdict {
-        /** @param mayWrite whether the request is of a kind that may change something */
+    /**
+     * They may.
+     *
+     * @param method   by which they have proved it, as after {@code IDENTIFIED WITH}
+     * @param settings of their profile in the configuration
+     * @param database the current one, unless the client names another
+     */
+    record Known(Identity identity, String method, SettingValues settings, String database) implements Verdict {
+        public String name() {
+            return identity.name();
+        }
+
+        /** The same at each login of a user, and never that of another user who has or had the name. */
+        public String owner() {
+            return switch (identity) {
+                case Identity.Stored user -> "stored " + user.id();
+                case Identity.Token user -> "token " + user.name();
+                case Identity.Configured _,Identity.Node _ -> "configured " + name();
+            };
+        }
+
+        /** Whether the profile in the configuration forbids to change anything. */
+        public boolean isReadOnly() {
+            return settings.get(QuerySettings.READONLY) != 0;
+        }
+
+        /**
+         * Without rights: each statement resolves it.
+         *
+         * @param mayWrite whether the request is of a kind that may change something
+         */
         public Principal principal(boolean mayWrite) {
-            Principal principal = Principal.of(name);
-            return mayWrite && !user.isReadOnly() ? principal
+            Principal principal = Principal.of(identity);
+            return mayWrite && !isReadOnly() ? principal
                     : principal.readOnly("to make changes, use HTTP POST and a user that may write");
         }
     }

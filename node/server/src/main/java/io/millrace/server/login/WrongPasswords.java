@@ -1,14 +1,16 @@
 package io.millrace.server.login;
 
 import io.millrace.coordination.time.Ticker;
+import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * Says how long the answer to each wrong password waits, so that nobody can try many: twice as long with each one
- * from the same address or for the same name. Right passwords never wait. Thread-safe; in memory only.
+ * from the same address or for the same name.   Thread-safe; in memory only.
  */
 final class WrongPasswords {
     private static final Duration FIRST_DELAY = Duration.ofMillis(100);
@@ -19,7 +21,7 @@ final class WrongPasswords {
     private static final int MAX_KEPT = 10_000;
 
     private final Ticker ticker;
-    /** By address, and by the hash of a name, since a name that somebody made up may be long. In order of their last one. */
+    /** By the keys of addresses and names, in order of their last one. */
     private final Map<Object, Recent> recent = new LinkedHashMap<>();
 
     private record Recent(int count, long lastNs) {}
@@ -30,17 +32,30 @@ final class WrongPasswords {
 
     /** Of one more. */
     synchronized Duration delay(String name, InetAddress from) {
-        int count = Math.max(next(from), next(name.hashCode()));
+        int count = Math.max(next(keyOf(from)), next(keyOf(name)));
         return FIRST_DELAY.multipliedBy(1L << Math.min(count - 1, MAX_DOUBLINGS));
     }
 
+    /** A name that somebody made up may be long. */
+    static Object keyOf(String name) {
+        return name.hashCode();
+    }
+
+    /** With IPv6, one machine can choose among all addresses of a /64. */
+    static Object keyOf(InetAddress address) {
+        return address instanceof Inet6Address ? (Object) ByteBuffer.wrap(address.getAddress()).getLong() : address;
+    }
+
+    /** The recent ones, as far as they make the delay longer. */
+    synchronized int count(Object key) {
+        Recent last = recent.get(key);
+        return last == null || ticker.nanoTime() - last.lastNs() > FORGOTTEN_AFTER.toNanos() ? 0 : last.count();
+    }
+
     private int next(Object key) {
-        long nowNs = ticker.nanoTime();
-        Recent last = recent.remove(key);
-        int count = last == null || nowNs - last.lastNs() > FORGOTTEN_AFTER.toNanos()
-                ? 1
-                : Math.min(last.count() + 1, MAX_DOUBLINGS + 1);
-        recent.put(key, new Recent(count, nowNs));
+        int count = Math.min(count(key) + 1, MAX_DOUBLINGS + 1);
+        recent.remove(key);
+        recent.put(key, new Recent(count, ticker.nanoTime()));
         if (recent.size() > MAX_KEPT) {
             recent.remove(recent.keySet().iterator().next());
         }

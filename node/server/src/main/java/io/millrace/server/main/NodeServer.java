@@ -5,6 +5,8 @@ import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.access.Directory;
+import io.millrace.database.access.Principals;
 import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.gauge.ProcessGauges;
 import io.millrace.database.meter.MeterList;
@@ -27,6 +29,8 @@ import io.millrace.server.identity.Installation;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.login.UsersWithoutPassword;
+import io.millrace.server.login.token.IssuerPages;
+import io.millrace.server.login.token.Tokens;
 import io.millrace.server.tcp.TcpServer;
 import io.millrace.server.tcp.TcpServices;
 import io.millrace.storage.rocks.RocksMedium;
@@ -99,11 +103,16 @@ final class NodeServer implements AutoCloseable {
             store.room().keepFree(config.keepFreeBytes());
             MeterList meters = new MeterList();
             AuditTrail audit = AuditTrail.in(path.resolve("audit"), InstantSource.system(), meters);
-            Authentication authentication = new Authentication(inForce::users, Ticker.SYSTEM, meters);
+
             ProcessGauges.showIn(meters, path);
             store.showIn(meters);
             Readiness readiness = new Readiness(Ticker.SYSTEM, () -> inForce.get().availability().toleratedParts());
             AwaitedQueries queries = new AwaitedQueries(STATEMENT_PATIENCE, readiness);
+            Tokens tokens = new Tokens(() -> inForce.get().oidc(), IssuerPages.overHttp(config.tls().client()),
+                    InstantSource.system());
+            Authentication authentication = new Authentication(inForce::users,
+                    () -> currentDirectory(queries.principals()), tokens::verify, audit, InstantSource.system(),
+                    Ticker.SYSTEM, meters);
             NodeCertificates certificates = NodeCertificates.load(inForce, Threads.PLATFORM, meters);
             started.keep(certificates);
             NodeSchemas schemas = new NodeSchemas(inForce);
@@ -149,6 +158,12 @@ final class NodeServer implements AutoCloseable {
             started.closeAll();
             throw e;
         }
+    }
+
+    /** A node that was away may still have passwords that were changed meanwhile. */
+    private static Directory currentDirectory(Principals principals) {
+        principals.awaitCurrent();
+        return principals.directory();
     }
 
     private static Optional<ArmedFailpoints> armed(NodeConfig.Test test) {

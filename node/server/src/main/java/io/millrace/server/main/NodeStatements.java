@@ -27,6 +27,7 @@ import io.millrace.database.statement.oncluster.AllNodes;
 import io.millrace.database.statement.oncluster.AllShards;
 import io.millrace.database.statement.oncluster.PartialFill;
 import io.millrace.database.statement.oncluster.ShardedDdl;
+import io.millrace.database.statement.query.ChooseRoles;
 import io.millrace.database.statement.query.ExplainStatement;
 import io.millrace.database.statement.query.KillQuery;
 import io.millrace.database.statement.query.OwnShardNotice;
@@ -89,6 +90,7 @@ final class NodeStatements {
         tasks.add(Statement.Explain.class, new ExplainStatement(tables));
         tasks.add(Statement.Use.class, new UseDatabase(tables));
         tasks.add(Statement.SetSettings.class, new SetInSession());
+        tasks.add(Statement.SetRole.class, new ChooseRoles(tables.principals()));
         tasks.add(Statement.Kill.class, new KillQuery(activity, tables));
         ShowLists lists = new ShowLists(tables);
         tasks.add(Statement.ShowTables.class, lists::tables);

@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class AdminServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final int MAX_CALLS_PER_CONNECTION = 16;
+    /** A token with many groups is longer than the 8 KiB that gRPC allows by default. */
+    private static final int MAX_METADATA_BYTES = 64 << 10;
     private static final int MAX_REQUEST_BYTES = 64 << 10;
     private static final int GRACE_SECONDS = 2;
     /** The name that gRPC's health service is asked for. */
@@ -90,6 +92,7 @@ public final class AdminServer implements AutoCloseable {
                 .executor(calls)
                 .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
                 .maxInboundMessageSize(MAX_REQUEST_BYTES)
+                .maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .intercept(new CallerCheck(authentication, source.drain()))
                 .addService(new AdminService(source))
                 .addService(health.getHealthService())

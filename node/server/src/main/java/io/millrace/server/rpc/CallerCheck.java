@@ -10,9 +10,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
-import io.millrace.api.http.Credentials;
 import io.millrace.api.rpc.proto.DrainerGrpc;
+import io.millrace.database.session.ClientFacts;
 import io.millrace.server.login.Authentication;
+import io.millrace.server.login.CertificateNames;
+import io.millrace.server.login.Offer;
 import io.millrace.server.login.Verdict;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -28,7 +30,7 @@ import java.util.Optional;
 final class CallerCheck implements ServerInterceptor {
     static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization",
             Metadata.ASCII_STRING_MARSHALLER);
-    private static final String HOW = "Send it in the authorization metadata with the Basic scheme;"
+    private static final String HOW = "Send it in the authorization metadata with the Basic or Bearer scheme;"
             + " 'millrace admin' has --user and --password for it";
     /** How the names of calls begin that change nothing. */
     private static final String LIST = "List";
@@ -60,7 +62,7 @@ final class CallerCheck implements ServerInterceptor {
             return refuse(call, e);
         }
         return switch (verdict) {
-            case Verdict.Known known when known.user().isReadOnly() && !isForLooking(method) -> refuse(call,
+            case Verdict.Known known when known.isReadOnly() && !isForLooking(method) -> refuse(call,
                     new UserException(ErrorCode.READONLY, "User " + known.name() + " has a readonly profile, and "
                             + method.getBareMethodName() + " needs write access. Connect as another user"));
             case Verdict.Known known ->
@@ -81,8 +83,12 @@ final class CallerCheck implements ServerInterceptor {
         if (!(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress caller)) {
             throw new IllegalStateException("a call without an address");
         }
-        Optional<Credentials> offered = Optional.ofNullable(headers.get(AUTHORIZATION)).map(Credentials::ofBasic);
-        return authentication.check(offered, caller.getAddress(), HOW);
+        CertificateNames certificate = CertificateNames.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+        String authorization = headers.get(AUTHORIZATION);
+        ClientFacts client = new ClientFacts(ClientFacts.Door.GRPC, caller.getAddress(), "", "", "", "");
+        Offer offer = authorization == null ? new Offer.Nothing(HOW, certificate)
+                : Offer.ofAuthorization(authorization, certificate);
+        return authentication.logIn(offer, client, () -> {});
     }
 
     static boolean isForLooking(MethodDescriptor<?, ?> method) {

@@ -1,14 +1,12 @@
 package io.millrace.server.rpc;
 
 import io.grpc.Context;
-import io.millrace.database.catalog.Catalog;
 import io.millrace.database.session.ClientLink;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.session.Session;
 import io.millrace.server.login.Verdict;
-import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.ByteColumn;
@@ -55,12 +53,12 @@ final class CallerStatement implements ClientLink {
 
     List<Row> run(String statement) {
         Verdict.Known caller = CallerCheck.caller();
-        Session session = new Session(Catalog.DEFAULT_DATABASE);
-        session.inherit(caller.user().settings());
+        Session session = new Session(caller.database());
+        session.inherit(caller.settings());
         Context.CancellationListener kill = _ -> Optional.ofNullable(running).ifPresent(QueryContext::cancel);
         Context.current().addListener(kill, Runnable::run);
         try (QueryResult result = queries
-                .execute(new QueryRequest(UUID.randomUUID().toString(), session, Principal.of(caller.name()),
+                .execute(new QueryRequest(UUID.randomUUID().toString(), session, caller.principal(true),
                         new ByteArrayInputStream(statement.getBytes(StandardCharsets.UTF_8)), SettingValues.DEFAULTS,
                         Map.of(), this))) {
             List<Row> rows = new ArrayList<>();

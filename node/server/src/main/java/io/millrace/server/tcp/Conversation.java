@@ -1,5 +1,6 @@
 package io.millrace.server.tcp;
 
+import io.millrace.database.session.ClientFacts;
 import io.millrace.database.session.Session;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.login.Verdict;
@@ -67,18 +68,26 @@ final class Conversation implements Runnable {
         // step 1
         ClientHello hello = ClientHello.read(in);
         tooSlow.cancel(false);
-        Session session = new Session(hello.database());
-        authenticate(hello, session);
-        services.queries().requireDatabase(hello.database());
-        socket.send(new ServerPackets(hello.revision()).hello(config.nodeName(), config.zone()));
+        ClientFacts client = new ClientFacts(ClientFacts.Door.TCP, socket.clientAddress(), hello.clientName(), "", "",
+                "");
+        Verdict.Known user = admit(
+                services.authentication().logIn(hello.offer(socket.certificate()), client, () -> {}));
+        Session session = new Session(hello.database().isEmpty() ? user.database() : hello.database());
         try {
-            return serve(hello, session);
+            session.client(client);
+            session.inherit(user.settings());
+            if (!hello.database().isEmpty()) {
+                services.queries().requireDatabase(hello.database(), user.principal(true));
+            }
+            socket.send(new ServerPackets(hello.revision()).hello(config.nodeName(), config.zone()));
+            return serve(hello, user, session);
         } finally {
             session.end();
+            services.authentication().logOut(user, client);
         }
     }
 
-    private boolean serve(ClientHello hello, Session session) throws InterruptedException {
+    private boolean serve(ClientHello hello, Verdict.Known user, Session session) throws InterruptedException {
         // Some clients send the addendum only with their first request.
         boolean lacksAddendum = hello.revision() >= Revisions.ADDENDUM;
         do {
@@ -91,7 +100,7 @@ final class Conversation implements Runnable {
             if (lacksAddendum) {
                 in.readName(); // quota key
                 lacksAddendum = false;
-            } else if (!answer(in.readKind(), hello, session)) {
+            } else if (!answer(in.readKind(), hello, user, session)) {
                 return false;
             }
         } while (become(false));
@@ -99,11 +108,12 @@ final class Conversation implements Runnable {
     }
 
     /** @return whether another packet can be read */
-    private boolean answer(ClientPacket kind, ClientHello hello, Session session) throws InterruptedException {
+    private boolean answer(ClientPacket kind, ClientHello hello, Verdict.Known user, Session session)
+            throws InterruptedException {
         return switch (kind) {
-            // The user is checked again, because the configuration may have changed.
+            // The user may have changed since, or its token or certificate may have expired.
             case QUERY ->
-                new TcpStatement(socket, services, hello, authenticate(hello, session), session).runOn(workers);
+                new TcpStatement(socket, services, hello, confirm(hello, user, session), session).runOn(workers);
             case PING -> {
                 socket.send(ServerPackets.of(ServerPackets.PONG));
                 yield true;
@@ -122,13 +132,17 @@ final class Conversation implements Runnable {
         }
     }
 
-    private Verdict.Known authenticate(ClientHello hello, Session session) throws InterruptedException {
-        return switch (services.authentication()
-                .check(hello.credentials(), socket.clientAddress(), "clickhouse-client takes it as --password")) {
-            case Verdict.Known known -> {
-                session.inherit(known.user().settings());
-                yield known;
-            }
+    private Verdict.Known confirm(ClientHello hello, Verdict.Known before, Session session)
+            throws InterruptedException {
+        Verdict.Known known = admit(
+                services.authentication().confirm(before, hello.offer(socket.certificate()), session.client()));
+        session.inherit(known.settings());
+        return known;
+    }
+
+    private static Verdict.Known admit(Verdict verdict) throws InterruptedException {
+        return switch (verdict) {
+            case Verdict.Known known -> known;
             case Verdict.Refused refused -> {
                 Thread.sleep(refused.delay());
                 throw refused.why();

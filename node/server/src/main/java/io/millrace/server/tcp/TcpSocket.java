@@ -1,5 +1,6 @@
 package io.millrace.server.tcp;
 
+import io.millrace.server.login.CertificateNames;
 import io.millrace.server.wire.ClientGoneException;
 import io.millrace.server.wire.RequestBody;
 import io.millrace.server.wire.ResponseChannel;
@@ -102,6 +103,10 @@ final class TcpSocket extends ChannelInboundHandlerAdapter {
 
     InetAddress clientAddress() {
         return responses.clientAddress();
+    }
+
+    CertificateNames certificate() {
+        return CertificateNames.of(responses.tlsSession());
     }
 
     /** Closes the connection after a time, unless the result is cancelled. */

@@ -152,7 +152,7 @@ final class TcpStatement implements ClientLink {
 
     private QueryResult execute(QueryPacket query, byte[] text) {
         Function<SettingValues, QueryRequest> request = settings -> new QueryRequest(queryId, session,
-                user.principal(true),
+                user.principal(true).choosing(session.chosenRoles()),
                 new ByteArrayInputStream(text), settings, query.parameters(), this);
         SettingValues checked;
         try {

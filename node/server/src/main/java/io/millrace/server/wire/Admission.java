@@ -41,6 +41,10 @@ public final class Admission {
 
         private Slot() {}
 
+        public boolean isReleased() {
+            return isReleased;
+        }
+
         /** Call this before the end of the answer is sent: a client that has seen the end may ask again. Idempotent. */
         public void release() {
             if (!isReleased) {

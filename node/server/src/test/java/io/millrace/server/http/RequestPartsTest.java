@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.api.http.Credentials;
 import io.millrace.api.http.ResponseCompression;
 import io.millrace.server.http.RequestTarget.Route;
+import io.millrace.server.login.Offer;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -66,7 +67,7 @@ final class RequestPartsTest {
     }
 
     private static Credentials offered(HttpHeaders headers, Map<String, String> reserved) {
-        return OfferedCredentials.of(headers, reserved).orElseThrow();
+        return ((Offer.Named) OfferedCredentials.of(headers, reserved, null)).credentials();
     }
 
     private static HttpHeaders headers(String... pairs) {
@@ -79,7 +80,7 @@ final class RequestPartsTest {
 
     @Test
     void aNameOrAPasswordAloneIsAnOffer() {
-        assertThat(OfferedCredentials.of(headers(), Map.of())).isEmpty();
+        assertThat(OfferedCredentials.of(headers(), Map.of(), null)).isInstanceOf(Offer.Nothing.class);
         assertThat(offered(headers("X-ClickHouse-User", "bob"), Map.of())).isEqualTo(new Credentials("bob", ""));
         assertThat(offered(headers("X-ClickHouse-Key", "pw"), Map.of())).isEqualTo(new Credentials("default", "pw"));
         assertThat(offered(headers(), Map.of("user", "bob"))).isEqualTo(new Credentials("bob", ""));
@@ -90,7 +91,7 @@ final class RequestPartsTest {
     void readsBasicAuthentication() {
         assertThat(offered(headers("Authorization", "basic  cmVhZGVyOnB3"), Map.of()))
                 .isEqualTo(new Credentials("reader", "pw"));
-        for (String bad : new String[] {"Basic", "Basic %%%", "Bearer abc"}) {
+        for (String bad : new String[] {"Basic", "Basic %%%", "Digest abc", "Bearer"}) {
             fails(ErrorCode.AUTHENTICATION_FAILED, () -> offered(headers("Authorization", bad), Map.of()));
         }
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.server.http.SessionRegistry.Held;
+import io.millrace.server.login.Verdict;
+import io.millrace.sql.access.Identity;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.allowance.Allowance;
@@ -26,7 +28,8 @@ final class SessionRegistryTest {
     }
 
     private Held hold(String user, String query, Optional<String> database) {
-        return sessions.hold(user, StatementParameters.of(UrlEncoding.parse(query)), database);
+        return sessions.hold(new Verdict.Known(Identity.Configured.unrestricted(user, false), "password",
+                SettingValues.DEFAULTS, "default"), StatementParameters.of(UrlEncoding.parse(query)), database);
     }
 
     private void fails(ErrorCode code, String query) {

@@ -7,35 +7,58 @@ import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.millrace.api.http.Credentials;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.access.Directory;
+import io.millrace.database.access.Holdings;
+import io.millrace.database.access.LoginMethod;
+import io.millrace.database.access.NameSet;
+import io.millrace.database.access.ProfileElements;
+import io.millrace.database.access.StoredUser;
 import io.millrace.database.access.credential.Networks;
 import io.millrace.database.access.credential.Password;
+import io.millrace.database.access.credential.PasswordHash;
+import io.millrace.database.audit.AuditTrail;
+import io.millrace.database.session.ClientFacts;
 import io.millrace.server.config.User;
 import io.millrace.server.login.Verdict.Known;
 import io.millrace.server.login.Verdict.Refused;
+import io.millrace.sql.access.Identity;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.UserClauses;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class AuthenticationTest {
     private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
     private static final InetAddress ELSEWHERE = InetAddress.ofLiteral("203.0.113.5");
     private static final InetAddress OTHER = InetAddress.ofLiteral("203.0.113.6");
 
+    private static final UserClauses.Host ANYWHERE = new UserClauses.Host(UserClauses.HostKind.ANY, "");
+
     private final HandTicker ticker = new HandTicker();
     private Map<String, User> users = Map.of("default",
             new User(Password.NONE, Networks.THIS_MACHINE, SettingValues.DEFAULTS), "bob",
             new User(Password.plain("pw")));
-    private final Authentication authentication = new Authentication(() -> users, ticker, Meters.NONE);
+    private Directory directory = Directory.EMPTY;
+    private Instant now = Instant.EPOCH;
+    /** A token is the name of its user. */
+    private final Authentication authentication = new Authentication(() -> users, () -> directory,
+            token -> new Identity.Token(token, Set.of("staff"), Instant.MAX), AuditTrail.NONE, () -> now, ticker,
+            Meters.NONE);
 
     /** Time that the test moves. */
     private static final class HandTicker implements Ticker {
@@ -57,13 +80,13 @@ final class AuthenticationTest {
         User before = new User(bcrypt("old"));
         users = Map.of("ann", before);
         for (int i = 0; i < 3; i++) {
-            assertThat(offer("ann", "old", HERE)).isEqualTo(new Known("ann", before));
+            assertThat(offer("ann", "old", HERE)).isInstanceOf(Known.class);
             assertThat(offer("ann", "new", HERE)).isInstanceOf(Refused.class);
         }
         User after = new User(bcrypt("new"));
         users = Map.of("ann", after);
         assertThat(offer("ann", "old", HERE)).isInstanceOf(Refused.class);
-        assertThat(offer("ann", "new", HERE)).isEqualTo(new Known("ann", after));
+        assertThat(offer("ann", "new", HERE)).isInstanceOf(Known.class);
     }
 
     @Test
@@ -81,18 +104,93 @@ final class AuthenticationTest {
     }
 
     @Test
-    void whoGuessesASlowPasswordDoesNotMakeEverybodyWait() {
-        User ann = new User(bcrypt("right", 8));
-        users = Map.of("ann", ann);
-        assertThat(offer("ann", "right", HERE)).isEqualTo(new Known("ann", ann));
-        List<CompletableFuture<Verdict>> guesses = IntStream.range(0, 500)
-                .mapToObj(i -> CompletableFuture.supplyAsync(() -> offer("ann", "x" + i, HERE),
-                        Thread::startVirtualThread))
-                .toList();
-        assertThat(guesses).anySatisfy(guess -> assertThat(guess).failsWithin(Duration.ofMinutes(1))
-                .withThrowableOfType(ExecutionException.class)
-                .withMessageContaining("Too many passwords are being compared"));
-        assertThat(offer("ann", "right", HERE)).isEqualTo(new Known("ann", ann));
+    void onlyAPasswordThatIsNewFromAnAddressWaits() {
+        AtomicInteger waits = new AtomicInteger();
+        List<Integer> seen = new ArrayList<>();
+        for (String attempt : List.of("bob pw", "bob pw", "bob old", "bob old", "nobody pw", "nobody pw")) {
+            String[] words = attempt.split(" ", -1);
+            authentication.logIn(new Offer.Named(new Credentials(words[0], words[1])), client(HERE),
+                    waits::incrementAndGet);
+            seen.add(waits.get());
+        }
+        assertThat(seen).containsExactly(1, 1, 2, 2, 3, 3);
+        authentication.logIn(new Offer.Named(new Credentials("bob", "pw")), client(OTHER), waits::incrementAndGet);
+        assertThat(waits).as("or a stranger could guess at full speed").hasValue(4);
+    }
+
+    @Test
+    void aStoredUserHasSeveralPasswordsEachWithItsEnd() {
+        store("ann", ANYWHERE, password("old").until(Optional.of(now.plusSeconds(5))), password("new"));
+        assertThat(offer("ann", "old", HERE)).isInstanceOfSatisfying(Known.class, known -> {
+            assertThat(known.identity()).isInstanceOf(Identity.Stored.class);
+            assertThat(known.database()).isEqualTo("home");
+        });
+        refused("ann", "", HERE);
+        now = now.plusSeconds(5);
+        refused("ann", "old", HERE);
+        assertThat(offer("ann", "new", HERE)).isInstanceOf(Known.class);
+    }
+
+    @Test
+    void hostsHoldAlsoWithoutAPassword() {
+        store("ann", new UserClauses.Host(UserClauses.HostKind.LIKE, "203.0.%._"), LoginMethod.NO_PASSWORD);
+        assertThat(offer("ann", "any", ELSEWHERE)).isInstanceOf(Known.class);
+        refused("ann", "", HERE);
+    }
+
+    @Test
+    void theConfigurationWinsAndAConnectionDoesNotPassToANamesake() {
+        store("bob", ANYWHERE, LoginMethod.NO_PASSWORD);
+        refused("bob", "", HERE);
+        store("ann", ANYWHERE, LoginMethod.NO_PASSWORD);
+        Offer offer = new Offer.Named(new Credentials("ann", ""));
+        Known first = (Known) offer("ann", "", HERE);
+        assertThat(authentication.confirm(first, offer, client(HERE))).isEqualTo(first);
+        store("ann", ANYWHERE, LoginMethod.NO_PASSWORD);
+        assertThat(authentication.confirm(first, offer, client(HERE))).isInstanceOf(Refused.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CERTIFICATE_CN, app.example, true", "CERTIFICATE_CN, *.example, true", "CERTIFICATE_CN, *, false",
+        "CERTIFICATE_CN, app, false", "CERTIFICATE_SAN, app.example, false",
+        "CERTIFICATE_SAN, URI:spiffe://x/*/c, true",
+        "CERTIFICATE_SAN, URI:spiffe://x/*, false"})
+    void aCertificateMustHaveOneOfTheNames(UserClauses.MethodKind kind, String name, boolean isAdmitted) {
+        store("ann", ANYWHERE, new LoginMethod(kind, Optional.empty(), List.of(name), Optional.empty()));
+        Offer offer = new Offer.Named(new Credentials("ann", ""),
+                new CertificateNames(List.of("app.example"), List.of("URI:spiffe://x/a.b/c")));
+        assertThat(authentication.logIn(offer, client(HERE), () -> {}) instanceof Known).isEqualTo(isAdmitted);
+    }
+
+    @Test
+    void aTokenIsAStoredUserOnlyIfThatUserTakesTokens() {
+        store("ann", ANYWHERE, new LoginMethod(UserClauses.MethodKind.JWT, Optional.empty(), List.of(),
+                Optional.of(now.plusSeconds(5))));
+        store("open", ANYWHERE, LoginMethod.NO_PASSWORD);
+        assertThat(((Known) token("ann")).identity()).isInstanceOfSatisfying(Identity.Stored.class,
+                ann -> assertThat(ann.tokenRoles()).containsExactly("staff"));
+        assertThat(((Known) token("stranger")).identity()).isInstanceOf(Identity.Token.class);
+        refused("ann", "", HERE);
+        now = now.plusSeconds(5);
+        assertThat(List.of(token("ann"), token("open"), token("default"))).hasOnlyElementsOfType(Refused.class);
+    }
+
+    private Verdict token(String name) {
+        return authentication.logIn(new Offer.Bearer(name), client(HERE), () -> {});
+    }
+
+    private void store(String name, UserClauses.Host host, LoginMethod... methods) {
+        directory = directory.with(new StoredUser(UUID.randomUUID(), name, Holdings.NONE, List.of(methods),
+                List.of(host), NameSet.ALL, "home", NameSet.ALL, ProfileElements.NONE));
+    }
+
+    private static LoginMethod password(String password) {
+        return new LoginMethod(UserClauses.MethodKind.PASSWORD,
+                Optional.of(PasswordHash.ofBcrypt(bcrypt(password).text())), List.of(), Optional.empty());
+    }
+
+    private static ClientFacts client(InetAddress from) {
+        return ClientFacts.http(from, "");
     }
 
     private static Password bcrypt(String password) {
@@ -104,7 +202,7 @@ final class AuthenticationTest {
     }
 
     private Verdict offer(String user, String password, InetAddress from) {
-        return authentication.check(Optional.of(new Credentials(user, password)), from, "");
+        return authentication.logIn(new Offer.Named(new Credentials(user, password)), client(from), () -> {});
     }
 
     private Refused refused(String user, String password, InetAddress from) {
@@ -123,7 +221,8 @@ final class AuthenticationTest {
 
     @Test
     void whoHasNoPasswordIsServedOnThisMachineAndToldElsewhereWhatToDo() {
-        assertThat(authentication.check(Optional.empty(), HERE, "")).isInstanceOf(Known.class);
+        assertThat(authentication.logIn(new Offer.Nothing("", CertificateNames.NONE), client(HERE), () -> {}))
+                .isInstanceOf(Known.class);
         Refused elsewhere = refused("default", "", ELSEWHERE);
         assertThat(elsewhere.why().code()).isEqualTo(ErrorCode.AUTHENTICATION_FAILED);
         assertThat(elsewhere.why())
@@ -134,12 +233,13 @@ final class AuthenticationTest {
     @Test
     void asksForAPasswordWhenNothingWasOffered() {
         users = Map.of("default", new User(Password.plain("pw")));
-        assertThat(authentication.check(Optional.empty(), HERE, "Send it.")).isInstanceOfSatisfying(Refused.class,
-                r -> {
-                    assertThat(r.why().code()).isEqualTo(ErrorCode.REQUIRED_PASSWORD);
-                    assertThat(r.why()).hasMessageEndingWith("Send it.");
-                    assertThat(r.delay()).isZero();
-                });
+        assertThat(authentication.logIn(new Offer.Nothing("Send it.", CertificateNames.NONE), client(HERE), () -> {}))
+                .isInstanceOfSatisfying(Refused.class,
+                        r -> {
+                            assertThat(r.why().code()).isEqualTo(ErrorCode.REQUIRED_PASSWORD);
+                            assertThat(r.why()).hasMessageEndingWith("Send it.");
+                            assertThat(r.delay()).isZero();
+                        });
     }
 
     @Test

@@ -71,6 +71,10 @@ final class DoorsIT {
             | `https_port` | `verificationMode: strict` | with the password | refused: requires a client certificate |
             | `https_port` | `verificationMode: strict` | with the password and a certificate | served |
             | `https_port` | `verificationMode: strict` | with a certificate | refused: Password required |
+            | `https_port` | a user with `ssl_certificates` | as that user, with its certificate | served |
+            | `https_port` | a user with `ssl_certificates` | as that user, with another name's certificate | refused: Authentication failed |
+            | `https_port` | a user with `ssl_certificates` | as that user, with another authority's certificate | refused: requires a client certificate |
+            | `https_port` | `verificationMode: none` | as that user, with its certificate | refused: needs a valid client certificate |
             | `tcp_port` | no password | on the same machine | served |
             | `tcp_port` | a password | with the password | served |
             | `tcp_port` | a password | without the password | refused: error 194 |
@@ -78,11 +82,15 @@ final class DoorsIT {
             | `tcp_port_secure` | a password | without TLS | refused: no Hello |
             | `tcp_port_secure` | `verificationMode: strict` | with the password | refused: no Hello |
             | `tcp_port_secure` | `verificationMode: strict` | with the password and a certificate | served |
+            | `tcp_port_secure` | a user with `ssl_certificates` | as that user, with its certificate | served |
+            | `tcp_port_secure` | `verificationMode: none` | as that user, with its certificate | refused: error 516 |
             | `rpc_port` | no password | on the same machine | served |
             | `rpc_port` | a password | with the password | served |
             | `rpc_port` | a password | without the password | refused: Password required |
             | `rpc_port` | `rpc_secure` | with the password, over TLS | served |
             | `rpc_port` | `rpc_secure` | without TLS | refused: needs --secure |
+            | `rpc_port` | a user with `ssl_certificates` | as that user, with its certificate | served |
+            | `rpc_port` | a user with `ssl_certificates` | as that user, with another name's certificate | refused: Authentication failed |
             | `interserver_http_port` | no secret | a node without a secret | served |
             | `interserver_http_port` | no secret | a node with a secret | refused: has no cluster secret |
             | `interserver_http_port` | a secret | a node with the secret | served |
@@ -114,6 +122,7 @@ final class DoorsIT {
     void start() throws Exception {
         ours = new TestAuthority(dir.resolve("ours"), "ours");
         ours.issue("node", Duration.ofDays(30));
+        ours.issue("other", Duration.ofDays(30));
         others = new TestAuthority(dir.resolve("others"), "others");
         others.issue("node", Duration.ofDays(30));
         zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
@@ -126,7 +135,7 @@ final class DoorsIT {
                 rpc_secure: true
                 tcp_port: 0
                 tcp_port_secure: 0
-                users: {default: {password: s3cret}}
+                users: {default: {password: s3cret}, app: {ssl_certificates: {common_name: node}}}
                 %s
                 openSSL: {server: %s, client: %s}
                 """.formatted(OURS, files("none"), files("relaxed")));
@@ -135,6 +144,13 @@ final class DoorsIT {
                 https_port: 0
                 tcp_port_secure: 0
                 users: {default: {password: s3cret}}
+                openSSL: {server: %s}
+                """.formatted(files("strict")));
+        node("certified", """
+                https_port: 0
+                tcp_port_secure: 0
+                rpc_secure: true
+                users: {app: {ssl_certificates: {subject_alt_name: 'DNS:elsewhere', common_name: node}}}
                 openSSL: {server: %s}
                 """.formatted(files("strict")));
         try (CuratorZnodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(zooKeeper.connectString()),
@@ -202,6 +218,23 @@ final class DoorsIT {
         lines.assertAll();
     }
 
+    /** The steps of the manual's "Locked out". */
+    @Test
+    void theConfigurationLetsALockedOutOperatorIn() throws Exception {
+        assertThat(sql("guarded", "CREATE USER chief IDENTIFIED BY 'lost' HOST NONE")).isEmpty();
+        Path file = dir.resolve("guarded.yaml");
+        String before = Files.readString(file);
+        Files.writeString(file, before.replace("users: {",
+                "users: {rescue: {password: once, access_management: 1, networks: {ip: 127.0.0.1}}, "));
+        configurations.get("guarded").reload();
+        assertThat(sql("guarded", "rescue", "once", "ALTER USER chief IDENTIFIED BY 'new' HOST ANY")).isEmpty();
+        Files.writeString(file, before);
+        configurations.get("guarded").reload();
+
+        assertThat(sql("second", "chief", "new", "SELECT currentUser()")).isEqualTo("chief\n");
+        assertThat(sql("guarded", "rescue", "once", "SELECT 1")).contains("Code: 516");
+    }
+
     /** Neither of the two has a port for parts without TLS. */
     @Test
     void nodesFetchPartsOverTlsAlone() throws Exception {
@@ -217,8 +250,12 @@ final class DoorsIT {
     }
 
     private String sql(String node, String statement) {
+        return sql(node, "default", "s3cret", statement);
+    }
+
+    private String sql(String node, String user, String password, String statement) {
         return printed(out -> SqlClient.run(new String[] {statement, "--port", Integer.toString(port(node, "https")),
-            "--password", "s3cret", "--secure", "--ca-certificate", ours.file("authority.crt")},
+            "--user", user, "--password", password, "--secure", "--ca-certificate", ours.file("authority.crt")},
                 InputStream.nullInputStream(), out, out));
     }
 
@@ -226,6 +263,7 @@ final class DoorsIT {
         return switch (has) {
             case "no password" -> "open";
             case "verificationMode: strict" -> "strict";
+            case "a user with ssl_certificates" -> "certified";
             default -> "guarded";
         };
     }
@@ -247,7 +285,17 @@ final class DoorsIT {
             arguments.addAll(List.of("--secure", "--ca-certificate",
                     (who.equals("trusting another authority") ? others : ours).file("authority.crt")));
         }
+        arguments.addAll(certificate(who));
         return printed(out -> SqlClient.run(arguments.toArray(String[]::new), InputStream.nullInputStream(), out, out));
+    }
+
+    private List<String> certificate(String who) {
+        if (!who.startsWith("as that user")) {
+            return List.of();
+        }
+        String files = (who.contains("another authority") ? others : ours)
+                .file(who.contains("another name") ? "other" : "node");
+        return List.of("--user", "app", "--client-certificate", files + ".crt", "--client-key", files + ".key");
     }
 
     private String sqlWithCertificate(int port, boolean hasPassword) throws Exception {
@@ -263,9 +311,10 @@ final class DoorsIT {
 
     private String nativeSql(String service, String has, String who) throws Exception {
         SocketFactory sockets = service.equals("tcp") || who.equals("without TLS") ? SocketFactory.getDefault()
-                : tls(who.endsWith("a certificate") ? ours : others, ours).context().getSocketFactory();
+                : tls(who.endsWith("certificate") ? ours : others, ours).context().getSocketFactory();
         try (WireClient client = new WireClient(sockets.createSocket("localhost", port(node(has), service)))) {
-            String hello = client.hello("", "", who.startsWith("with the password") ? "s3cret" : "");
+            String hello = client.hello("", certificate(who).isEmpty() ? "" : "app",
+                    who.startsWith("with the password") ? "s3cret" : "");
             return hello.startsWith("hello") ? client.run("SELECT 'ser' || 'ved'").toString() : "no Hello: " + hello;
         } catch (IOException | UserException e) {
             return "no Hello: " + e;
@@ -278,7 +327,8 @@ final class DoorsIT {
         if (who.startsWith("with the password")) {
             arguments.addAll(List.of("--password", "s3cret"));
         }
-        if (who.endsWith("over TLS")) {
+        arguments.addAll(certificate(who));
+        if (who.endsWith("over TLS") || !certificate(who).isEmpty()) {
             arguments.addAll(List.of("--secure", "--ca-certificate", ours.file("authority.crt")));
         }
         String heard = printed(out -> AdminCli.run(arguments.toArray(String[]::new), out, out));

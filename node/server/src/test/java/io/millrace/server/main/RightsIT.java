@@ -40,4 +40,12 @@ final class RightsIT {
         assertThat(reader.tcp("SELECT a FROM doors.t")).contains("(7)");
         rig.as("reader", "s2r1").rpc("members").expect(0, "s1r1", "s2r1");
     }
+
+    @Test
+    void logins() throws Exception {
+        LoginCases cases = new LoginCases(rig);
+        cases.aPasswordIsChangedWithoutDowntime();
+        cases.aNamesakeGetsNeitherSessionNorConnection();
+        cases.rolesAreChosenForASessionOrARequest();
+    }
 }
