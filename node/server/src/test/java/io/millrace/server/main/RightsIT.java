@@ -13,10 +13,12 @@ final class RightsIT {
     @TempDir
     private static Path dir;
     private static RightsRig rig;
+    private static SignOnCases signOn;
 
     @BeforeAll
     static void start() throws Exception {
-        rig = new RightsRig(dir, """
+        signOn = new SignOnCases();
+        rig = new RightsRig(dir, signOn.keys() + """
                 profiles: {reading: {readonly: 1}}
                 users: {default: {password: ''}, reader: {password: '', profile: reading}}
                 """);
@@ -24,7 +26,23 @@ final class RightsIT {
 
     @AfterAll
     static void stop() {
+        signOn.close();
         rig.close();
+    }
+
+    @Test
+    void onlyValidTokensOfTheIssuerGetIn() throws Exception {
+        signOn.tokens(rig);
+    }
+
+    @Test
+    void loginsDenialsAndChangesAreAudited() throws Exception {
+        SignOnCases.audit(rig);
+    }
+
+    @Test
+    void theRecipeForATeamWorks() throws Exception {
+        TeamRecipe.run(dir.resolve("team"), rig.broker());
     }
 
     @Test

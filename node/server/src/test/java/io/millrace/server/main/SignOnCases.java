@@ -1,0 +1,112 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.nimbusds.jwt.PlainJWT;
+import com.sun.net.httpserver.HttpServer;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.server.login.token.MockIssuer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Tokens of an issuer on loopback, and the audit trail. */
+final class SignOnCases implements AutoCloseable {
+    private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
+            0);
+    private final MockIssuer issuer = new MockIssuer("http://127.0.0.1:" + server.getAddress().getPort());
+
+    SignOnCases() throws IOException {
+        issuer.serveAt(server);
+        server.start();
+    }
+
+    /** For the nodes' configuration. */
+    String keys() {
+        return "oidc: {issuer: '" + issuer.address() + "', audience: " + MockIssuer.AUDIENCE
+                + ", groups: [{name: /data, roles: [sso_reader]}]}\n";
+    }
+
+    private static String ask(RightsRig rig, String token, String statement) throws IOException, InterruptedException {
+        TestNode node = rig.cluster().node("s1r1");
+        return node.client()
+                .send(node.request("")
+                        .header("Authorization", "Bearer " + token)
+                        .POST(HttpRequest.BodyPublishers.ofString(statement))
+                        .build(), HttpResponse.BodyHandlers.ofString())
+                .body()
+                .strip();
+    }
+
+    void tokens(RightsRig rig) throws Exception {
+        rig.admin("CREATE DATABASE sso", "CREATE TABLE sso.t (who String) ENGINE = MergeTree ORDER BY who",
+                "CREATE TABLE sso.whole AS sso.t ENGINE = Distributed(default, sso, t)", "CREATE ROLE sso_reader",
+                "GRANT SELECT ON sso.* TO sso_reader",
+                "CREATE ROW POLICY own ON sso.t USING who = currentUser() TO sso_reader",
+                "CREATE USER sso_password IDENTIFIED WITH no_password", "CREATE USER sso_stored IDENTIFIED WITH jwt");
+        rig.cluster().node("s2r1").run("INSERT INTO sso.t VALUES ('ann'), ('sso_stored')");
+        Instant later = Instant.now().plus(Duration.ofHours(1));
+        String query = "SELECT who FROM sso.whole";
+        String ann = issuer.sign(issuer.claims("ann", later, "/data"));
+        assertThat(ask(rig, ann, query)).isEqualTo("ann");
+        assertThat(ask(rig, issuer.sign(issuer.claims("sso_stored", later, "/data")), query)).isEqualTo("sso_stored");
+        RightsRig.denied(ask(rig, issuer.sign(issuer.claims("ann", later, "sso_reader")), query), "SELECT");
+
+        for (String refused : List.of(issuer.sign(issuer.claims("ann", Instant.now().minusSeconds(1), "/data")),
+                new MockIssuer(issuer.address()).sign(issuer.claims("ann", later, "/data")),
+                issuer.sign(issuer.claims("ann", later, "/data").issuer("https://other.example")),
+                new PlainJWT(issuer.claims("ann", later, "/data").build()).serialize(),
+                issuer.sign(issuer.claims("default", later)), issuer.sign(issuer.claims("sso_password", later)))) {
+            assertThat(ask(rig, refused, query)).startsWith("Code: 516").doesNotContain(refused);
+        }
+
+        issuer.rotate();
+        String next = issuer.sign(issuer.claims("ann", later, "/data"));
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofSeconds(60));
+        while (!ask(rig, next, query).equals("ann")) {
+            assertThat(deadline.sleep(Duration.ofMillis(200)) && !deadline.isPassed()).as("the new key counts")
+                    .isTrue();
+        }
+        assertThat(ask(rig, ann, query)).startsWith("Code: 516");
+    }
+
+    static void audit(RightsRig rig) throws Exception {
+        rig.admin("CREATE DATABASE audited");
+        String user = rig.newUser("CREATE TABLE ON audited.*", "CREATE USER ON *.*", "SELECT ON system.audit_log");
+        RightsRig.Caller caller = rig.as(user);
+        String create = "CREATE TABLE audited.t (a UInt8) ENGINE = Memory";
+        assertThat(caller.http("/* password */ " + create + " SETTINGS log_queries = 0")).isEmpty();
+        assertThat(caller.http(create)).startsWith("Code: 57");
+        RightsRig.denied(caller.tcp("DROP TABLE audited.t"), "DROP TABLE");
+        assertThat(caller.http("CREATE USER audited IDENTIFIED BY 'hunter2'")).isEmpty();
+        TestNode node = rig.cluster().node("s1r1");
+        assertThat(node.ask("user=audited&password=wrong", "SELECT 1")).startsWith("Code: 516");
+
+        String events = caller.http("SELECT user, type, interface, action, substring(reason, 1, 9)"
+                + " FROM system.audit_log ORDER BY event_time_microseconds");
+        assertThat(events.lines()).as("its own rows only").allMatch(line -> line.startsWith(user + "\t"));
+        assertThat(events).containsSubsequence("Change\tHTTP\tCREATE TABLE audited.t", "ChangeFailure", "Code: 57",
+                "Denial\tTCP\tDROP TABLE audited.t\tCode: 497", "Change\tHTTP\tCREATE USER audited")
+                .doesNotContain("hunter2");
+        RightsRig.denied(caller.http("SELECT * FROM system.session_log"), "SELECT ON system.session_log");
+        node.await(
+                "SELECT DISTINCT user = 'audited', type, interface FROM system.session_log WHERE user IN ('audited', '"
+                        + user + "') ORDER BY ALL",
+                """
+                        0\tLoginSuccess\tHTTP
+                        0\tLoginSuccess\tTCP
+                        0\tLogout\tTCP
+                        1\tLoginFailure\tHTTP""");
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}
