@@ -81,7 +81,7 @@ final class ArchitectureTest {
                     "analysis",
                     "execution explain"),
             new MavenModule("node/database", "coordination values storage formats ingest sql",
-                    "access resource namedcollection", "meter session catalog", "audit", "deadletter activity",
+                    "access resource namedcollection", "meter session catalog", "audit definer", "deadletter activity",
                     "ddl system",
                     "table",
                     "statement gauge backup", "refresh rebalance"),

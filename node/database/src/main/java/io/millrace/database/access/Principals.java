@@ -56,6 +56,11 @@ public final class Principals {
         return new Principals(directory, () -> AccessConfig.NONE, () -> true, Ticker.SYSTEM, InstantSource.system());
     }
 
+    /** The same for a directory that is not in force. */
+    public Principals under(Directory other) {
+        return new Principals(() -> other, config, isCurrent, ticker, clock);
+    }
+
     public Directory directory() {
         return directory.get();
     }

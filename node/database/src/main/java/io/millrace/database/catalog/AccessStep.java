@@ -1,5 +1,6 @@
 package io.millrace.database.catalog;
 
+import io.millrace.database.access.Directory;
 import io.millrace.database.access.change.AccessChange;
 import java.util.List;
 
@@ -9,6 +10,8 @@ public final class AccessStep {
 
     /** @throws UserException when the statement cannot be; the catalog stays as it was */
     public static CatalogStep apply(Catalog catalog, AccessChange change) {
-        return new CatalogStep(catalog.with(change.apply(catalog.directory())), List.of());
+        Directory next = change.apply(catalog.directory());
+        DefinerUses.requireKept(catalog, next);
+        return new CatalogStep(catalog.with(next), List.of());
     }
 }

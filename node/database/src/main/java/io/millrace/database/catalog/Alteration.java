@@ -14,7 +14,7 @@ final class Alteration {
             case AlterAction.AddColumn a -> ColumnAlteration.addColumn(table, a);
             case AlterAction.ModifyQuery a -> ClauseAlteration.modifyQuery(table, a.query());
             case AlterAction.ModifyRefresh a -> ClauseAlteration.modifyRefresh(table, a.refresh());
-            case AlterAction.ModifySecurity a -> throw unsupported("MODIFY SQL SECURITY");
+            case AlterAction.ModifySecurity a -> ClauseAlteration.modifySecurity(table, a.security());
             case AlterAction.CommentColumn a -> ColumnAlteration.commentColumn(table, a);
             case AlterAction.DropColumn a -> ColumnAlteration.dropColumn(table, a);
             case AlterAction.ClearColumn a -> throw unsupported("CLEAR COLUMN");

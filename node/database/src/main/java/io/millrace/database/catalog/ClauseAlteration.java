@@ -6,6 +6,7 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.ViewSecurity;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -143,6 +145,16 @@ final class ClauseAlteration {
             throw Alteration.unsupported("MODIFY REFRESH that adds or removes APPEND");
         }
         return changedView(table, m, refresh.withEmptyStart(m.refresh().startsEmpty()), m.query());
+    }
+
+    static TableEntry modifySecurity(TableEntry table, ViewSecurity security) {
+        if (!table.kind().isView() && table.kind() != TableKind.DICTIONARY) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "MODIFY SQL SECURITY is for views and dictionaries, and " + table.name() + " is neither");
+        }
+        return table.security().equals(Optional.of(security)) ? table
+                : new TableEntry(ViewSecurity.replaced(table.create(), security), table.kind(), table.columns(),
+                        table.nextColumnId(), table.schemaVersion() + 1, table.isDetached());
     }
 
     private static TableEntry changedView(TableEntry table, DdlStatement.CreateMaterializedView m,

@@ -4,6 +4,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.RefreshClause;
+import io.millrace.sql.syntax.ViewSecurity;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
@@ -137,6 +138,27 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
     public Optional<QualifiedName> target() {
         return create instanceof DdlStatement.CreateMaterializedView m ? Optional.ofNullable(m.target())
                 : Optional.empty();
+    }
+
+    /** The SQL SECURITY of a view or dictionary, if it has that clause. */
+    public Optional<ViewSecurity> security() {
+        return Optional.ofNullable(ViewSecurity.of(create));
+    }
+
+    /** The user as whom it runs; empty for the reader and for the node. */
+    public Optional<String> definer() {
+        return security().map(ViewSecurity::definer);
+    }
+
+    /** Whether it is a plain view with the rights of whoever reads it. */
+    public boolean runsAsReader() {
+        return kind == TableKind.VIEW
+                && security().map(clause -> clause.kind() == ViewSecurity.Kind.INVOKER).orElse(true);
+    }
+
+    /** Whether it runs a query with the rights of its {@link #definer}, or else of the node. */
+    public boolean hasOwnRights() {
+        return (kind.isView() || kind == TableKind.DICTIONARY) && !runsAsReader();
     }
 
     /** Empty unless it is a refreshable view. */

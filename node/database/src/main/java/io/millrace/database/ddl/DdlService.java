@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -98,12 +99,18 @@ public final class DdlService {
      */
     public DdlStatement execute(DdlStatement statement, String database, Duration timeout,
             Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {
+        return execute(statement, database, timeout, columnsOf, _ -> {});
+    }
+
+    /** @param guard may refuse what the statement would do, before any table is looked at */
+    public DdlStatement execute(DdlStatement statement, String database, Duration timeout,
+            Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf, Consumer<CatalogStep> guard) {
         if (NamedCollection.isDoneByConfiguration(statement, host.collections())) {
             return statement;
         }
         for (int tries = 1;; tries++) {
             try {
-                return executeOnce(statement, database, timeout, columnsOf);
+                return executeOnce(statement, database, timeout, columnsOf, guard);
             } catch (UserException e) {
                 if (e.code() != ErrorCode.CANNOT_ASSIGN_ALTER || tries == MAX_TRIES) {
                     throw e;
@@ -124,22 +131,25 @@ public final class DdlService {
 
     /** Refuses a statement that does not fit the catalog, or the rows of this node. Logs nothing. */
     public void check(DdlStatement statement, String database,
-            Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {
+            Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf, Consumer<CatalogStep> guard) {
         Catalog catalog = holder.catalog();
-        host.check(catalog, CatalogMachine.propose(catalog,
-                new Completion(catalog, database, UUID::randomUUID, types(columnsOf)).complete(statement)));
+        CatalogStep step = CatalogMachine.propose(catalog,
+                new Completion(catalog, database, UUID::randomUUID, types(columnsOf)).complete(statement));
+        guard.accept(step);
+        host.check(catalog, step);
     }
 
     private DdlStatement executeOnce(DdlStatement statement, String database, Duration timeout,
-            Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {
+            Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf, Consumer<CatalogStep> guard) {
         Catalog catalog = holder.catalog();
         // step 1
         DdlStatement complete = new Completion(catalog, database, UUID::randomUUID, types(columnsOf))
                 .complete(statement);
         CatalogStep step = CatalogMachine.propose(catalog, complete);
+        guard.accept(step);
         Optional<DdlStatement> strict = StrictDates.marked(complete, catalog, step.next(), host.collections());
         if (strict.isPresent() && nodesBehind().isEmpty()) {
-            return executeOnce(strict.get(), database, timeout, columnsOf);
+            return executeOnce(strict.get(), database, timeout, columnsOf, guard);
         }
         boolean isCorrelated = ExpressionSubquery.isCorrelatedIn(() -> host.check(catalog, step));
         int formatLevel = isCorrelated ? requireLevelFor("a correlated subquery")

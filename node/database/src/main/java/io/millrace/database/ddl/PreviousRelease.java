@@ -19,6 +19,7 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.syntax.TypeName;
+import io.millrace.sql.syntax.ViewSecurity;
 import io.millrace.sql.table.TablePattern;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.FormatSettings;
@@ -97,6 +98,7 @@ final class PreviousRelease {
         return switch (node) {
             case DdlStatement.CreateMaterializedView view when view.orReplace() ->
                 Stream.of("CREATE OR REPLACE MATERIALIZED VIEW");
+            case ViewSecurity _ -> Stream.of("SQL SECURITY");
             case DdlStatement.RenamePair pair when pair.ifExists() -> Stream.of("RENAME with IF EXISTS");
             case DdlStatement.Storage storage -> tableSettings(storage.settings());
             case AlterAction.ModifySetting modify -> tableSettings(modify.settings());

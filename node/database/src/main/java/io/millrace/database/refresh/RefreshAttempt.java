@@ -94,11 +94,12 @@ final class RefreshAttempt {
         try (StagedInsert insert = new StagedInsert(plan, isSwap, BackgroundInsert.options(query, context),
                 shared.tables().inserts().shards(), context.allowance())) {
             if (share == RefreshShare.ROWS) {
-                BackgroundInsert.read(query, context, new CaughtUpTables(shared.tables()), block -> { // step 2
-                    insert.write(block);
-                    writtenRows.addAndGet(block.rowCount());
-                    writtenBytes.addAndGet(block.sizeBytes());
-                });
+                BackgroundInsert.read(query, context.as(shared.tables().services().server().definers().of(view)),
+                        new CaughtUpTables(shared.tables()), block -> { // step 2
+                            insert.write(block);
+                            writtenRows.addAndGet(block.rowCount());
+                            writtenBytes.addAndGet(block.sizeBytes());
+                        });
             }
             failpoints.reach(RefreshFailpoints.AFTER_QUERY);
             if (isSwap) {

@@ -6,6 +6,7 @@ import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.TrackedQuery;
 import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.definer.Invoker;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.session.QueryProgress;
@@ -139,7 +140,7 @@ public final class StatementRunner implements QueryService {
         StatementNeeds.check(statement, new Asking(context, catalog.catalog(), tables::collections));
         RescueRule.check(statement, tables.services().storage().rescue(), context);
         showAnsweredInserts(statement, context);
-        return tasks.run(statement, call);
+        return Invoker.during(context.principal(), () -> tasks.run(statement, call));
     }
 
     /** Makes a statement see the asynchronous inserts that were answered before it. */

@@ -1,11 +1,8 @@
 package io.millrace.database.statement;
 
 import io.millrace.database.session.QueryResult;
-import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Statement;
-import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.syntax.SystemAction;
-import io.millrace.sql.syntax.ViewSecurity;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -42,9 +39,7 @@ public final class StatementTasks {
 
     /** @throws UserException NOT_IMPLEMENTED (48) for a SYSTEM command without a task */
     public QueryResult run(Statement statement, StatementCall call) {
-        if (statement instanceof DdlStatement && SyntaxTrees.any(statement, ViewSecurity.class::isInstance)) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "DEFINER and SQL SECURITY are not supported");
-        }
+
         Optional<Entry<?>> taking = entries.stream()
                 .filter(entry -> entry.takes(statement, call.context()))
                 .findFirst();

@@ -1,5 +1,6 @@
 package io.millrace.database.system;
 
+import io.millrace.database.definer.Invoker;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.table.BlockStream;
@@ -91,7 +92,7 @@ public final class RowTable implements TableSource {
         int[] wanted = request.columns().stream().mapToInt(all::indexOf).toArray();
         List<DataType> types = fields.stream().map(Field::type).toList();
         RowSink sink = new RowSink(types, wanted, values -> screen(values, context.principal()));
-        rows.accept(sink, new Scan(request, context));
+        Invoker.run(context.principal(), () -> rows.accept(sink, new Scan(request, context)));
         Schema schema = new Schema(java.util.Arrays.stream(wanted).mapToObj(fields::get).toList());
         Block block = new Block(schema, sink.build(), sink.rowCount());
         context.addRead(block.rowCount(), block.sizeBytes());

@@ -3,6 +3,8 @@ package io.millrace.database.table;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.definer.Definers;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
@@ -11,10 +13,13 @@ import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.insert.ShardWrites;
 import io.millrace.database.table.insert.ShipmentIntake;
 import io.millrace.database.table.insert.TableWriter;
+import io.millrace.sql.access.Principal;
 import io.millrace.storage.hold.Holding;
 import io.millrace.storage.recovery.BlockReplay;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -26,7 +31,10 @@ public final class InsertPlans {
     private final TableServices services;
     private final ShardWrites shards;
     /** Of the present catalog, made when first wanted. */
-    private volatile Map<UUID, InsertPlan> plans = new ConcurrentHashMap<>();
+    private volatile Map<UUID, Planned> plans = new ConcurrentHashMap<>();
+
+    /** @param definers by name, with the rights that the plan was checked against */
+    private record Planned(InsertPlan plan, Map<String, Principal> definers) {}
 
     InsertPlans(LiveTables tables, TableServices services) {
         this.tables = tables;
@@ -72,21 +80,82 @@ public final class InsertPlans {
     }
 
     InsertPlan planOf(TableEntry entry) {
-        Map<UUID, InsertPlan> now = plans;
-        InsertPlan known = now.get(entry.uuid());
-        if (known == null) {
+        Map<UUID, Planned> now = plans;
+        Planned known = now.get(entry.uuid());
+        if (known == null || !hasPresentRights(known)) {
             // The caller's entry may have another name than this catalog knows, and views are found by name.
             Catalog current = tables.catalog();
-            known = new InsertPlanner(current, this::writable, tables, services.server().zone(), services.contexts())
+            Map<String, Principal> definers = new ConcurrentHashMap<>();
+            InsertPlan plan = planner(current,
+                    name -> definers.computeIfAbsent(name, services.server().definers()::named))
                     .plan(current.tables().filter(t -> t.uuid().equals(entry.uuid())).findFirst().orElse(entry));
+            known = new Planned(plan, definers);
             now.put(entry.uuid(), known);
         }
-        return known;
+        return known.plan();
+    }
+
+    /** A lookup for each definer. Only after a change of access are rights compared, once. */
+    private boolean hasPresentRights(Planned known) {
+        for (Map.Entry<String, Principal> then : known.definers().entrySet()) {
+            Principal now;
+            try {
+                now = services.server().definers().named(then.getKey());
+            } catch (UserException e) {
+                return false; // planning says which view needs the user
+            }
+            if (!now.equals(then.getValue())) {
+                return false;
+            }
+            then.setValue(now);
+        }
+        return true;
+    }
+
+    private InsertPlanner planner(Catalog catalog, Definers definers) {
+        return new InsertPlanner(catalog, this::writable, tables, services.server().zone(), services.contexts(),
+                definers);
     }
 
     public InsertPlanner planner() {
-        return new InsertPlanner(tables.catalog(), this::writable, tables, services.server().zone(),
-                services.contexts());
+        return planner(tables.catalog(), services.server().definers());
+    }
+
+    /**
+     * The attached materialized views that run now, and could not if users had other rights.
+     *
+     * @return why, for each
+     */
+    public List<UserException> pausedWith(Definers others) {
+        Definers present = services.server().definers();
+        Map<String, Boolean> hasChanged = new HashMap<>();
+        return tables.catalog()
+                .tables()
+                .filter(view -> view.kind() == TableKind.MATERIALIZED_VIEW && !view.isDetached())
+                .filter(view -> view.definer()
+                        .filter(name -> hasChanged.computeIfAbsent(name,
+                                _ -> !found(name, present).equals(found(name, others))))
+                        .isPresent())
+                .flatMap(view -> refusal(view, others).filter(_ -> refusal(view, present).isEmpty()).stream())
+                .toList();
+    }
+
+    private static Optional<Principal> found(String name, Definers definers) {
+        try {
+            return Optional.of(definers.named(name));
+        } catch (UserException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Why the definer of a materialized view cannot run it; empty also if the view fails for another reason. */
+    Optional<UserException> refusal(TableEntry view, Definers definers) {
+        try {
+            planner(tables.catalog(), definers).forChecks().checkColumns(view);
+            return Optional.empty();
+        } catch (UserException e) {
+            return Optional.of(e).filter(Definers::isRefusal);
+        }
     }
 
     /** Starts an INSERT. @throws UserException when the table or one of its views cannot take rows */

@@ -45,7 +45,9 @@ public final class LiveTables implements TableResolver {
     private volatile Principals principals = Principals.of(() -> catalog.directory());
 
     public LiveTables(TableServices services) {
-        this.services = new TableServices(services.server().withDictionaries(this), services.storage(),
+        this.services = new TableServices(
+                services.server().withDictionaries(this).withDefiners(name -> principals().definer(name)),
+                services.storage(),
                 services.kafka());
         this.reads = new ShardReads(services.storage(), this.services.server(), this, () -> catalog);
         this.inserts = new InsertPlans(this, this.services);
@@ -79,8 +81,13 @@ public final class LiveTables implements TableResolver {
     }
 
     void follow(Catalog next) {
+        // Plans look after the rights of their definers themselves.
+        boolean isOfAccess = next.databases().equals(catalog.databases())
+                && !next.directory().equals(catalog.directory());
         catalog = next;
-        inserts.forget();
+        if (!isOfAccess) {
+            inserts.forget();
+        }
     }
 
     /** The catalog whose tables are open. */
@@ -108,7 +115,9 @@ public final class LiveTables implements TableResolver {
     public Optional<String> reason(TableEntry entry) {
         try {
             liveOf(entry).checkUsable(catalog);
-            return Optional.empty();
+            return entry.kind() == TableKind.MATERIALIZED_VIEW && entry.definer().isPresent()
+                    ? inserts.refusal(entry, services.server().definers()).map(UserException::getMessage)
+                    : Optional.empty();
         } catch (UserException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
@@ -171,7 +180,7 @@ public final class LiveTables implements TableResolver {
     /** The columns that a view's query answers now, as they would be written; none when it cannot run. */
     public List<DdlStatement.ColumnDefinition> viewColumns(TableEntry view) {
         try {
-            return SelectExecutor.describe(view.query().orElseThrow(), services.contexts().get(), this)
+            return SelectExecutor.describe(view.query().orElseThrow(), services.server().contextOf(view), this)
                     .fields()
                     .stream()
                     .map(f -> DdlStatement.ColumnDefinition.of(f.name(), SqlParser.parseType(f.declaredType().text())))

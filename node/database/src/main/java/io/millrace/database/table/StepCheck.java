@@ -11,6 +11,7 @@ import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.deadletter.ViewErrorMode;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.dictionary.DictionaryDefinition;
 import io.millrace.database.table.distributed.DistributedRules;
 import io.millrace.database.table.distributed.RefreshShare;
 import io.millrace.database.table.engine.KafkaEngine;
@@ -27,6 +28,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.TypeName;
+import io.millrace.sql.syntax.ViewSecurity;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
@@ -45,12 +47,18 @@ record StepCheck(TableServices services, LiveTables tables) {
             DeadLetterTables.check(effect);
             switch (effect) {
                 case Effect.Appeared e -> {
+                    checkSecurity(e.table(), step.next());
                     checkTable(e.table(), step.next(), before.earlier(e.table()));
                     checkQuery(e.table(), before, step.next());
                 }
                 case Effect.Altered e -> {
+                    boolean runsOtherwise = !e.after().query().equals(e.before().query())
+                            || !e.after().security().equals(e.before().security());
+                    if (runsOtherwise) {
+                        checkSecurity(e.after(), step.next());
+                    }
                     checkTable(e.after(), step.next(), Optional.of(e.before()));
-                    if (!e.after().query().equals(e.before().query())) {
+                    if (runsOtherwise) {
                         checkQuery(e.after(), before, step.next());
                     }
                     new AlterCheck(e.before(), e.after(), services, tables).run(before, step.next(),
@@ -109,10 +117,27 @@ record StepCheck(TableServices services, LiveTables tables) {
         }
         // A materialized view must fit its source and its target, which may be made by the same statement.
         ViewSources.of(entry)
-                .ifPresent(
-                        source -> new InsertPlanner(after, this::engineOf, tables, services.server().zone(),
-                                services.contexts())
-                                .plan(after.require(source)));
+                .ifPresent(source -> planner(after).plan(after.require(source)));
+    }
+
+    private InsertPlanner planner(Catalog catalog) {
+        return new InsertPlanner(catalog, this::engineOf, tables, services.server().zone(), services.contexts(),
+                services.server().definers()).forChecks();
+    }
+
+    /** First, so that a denial comes before what the other checks tell of tables. */
+    private void checkSecurity(TableEntry entry, Catalog after) {
+        if (entry.kind() != TableKind.VIEW
+                && entry.security().filter(clause -> clause.kind() == ViewSecurity.Kind.INVOKER).isPresent()) {
+            throw new UserException(entry.kind().isView() ? ErrorCode.QUERY_IS_NOT_SUPPORTED_IN_MATERIALIZED_VIEW
+                    : ErrorCode.BAD_ARGUMENTS,
+                    "SQL SECURITY INVOKER is only for plain views: nobody invokes " + entry.name());
+        }
+        if (entry.kind() == TableKind.MATERIALIZED_VIEW) {
+            planner(after).checkRights(entry);
+        } else if (entry.kind() == TableKind.DICTIONARY && entry.definer().isPresent()) {
+            new DictionaryDefinition(entry).checkRights(services.server(), tables);
+        }
     }
 
     private void checkQuery(TableEntry view, Catalog before, Catalog after) {

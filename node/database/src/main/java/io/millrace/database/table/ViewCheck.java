@@ -5,6 +5,7 @@ import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.catalog.ViewSources;
+import io.millrace.database.definer.DefinerNeeds;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlanner;
@@ -59,7 +60,8 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, TableResolve
         InsertPlanner was = planner(old, seeing(before));
         InsertPlanner will = planner(next, seeing(after));
         String name = SqlText.name(after.name());
-        Stream<TableEntry> naming = views().filter(view -> SqlText.format(view.create()).contains(name));
+        Stream<TableEntry> naming = views().filter(view -> SqlText.format(view.create()).contains(name))
+                .filter(view -> mayObject(view, after.name()));
         Stream.concat(naming, viewsLeadingTo(after.name()))
                 .distinct()
                 .forEach(view -> newFailure(was, will, each -> each.checkRows(view))
@@ -71,6 +73,15 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, TableResolve
                                             + ". Change or drop the view first. Cause: " + e.getMessage(),
                                     e);
                         }));
+    }
+
+    /** Who may only read a table, as in a JOIN, does not keep its owner from changing it. */
+    private boolean mayObject(TableEntry view, QualifiedName table) {
+        try {
+            return services.server().definers().of(view).may(DefinerNeeds.toFeed(table));
+        } catch (UserException e) {
+            return false; // without its definer, the view fails already
+        }
     }
 
     private Stream<TableEntry> views() {
@@ -113,7 +124,7 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, TableResolve
 
     private InsertPlanner planner(Catalog catalog, TableResolver resolver) {
         return new InsertPlanner(catalog, entry -> TableEngine.of(entry, services, resolver), resolver,
-                services.server().zone(), services.contexts());
+                services.server().zone(), services.contexts(), services.server().definers()).forChecks();
     }
 
     /** Queries see this table as it is given, and not as it runs. */

@@ -139,7 +139,8 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
 
     ReplayPlan plan(TableEntry source, Instant now) {
         Supplier<QueryContext> contexts = () -> server.contexts().get().withNow(now);
-        InsertPlanner planner = new InsertPlanner(catalog, engines, resolver, server.zone(), contexts);
+        InsertPlanner planner = new InsertPlanner(catalog, engines, resolver, server.zone(), contexts,
+                server.definers());
         Optional<TableEntry> letters = catalog.entry(DeadLetterTables.LETTERS)
                 .filter(table -> leadsToTarget(table, new HashSet<>(), new ArrayList<>()));
         return new ReplayPlan(planner.plan(source), letters.map(planner::plan), target, contexts.get());

@@ -102,7 +102,12 @@ public interface TableSource {
         return Optional.empty();
     }
 
-    /** As whom its {@link #viewQuery} runs, or its {@link #target} is written; empty for the reader. */
+    /** Whether the grants on a materialized view suffice to read its {@link #target} through it. */
+    default boolean lendsTarget() {
+        return target().filter(table -> table.name().equals(".inner_id." + definition().uuid())).isPresent();
+    }
+
+    /** As whom the {@link #viewQuery} of a plain view runs; empty for the reader. */
     default Optional<Definer> definer() {
         return Optional.empty();
     }

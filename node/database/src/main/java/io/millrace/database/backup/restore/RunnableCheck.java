@@ -8,6 +8,7 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.catalog.ViewSources;
+import io.millrace.database.definer.Definers;
 import io.millrace.database.table.DictionaryCheck;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.TableServices;
@@ -101,11 +102,11 @@ final class RunnableCheck implements TableResolver {
 
     private Optional<UserException> failureOf(TableEntry view, Catalog catalog, TableResolver resolver) {
         InsertPlanner planner = new InsertPlanner(catalog, entry -> TableEngine.of(entry, services, resolver), resolver,
-                services.server().zone(), services.contexts());
+                services.server().zone(), services.contexts(), services.server().definers()).forChecks();
         return failure(() -> {
             planner.checkColumns(view);
             planner.checkRows(view);
-        });
+        }).filter(e -> !Definers.isRefusal(e)); // its definer may come with the same RESTORE
     }
 
     private static Optional<UserException> failure(Runnable check) {

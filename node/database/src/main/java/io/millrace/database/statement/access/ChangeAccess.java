@@ -1,5 +1,6 @@
 package io.millrace.database.statement.access;
 
+import io.millrace.database.access.Directory;
 import io.millrace.database.access.change.AccessChange;
 import io.millrace.database.catalog.AccessStep;
 import io.millrace.database.session.QueryResult;
@@ -15,6 +16,7 @@ import io.millrace.sql.syntax.AccessStatement.PolicyName;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.QueryContext;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -32,11 +34,14 @@ public record ChangeAccess(LoggedDdl logged) implements StatementTask<AccessStat
                 : AccessChange.Logins.NONE;
         AccessChange change = new AccessChange(statement, context.principal(), context.currentDatabase(),
                 UUID.randomUUID(), logins, AccessChange.Outsiders.of(logged.tables().principals().config()));
-        AccessStep.apply(logged.catalog().catalog(), change); // what is refused here need not be logged
+        // What is refused here need not be logged.
+        Directory next = AccessStep.apply(logged.catalog().catalog(), change).next().directory();
         if (statement instanceof DefinePolicy policy) {
             checkCondition(policy, context);
         }
+        Optional<String> notice = new PausedViews(logged.tables()).check(statement, next);
         logged.ddl().execute(change, logged.timeout(context));
+        notice.ifPresent(context::notice);
         return call.done();
     }
 

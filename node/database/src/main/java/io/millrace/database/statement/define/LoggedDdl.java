@@ -1,10 +1,13 @@
 package io.millrace.database.statement.define;
 
 import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.NestedColumns;
 import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.ddl.DdlService;
+import io.millrace.database.definer.Borrowing;
+import io.millrace.database.definer.SecurityClauses;
 import io.millrace.database.namedcollection.CollectionArguments;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.session.QueryResult;
@@ -37,8 +40,9 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
     private static final long LARGE_BLOCK_BYTES = 256 << 20;
 
     @Override
-    public QueryResult run(DdlStatement statement, StatementCall call) {
+    public QueryResult run(DdlStatement written, StatementCall call) {
         QueryContext context = call.context();
+        DdlStatement statement = withSecurity(written, context);
         String database = context.currentDatabase();
         if (!(statement instanceof DdlStatement.CreateDatabase) && !(statement instanceof DdlStatement.Drop)) {
             tables.requireDatabase(database);
@@ -58,6 +62,14 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         return call.done();
     }
 
+    private static DdlStatement withSecurity(DdlStatement statement, QueryContext context) {
+        return new SecurityClauses(context.principal(), context.settings()).complete(statement);
+    }
+
+    private static Consumer<CatalogStep> guard(QueryContext context) {
+        return step -> Borrowing.check(context.principal(), step);
+    }
+
     /** How long a statement waits for other nodes. */
     public Duration timeout(QueryContext context) {
         SettingValues settings = context.settings();
@@ -72,7 +84,8 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         new DropLimits(tables, context.settings()).check(statement, catalog.catalog(), database);
         if (statement instanceof DdlStatement.AlterTable) {
             ddl.check(new NestedColumns(catalog.catalog(), database, context.settings())
-                    .flatten(TableArguments.qualify(statement, database)), database, query -> columns(query, context));
+                    .flatten(TableArguments.qualify(withSecurity(statement, context), database)), database,
+                    query -> columns(query, context), guard(context));
         }
     }
 
@@ -88,7 +101,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         NestedColumns nested = new NestedColumns(catalog.catalog(), database,
                 settings);
         Consumer<DdlStatement> run = each -> ddl.execute(nested.flatten(TableArguments.qualify(each, database)),
-                database, timeout, query -> columns(query, context));
+                database, timeout, query -> columns(query, context), guard(context));
         Optional<TableReplacement> replacement = TableReplacement.of(statement, catalog.catalog(), database);
         if (replacement.isPresent()) {
             replacement.get().run(database, run, (table, query) -> inserts.fill(table, query, context));

@@ -4,6 +4,8 @@ import io.millrace.database.catalog.NameQualifier;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.definer.Borrowing;
+import io.millrace.database.definer.SecurityClauses;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
@@ -15,11 +17,13 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.ViewSecurity;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +41,10 @@ public record Population(CatalogHolder catalog, LiveTables tables, StatementTask
     }
 
     @Override
-    public QueryResult run(DdlStatement.CreateMaterializedView s, StatementCall call) {
+    public QueryResult run(DdlStatement.CreateMaterializedView written, StatementCall call) {
         QueryContext context = call.context();
+        DdlStatement.CreateMaterializedView s = new SecurityClauses(context.principal(), context.settings())
+                .complete(written);
         if (s.target() != null) {
             throw new UserException(ErrorCode.SYNTAX_ERROR,
                     "Syntax error: a materialized view cannot have both TO and POPULATE");
@@ -55,18 +61,29 @@ public record Population(CatalogHolder catalog, LiveTables tables, StatementTask
         if (!s.orReplace() && catalog.catalog().entry(name).isPresent()) {
             return ddl.run(create, call);
         }
+        QueryContext asDefiner = asDefiner(s.security(), context);
         ViewSources.of(NameQualifier.qualify(s.query(), context.currentDatabase(), Set.of()))
                 .flatMap(catalog.catalog()::attached)
                 .ifPresent(tables::catchUp);
-        try (SelectResult rows = SelectExecutor.execute(s.query(), context, tables)) {
+        try (SelectResult rows = SelectExecutor.execute(s.query(), asDefiner, tables)) {
             Block first = rows.next();
             ddl.run(create, call);
             TableEntry view = catalog.catalog().require(name);
             if (view.uuid().equals(uuid)) { // with IF NOT EXISTS, another node may have been first
-                fill(view, first, rows, context);
+                fill(view, first, rows, asDefiner);
             }
         }
         return call.done();
+    }
+
+    /** The older rows are those that the view would have got. */
+    private QueryContext asDefiner(@Nullable ViewSecurity security, QueryContext context) {
+        Optional<String> definer = Optional.ofNullable(security).map(ViewSecurity::definer);
+        if (definer.isEmpty() || definer.get().equals(context.principal().user())) {
+            return context;
+        }
+        Borrowing.requireMayActAs(context.principal(), definer);
+        return context.as(tables.services().server().definers().named(definer.get()));
     }
 
     private void fill(TableEntry view, @Nullable Block first, SelectResult rest, QueryContext context) {

@@ -1,6 +1,7 @@
 package io.millrace.database.table.dictionary;
 
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.definer.Definers;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.sql.execution.CompiledExpressions;
@@ -11,7 +12,9 @@ import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.DictionaryTable;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableResolver;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
@@ -108,6 +111,26 @@ public final class DictionaryDefinition {
                         server.contexts());
             }
         }
+    }
+
+    /** @throws UserException ACCESS_DENIED (497) or UNKNOWN_USER (192) if its definer cannot read the source */
+    public void checkRights(ServerDefaults server, TableResolver tables) {
+        QueryContext context = server.contextOf(entry);
+        try {
+            DictionarySource source = source(server);
+            source.need().ifPresent(context.principal()::require);
+            source.check();
+            if (source instanceof DictionaryQuery query) {
+                query.checkRights(context.forTask(sourceDatabase(), context.allowance()).withSettings(settings()),
+                        tables);
+            }
+        } catch (UserException e) {
+            throw Definers.explained(entry, e);
+        }
+    }
+
+    TableEntry entry() {
+        return entry;
     }
 
     private void checkLayout() {

@@ -1,6 +1,8 @@
 package io.millrace.database.table.dictionary;
 
 import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -27,6 +29,11 @@ record DictionaryFile(DictionaryDefinition meaning, ServerDefaults server) imple
     public void check() {
         meaning.requireOptions(meaning.clauses().source(), "Source", Set.of("PATH", "FORMAT")::contains, _ -> false);
         DecodedRows.check(meaning, "PATH");
+    }
+
+    @Override
+    public Optional<Need> need() {
+        return Optional.of(Need.source(Privilege.READ, Privilege.FILE));
     }
 
     @Override

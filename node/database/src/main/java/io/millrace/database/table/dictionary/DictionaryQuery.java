@@ -1,7 +1,9 @@
 package io.millrace.database.table.dictionary;
 
+import io.millrace.database.definer.Definers;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
+import io.millrace.sql.access.Need;
 import io.millrace.sql.bulk.TextKey;
 import io.millrace.sql.execution.BlockCast;
 import io.millrace.sql.execution.SelectExecutor;
@@ -34,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +64,24 @@ record DictionaryQuery(DictionaryDefinition meaning) implements DictionarySource
         }
         query();
         invalidateQuery();
+    }
+
+    /** Other errors are left to the load: the source may be made later. */
+    void checkRights(QueryContext context, TableResolver tables) {
+        for (Query each : Stream.concat(Stream.of(query()), invalidateQuery().stream()).toList()) {
+            try {
+                SelectExecutor.describe(each, context, tables);
+            } catch (UserException e) {
+                if (Definers.isRefusal(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Override
+    public Optional<Need> need() {
+        return Optional.empty();
     }
 
     @Override

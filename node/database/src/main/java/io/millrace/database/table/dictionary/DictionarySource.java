@@ -1,6 +1,7 @@
 package io.millrace.database.table.dictionary;
 
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.sql.access.Need;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
@@ -17,6 +18,9 @@ sealed interface DictionarySource permits DictionaryQuery, DictionaryFile, Dicti
 
     /** @throws UserException what is wrong with the clause */
     void check();
+
+    /** What reading it takes, besides what its queries do. */
+    Optional<Need> need();
 
     /** As {@code system.dictionaries} names it. It has no secret. */
     String text();

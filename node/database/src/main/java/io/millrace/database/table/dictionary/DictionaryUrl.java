@@ -1,9 +1,11 @@
 package io.millrace.database.table.dictionary;
 
 import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.sql.access.Need;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DictionaryClauses;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -33,6 +35,11 @@ record DictionaryUrl(DictionaryDefinition meaning, ServerDefaults server) implem
                 Set.of("CREDENTIALS", "HEADERS")::contains);
         DecodedRows.check(meaning, "URL");
         headers();
+    }
+
+    @Override
+    public Optional<Need> need() {
+        return Optional.of(Need.source(Privilege.READ, Privilege.URL));
     }
 
     @Override

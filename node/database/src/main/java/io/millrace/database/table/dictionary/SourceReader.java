@@ -55,10 +55,10 @@ final class SourceReader {
                     "The source of dictionary " + meaning.table().fullName() + " uses that dictionary");
         }
         try {
-            QueryContext context = server.contexts()
-                    .get()
+            QueryContext context = server.contextOf(meaning.entry())
                     .forTask(meaning.sourceDatabase(), allowance)
                     .withSettings(meaning.settings());
+            source.need().ifPresent(context.principal()::require);
             T result = work.apply(new DictionarySource.Reading(context, source instanceof DictionaryQuery
                     ? WholeTables.of(tables, storage, meaning.clauses().source().option("TABLE"))
                     : tables, storage));

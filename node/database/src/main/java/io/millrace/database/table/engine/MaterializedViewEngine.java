@@ -19,6 +19,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -68,7 +69,18 @@ record MaterializedViewEngine(TableEntry entry, ServerDefaults server, TableReso
     @Override
     public TableSource rows() {
         return new NoRows(describe(), entry.target().map(name -> SmallRows.selectAll(FromItem.Table.of(name))),
-                entry.target(), this::ownNames);
+                entry.target(), this::ownNames, this::lendsTarget);
+    }
+
+    /** Else anybody who may insert into a table could read it, through a view of its own. */
+    private boolean lendsTarget() {
+        QualifiedName target = entry.target().orElseThrow();
+        try {
+            return entry.innerTable().isPresent()
+                    || server.definers().of(entry).seesWhole(Objects.requireNonNull(target.database()), target.name());
+        } catch (UserException e) {
+            return false; // without the definer, readers need grants on the target
+        }
     }
 
     /** None for a view with a table of its own, and while its query cannot run. */
@@ -81,7 +93,7 @@ record MaterializedViewEngine(TableEntry entry, ServerDefaults server, TableReso
         }
         try {
             return ScopedValue.where(IS_NAMING, true)
-                    .call(() -> SelectExecutor.describe(entry.query().orElseThrow(), server.contexts().get(), resolver))
+                    .call(() -> SelectExecutor.describe(entry.query().orElseThrow(), server.contextOf(entry), resolver))
                     .fields()
                     .stream()
                     .map(Field::name)

@@ -11,13 +11,19 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** A table with no rows of its own. With a query, it reads as that query. */
 record NoRows(TableDefinition definition, Optional<Query> viewQuery,
-        Optional<QualifiedName> target, Supplier<List<String>> ownNames) implements TableSource {
+        Optional<QualifiedName> target, Supplier<List<String>> ownNames, BooleanSupplier lends) implements TableSource {
     NoRows(TableDefinition definition, Optional<Query> viewQuery) {
-        this(definition, viewQuery, Optional.empty(), List::of);
+        this(definition, viewQuery, Optional.empty(), List::of, () -> false);
+    }
+
+    @Override
+    public boolean lendsTarget() {
+        return lends.getAsBoolean();
     }
 
     @Override

@@ -4,15 +4,19 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.definer.Definers;
+import io.millrace.database.definer.Invoker;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.Definer;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
@@ -25,6 +29,7 @@ import io.millrace.values.type.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A stored query. Its columns are looked up when somebody asks, since the tables that it reads may come, go and change. */
 record ViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolver) implements TableEngine {
@@ -32,23 +37,27 @@ record ViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolve
 
     @Override
     public TableDefinition describe() {
+        return describe(server.definers().of(entry));
+    }
+
+    private TableDefinition describe(Principal principal) {
         TableDefinition shape = Definitions.of(entry, List.of());
         return new TableDefinition(shape.database(), shape.name(), shape.uuid(), shape.engine(),
-                fields().stream().map(f -> ColumnDefinition.plain(f.name(), f.declaredType())).toList(),
+                fields(principal).stream().map(f -> ColumnDefinition.plain(f.name(), f.declaredType())).toList(),
                 List.of(),
                 List.of(),
                 List.of(), null);
     }
 
     /** None while they depend on parameters. */
-    private List<Field> fields() {
+    private List<Field> fields(Principal principal) {
         try {
-            return SelectExecutor.describe(query(entry), server.contexts().get(), resolver).fields();
+            return SelectExecutor.describe(query(entry), server.contexts().get().as(principal), resolver).fields();
         } catch (UserException e) {
             if (e.code() == ErrorCode.UNKNOWN_QUERY_PARAMETER && query(entry).hasParameters()) {
                 return List.of();
             }
-            throw e;
+            throw Definers.explained(entry, e);
         }
     }
 
@@ -79,10 +88,26 @@ record ViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolve
 
     @Override
     public TableSource rows() {
+        return rows(this::describe);
+    }
+
+    private TableSource rows(Supplier<TableDefinition> description) {
         return new TableSource() {
             @Override
             public TableDefinition definition() {
-                return describe();
+                return description.get();
+            }
+
+            @Override
+            public TableSource openedFor(Principal reader) {
+                return rows(() -> Invoker.during(reader, () -> describe()));
+            }
+
+            @Override
+            public Optional<Definer> definer() {
+                return entry.runsAsReader() ? Optional.empty()
+                        : Optional.of(new Definer(server.definers().of(entry), server.contexts().get().settings(),
+                                server.zone(), entry.database()));
             }
 
             @Override

@@ -6,12 +6,15 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.deadletter.ViewErrorMode;
+import io.millrace.database.definer.DefinerNeeds;
+import io.millrace.database.definer.Definers;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.distributed.DistributedTarget;
 import io.millrace.database.table.distributed.Splitter;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.CompiledView;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.settings.QuerySettings;
@@ -44,9 +47,12 @@ public final class InsertPlanner {
     private final TableResolver resolver;
     private final ZoneId zone;
     private final Supplier<QueryContext> contexts;
+    private final Definers definers;
+    private boolean skipsPausedViews;
 
     public InsertPlanner(Catalog catalog, Function<TableEntry, TableEngine> live, TableResolver resolver, ZoneId zone,
-            Supplier<QueryContext> contexts) {
+            Supplier<QueryContext> contexts, Definers definers) {
+        this.definers = definers;
         this.catalog = catalog;
         this.live = live;
         this.resolver = resolver;
@@ -54,7 +60,23 @@ public final class InsertPlanner {
         this.contexts = () -> BlockTime.applyTo(contexts.get());
     }
 
-    /** @throws UserException when a view does not fit its source or target, or a target does not exist */
+    /** For plans that take no rows: a view whose definer lacks a right is no obstacle to a change of another. Returns this. */
+    public InsertPlanner forChecks() {
+        skipsPausedViews = true;
+        return this;
+    }
+
+    /** @throws UserException ACCESS_DENIED (497) or UNKNOWN_USER (192) if the definer of a materialized view cannot run it */
+    public void checkRights(TableEntry view) {
+        Principal definer = definers.of(view);
+        try {
+            DefinerNeeds.require(definer, view, catalog, List.of());
+        } catch (UserException e) {
+            throw Definers.explained(view, e);
+        }
+    }
+
+    /** @throws UserException when a view does not fit its source or target, a target does not exist, or a definer lacks a right */
     public InsertPlan plan(TableEntry table) {
         return plan(table, 0);
     }
@@ -79,7 +101,25 @@ public final class InsertPlanner {
     }
 
     private Schema refreshColumns(TableEntry view) {
-        return SelectExecutor.describe(view.query().orElseThrow(), contexts.get(), resolver);
+        return asDefiner(view, own -> SelectExecutor.describe(view.query().orElseThrow(), own.get(), resolver),
+                columns -> columns);
+    }
+
+    /** Analyzes the query of a view as its definer, who must be allowed to write what it gives. */
+    private <T> T asDefiner(TableEntry view, Function<Supplier<QueryContext>, T> analysis, Function<T, Schema> output) {
+        Principal definer = definers.of(view);
+        if (definer.isNode()) {
+            return analysis.apply(contexts);
+        }
+        try {
+            DefinerNeeds.require(definer, view, catalog, List.of());
+            T analyzed = analysis.apply(() -> contexts.get().as(definer));
+            DefinerNeeds.require(definer, view, catalog,
+                    output.apply(analyzed).fields().stream().map(Field::name).toList());
+            return analyzed;
+        } catch (UserException e) {
+            throw Definers.explained(view, e);
+        }
     }
 
     /** Empty for a view that reads another view: rows go past that one into its target. */
@@ -91,6 +131,7 @@ public final class InsertPlanner {
 
     /** Where the rows of a refreshable view go. As in ClickHouse, the views of its target see them only with APPEND. */
     public InsertPlan planRefresh(TableEntry view) {
+        checkRights(view);
         TableEntry target = catalog.require(view.target().orElseThrow());
         TableKind kind = target.kind();
         boolean isAppend = view.refresh().orElseThrow().isAppend();
@@ -119,7 +160,9 @@ public final class InsertPlanner {
         // Rows inserted into a Kafka table come back through the topic; its views run then.
         boolean hasViews = !isStream || depth == 0;
         List<InsertPlan.View> views = hasViews
-                ? catalog.viewsOf(table.name()).map(view -> view(view, engine, depth)).toList()
+                ? catalog.viewsOf(table.name())
+                        .flatMap(view -> viewUnlessSkipped(view, engine, depth).stream())
+                        .toList()
                 : List.of();
         Optional<InsertPlan.View> onward = TableArguments.destination(table).map(name -> forward(engine, name, depth));
         return new InsertPlan(engine, columns, new Constraints(table, contexts),
@@ -151,10 +194,22 @@ public final class InsertPlanner {
                 Splitter.NONE);
     }
 
+    private Optional<InsertPlan.View> viewUnlessSkipped(TableEntry view, TableEngine source, int depth) {
+        try {
+            return Optional.of(view(view, source, depth));
+        } catch (UserException e) {
+            if (skipsPausedViews && Definers.isRefusal(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     private InsertPlan.View view(TableEntry view, TableEngine source, int depth) {
         QualifiedName targetName = view.target().orElseThrow();
-        CompiledView program = CompiledView.compile(view.query().orElseThrow(), source.describe(), resolver,
-                contexts);
+        CompiledView program = asDefiner(view,
+                own -> CompiledView.compile(view.query().orElseThrow(), source.describe(), resolver, own),
+                CompiledView::schema);
         InsertPlan target = plan(catalog.require(targetName), depth + 1);
         // As in ClickHouse, the source of SELECT * may get columns that the target lacks.
         if (!SyntaxTrees.any(view.query().orElseThrow(), InsertPlanner::selectsByPattern)) {

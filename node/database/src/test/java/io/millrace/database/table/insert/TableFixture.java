@@ -3,6 +3,7 @@ package io.millrace.database.table.insert;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.definer.Definers;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.ServerDefaults;
@@ -61,7 +62,7 @@ public final class TableFixture implements TableResolver {
     }
 
     InsertPlan plan(String table) {
-        return new InsertPlanner(catalog, this::live, this, ZONE, CONTEXTS)
+        return new InsertPlanner(catalog, this::live, this, ZONE, CONTEXTS, Definers.NONE)
                 .plan(catalog.require(QualifiedName.of("default", table)));
     }
 

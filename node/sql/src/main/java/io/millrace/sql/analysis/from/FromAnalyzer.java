@@ -204,15 +204,10 @@ public final class FromAnalyzer {
 
     private FromClause ofTarget(FromItem.Table t, QualifiedName name, TableSource view, List<List<String>> qualifiers) {
         QualifiedName target = view.target().orElseThrow();
-        boolean isLent = lendsTarget(view);
+        boolean isLent = view.lendsTarget();
         TableSource source = open(target, isLent)
                 .orElseThrow(() -> unknownTable(FromItem.Table.of(target), Objects.requireNonNull(target.database())));
         return once(name.toString(), () -> guarded(t, target, source, qualifiers, isLent));
-    }
-
-    /** Whether the grants on a materialized view suffice for its target. */
-    private static boolean lendsTarget(TableSource view) {
-        return view.target().orElseThrow().name().equals(".inner_id." + view.definition().uuid());
     }
 
     /**

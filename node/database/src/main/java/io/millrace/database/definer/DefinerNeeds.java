@@ -1,0 +1,63 @@
+package io.millrace.database.definer;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.ViewSources;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** What the definer of a materialized view needs besides SELECT, which is asked when the query is analyzed. Pure. */
+public final class DefinerNeeds {
+    private DefinerNeeds() {}
+
+    /**
+     * @param columns those that the view's query gives; none while they are not known
+     * @throws UserException ACCESS_DENIED (497)
+     */
+    public static void require(Principal definer, TableEntry view, Catalog catalog, List<String> columns) {
+        ViewSources.of(view).ifPresent(source -> definer.require(toFeed(source)));
+        boolean replacesRows = view.refresh().filter(refresh -> !refresh.isAppend()).isPresent();
+        for (QualifiedName target : targets(view, catalog)) {
+            String database = Objects.requireNonNull(target.database());
+            // What the target lacks is not written. The query may give it by SELECT *.
+            List<String> written = columns.stream()
+                    .filter(name -> catalog.entry(target).map(table -> table.column(name).isPresent()).orElse(true))
+                    .toList();
+            definer.requireColumns(Privilege.INSERT, database, target.name(), written);
+            if (replacesRows) {
+                definer.require(new Need(Privilege.TRUNCATE, GrantTarget.table(database, target.name())));
+                definer.requireUnfiltered(database, target.name());
+            }
+        }
+    }
+
+    /** The target, and each table that it passes rows on to. The hidden table of a view counts as the view. */
+    private static Set<QualifiedName> targets(TableEntry view, Catalog catalog) {
+        Set<QualifiedName> reached = new LinkedHashSet<>();
+        Optional<QualifiedName> next = behind(view, catalog);
+        while (next.isPresent() && reached.add(next.get())) {
+            next = catalog.entry(next.get()).flatMap(entry -> behind(entry, catalog));
+        }
+        return reached;
+    }
+
+    private static Optional<QualifiedName> behind(TableEntry table, Catalog catalog) {
+        return table.innerTable().isPresent()
+                ? table.innerTable().flatMap(catalog::entry).flatMap(TableArguments::destination)
+                : table.target().or(() -> TableArguments.destination(table));
+    }
+
+    /** What lets a view stand in the way of a table's inserts and changes. */
+    public static Need toFeed(QualifiedName table) {
+        return new Need(Privilege.FEED_VIEW, GrantTarget.table(Objects.requireNonNull(table.database()), table.name()));
+    }
+}

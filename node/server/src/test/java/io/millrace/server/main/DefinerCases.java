@@ -1,0 +1,207 @@
+package io.millrace.server.main;
+
+import static io.millrace.server.main.RightsRig.denied;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/** Views and dictionaries that run with the rights of a user. */
+record DefinerCases(RightsRig rig) {
+    private void run(String user, String... statements) throws Exception {
+        for (String statement : statements) {
+            assertThat(rig.as(user).http(statement)).as(statement).isEmpty();
+        }
+    }
+
+    private String admin(String statement) throws Exception {
+        return rig.as("default").http(statement);
+    }
+
+    void aViewNeedsItsDefinersGrantsAndNotTheInserters() throws Exception {
+        rig.admin("CREATE DATABASE fed", "CREATE TABLE fed.raw (n UInt8, secret UInt8) ENGINE = Null",
+                "CREATE TABLE fed.out (n UInt8) ENGINE = Memory");
+        String owner = rig.newUser("CREATE VIEW ON fed.*", "SELECT(n) ON fed.raw");
+        String writer = rig.newUser("INSERT ON fed.raw", "SELECT ON fed.v");
+        String create = "CREATE MATERIALIZED VIEW fed.v TO fed.out AS SELECT n FROM fed.raw";
+        denied(rig.as(owner).http(create), "FEED VIEW ON fed.raw");
+        rig.admin("GRANT FEED VIEW ON fed.raw TO " + owner);
+        denied(rig.as(owner).http(create), "INSERT ON fed.out");
+        rig.admin("GRANT INSERT ON fed.out TO " + owner);
+        denied(rig.as(owner).http(create.replace("SELECT n", "SELECT secret AS n")), "SELECT(secret) ON fed.raw");
+        run(owner, create);
+        assertThat(admin("SHOW CREATE fed.v")).contains("DEFINER = " + owner + " SQL SECURITY DEFINER");
+        run(writer, "INSERT INTO fed.raw VALUES (1, 9)");
+
+        // The target is lent only by a definer who may read it.
+        denied(rig.as(writer).http("SELECT n FROM fed.v"), "SELECT ON fed.out");
+        rig.admin("GRANT SELECT ON fed.out TO " + owner);
+        assertThat(rig.as(writer).http("SELECT n FROM fed.v")).isEqualTo("1");
+
+        assertThat(admin("CREATE ROW POLICY p ON fed.raw USING 1 TO " + writer)).contains("Code: 630", "fed.v");
+        rig.admin("CREATE ROW POLICY p ON fed.raw USING secret = 0 TO " + owner);
+        run(writer, "INSERT INTO fed.raw VALUES (2, 9), (3, 0)");
+        assertThat(rig.cluster().node("s1r1").send("", "REVOKE INSERT ON fed.out FROM " + owner).headers().toString())
+                .contains("View fed.v cannot run");
+        assertThat(
+                rig.as(writer).http("INSERT INTO fed.raw SETTINGS materialized_views_ignore_errors = 1 VALUES (4, 0)"))
+                .contains("Code: 497", "fed.v", owner, "INSERT ON fed.out");
+        rig.admin("DETACH TABLE fed.v");
+        assertThat(admin("DROP USER " + owner)).contains("Code: 630", "fed.v");
+        assertThat(admin("ALTER USER " + owner + " RENAME TO somebody")).contains("Code: 630");
+        rig.admin("GRANT INSERT ON fed.out TO " + owner, "ATTACH TABLE fed.v",
+                "ALTER TABLE fed.v MODIFY DEFINER = default",
+                "DROP USER " + owner, "INSERT INTO fed.raw VALUES (5, 9)");
+        assertThat(admin("SELECT arraySort(groupArray(n)) FROM fed.out")).isEqualTo("[1,3,5]");
+    }
+
+    void aRevokedDefinerPausesKafkaAndSkipsNothing() throws Exception {
+        rig.broker().createTopic("definers", 1);
+        String owner = rig.newUser("SELECT, FEED VIEW, INSERT ON paused.*");
+        rig.admin("CREATE DATABASE paused", "CREATE TABLE paused.out (n UInt8) ENGINE = MergeTree ORDER BY n",
+                "CREATE TABLE paused.everywhere AS paused.out ENGINE = Distributed(default, paused, out, n)",
+                "CREATE TABLE paused.queue (n UInt8) ENGINE = Kafka('" + rig.broker().bootstrap()
+                        + "', 'definers', 'definers', 'CSV') SETTINGS kafka_flush_interval_ms = 50,"
+                        + " kafka_handle_error_mode = 'dead_letter_queue'",
+                "CREATE MATERIALIZED VIEW paused.v TO paused.everywhere DEFINER = " + owner
+                        + " AS SELECT n FROM paused.queue");
+        TestNode node = rig.cluster().node("s1r1");
+        String rows = "SELECT arraySort(groupArray(n)) FROM paused.everywhere";
+        produce("1", "2");
+        node.await(rows, "[1,2]");
+        rig.admin("REVOKE FEED VIEW ON paused.queue FROM " + owner);
+        produce("3", "4");
+        node.await(
+                "SELECT count() > 0 FROM clusterAllReplicas(default, system.kafka_consumers) WHERE database = 'paused'"
+                        + " AND arrayExists(x -> x LIKE '%paused.v%" + owner
+                        + "%FEED VIEW ON paused.queue%', `exceptions.text`)",
+                "1");
+        assertThat(admin(rows)).isEqualTo("[1,2]");
+        rig.admin("GRANT FEED VIEW ON paused.queue TO " + owner);
+        produce("5");
+        node.await(rows, "[1,2,3,4,5]");
+        assertThat(admin(
+                "SELECT count() FROM clusterAllReplicas(default, system.dead_letter_queue) WHERE database = 'paused'"))
+                .isEqualTo("0");
+        rig.admin("DROP TABLE paused.queue SYNC");
+    }
+
+    private void produce(String... messages) throws Exception {
+        try (KafkaProducer<String, byte[]> producer = rig.broker().producer(Map.of())) {
+            for (String message : messages) {
+                producer.send(new ProducerRecord<>("definers", message.getBytes(StandardCharsets.UTF_8))).get();
+            }
+        }
+    }
+
+    void theReaderOfAViewReachesOnlyItsRows() throws Exception {
+        String owner = rig.newUser("SELECT ON lent.*");
+        String reader = rig.newUser("SELECT ON lent.v*", "CREATE TEMPORARY TABLE ON *.*");
+        rig.admin("CREATE DATABASE lent", "CREATE TABLE lent.t (n UInt8, who String) ENGINE = MergeTree ORDER BY n",
+                "CREATE TABLE lent.everywhere AS lent.t ENGINE = Distributed(default, lent, t, n)",
+                "INSERT INTO lent.everywhere SELECT number, if(number < 6, '" + reader + "', 'other') FROM numbers(8)",
+                "CREATE ROW POLICY p ON lent.t USING n > 1 AND currentUser() = '" + owner + "' TO " + owner,
+                "CREATE VIEW lent.v DEFINER = " + owner + " AS SELECT n FROM lent.everywhere WHERE who = currentUser()",
+                "CREATE VIEW lent.v_from DEFINER = " + owner
+                        + " AS SELECT n FROM lent.everywhere WHERE n >= {least:UInt8} AND n < 4",
+                "CREATE VIEW lent.v_steps DEFINER = " + owner + " AS WITH RECURSIVE r AS (SELECT 2 AS k UNION ALL"
+                        + " SELECT k + 1 FROM r WHERE k IN (SELECT n FROM lent.everywhere)) SELECT max(k) FROM r",
+                "CREATE VIEW lent.v_all SQL SECURITY NONE AS SELECT count() FROM lent.everywhere",
+                "CREATE VIEW lent.v_plain AS SELECT n FROM lent.t");
+        RightsRig.Caller caller = rig.as(reader);
+        String rows = "SELECT arraySort(groupArray(n)) FROM lent.v";
+        assertThat(caller.http(rows)).isEqualTo("[2,3,4,5]");
+        assertThat(caller.http(rows + " WHERE NOT throwIf(n < 2 OR n > 5)")).isEqualTo("[2,3,4,5]");
+        assertThat(caller.http(rows + " SETTINGS additional_table_filters = {'lent.everywhere': 'NOT throwIf(n = 7)'}"))
+                .isEqualTo("[2,3,4,5]");
+        assertThat(caller.http(rows + "_from(least = 0)")).isEqualTo("[2,3]");
+        denied(caller.http(rows + "_from(least = (SELECT max(n) FROM lent.t))"), "SELECT ON lent.t");
+        assertThat(caller.http("SELECT * FROM lent.v_steps")).isEqualTo("8");
+        assertThat(caller.http("SELECT * FROM lent.v_all")).isEqualTo("8");
+        denied(caller.http("SELECT * FROM lent.v_plain"), "SELECT ON lent.t");
+        assertThat(caller.http(rows + " SETTINGS read_overflow_mode = 'break'")).contains("Code: 48");
+        assertThat(caller.http("EXPLAIN " + rows)).contains("View").doesNotContain("who");
+        rig.admin("REVOKE SELECT ON lent.everywhere FROM " + owner);
+        denied(caller.http(rows), "SELECT ON lent.everywhere");
+    }
+
+    void nobodyBorrowsTheRightsOfAnother() throws Exception {
+        rig.admin("CREATE DATABASE mine", "CREATE DATABASE theirs", "CREATE TABLE theirs.t (n UInt8) ENGINE = Memory",
+                "INSERT INTO theirs.t VALUES (77)", "CREATE TABLE mine.raw (n UInt8) ENGINE = Null",
+                "CREATE TABLE mine.side (n UInt8) ENGINE = Memory",
+                "CREATE MATERIALIZED VIEW mine.old ENGINE = Memory AS SELECT n FROM mine.raw WHERE n IN mine.side",
+                "CREATE VIEW mine.v DEFINER = default AS SELECT 1");
+        String user = rig.newUser("SELECT, INSERT, CREATE, DROP, ALTER, UNDROP TABLE, SHOW ON mine.*",
+                "SELECT ON theirs.t");
+        rig.admin("CREATE ROW POLICY p ON theirs.t USING n = 0 TO " + user);
+        RightsRig.Caller caller = rig.as(user);
+        String none = "ALLOW SQL SECURITY NONE";
+        denied(caller.http("CREATE VIEW mine.w DEFINER = default AS SELECT 1"), "SET DEFINER ON default");
+        denied(caller.http("CREATE VIEW mine.w SQL SECURITY NONE AS SELECT 1"), none);
+        denied(rig.cluster()
+                .node("s1r1")
+                .ask("user=" + user + "&default_normal_view_sql_security=NONE",
+                        "CREATE VIEW mine.w AS SELECT 1"),
+                none);
+        denied(caller.http("ALTER TABLE mine.old MODIFY QUERY SELECT n FROM mine.raw WHERE n IN theirs.t"), none);
+        run(user, "DETACH TABLE mine.v", "DROP TABLE mine.side SYNC", "CREATE VIEW mine.w AS SELECT n FROM theirs.t");
+        denied(caller.http("ATTACH TABLE mine.v"), "SET DEFINER ON default");
+        denied(caller.http("CREATE VIEW mine.side AS SELECT n FROM theirs.t"), none);
+        denied(caller.http("RENAME TABLE mine.w TO mine.side"), none);
+
+        // Finding the columns of a view runs its scalar subqueries.
+        run(user,
+                "CREATE VIEW mine.x AS SELECT CAST('', 'FixedString(' || toString((SELECT max(n) + 1 FROM theirs.t)) || ')') AS c");
+        assertThat(caller.http("SELECT type FROM system.columns WHERE database = 'mine' AND table = 'x'"))
+                .isEqualTo("FixedString(1)");
+        assertThat(caller.http("SHOW CREATE mine.x")).contains("FixedString(1)");
+
+        rig.admin("GRANT SET DEFINER ON default TO " + user);
+        run(user, "ATTACH TABLE mine.v");
+        assertThat(
+                admin("CREATE MATERIALIZED VIEW mine.y ENGINE = Null SQL SECURITY INVOKER AS SELECT n FROM mine.raw"))
+                .contains("Code: 397");
+        assertThat(admin("CREATE VIEW mine.y DEFINER = nobody AS SELECT 1")).contains("Code: 192");
+    }
+
+    void dictionariesRefreshesAndPopulateReadAsTheirDefiner() throws Exception {
+        rig.admin("CREATE DATABASE loads", "CREATE DATABASE loaded",
+                "CREATE TABLE loaded.t (k UInt64, v UInt8) ENGINE = Memory",
+                "INSERT INTO loaded.t VALUES (1, 10), (2, 20)");
+        String user = rig.newUser("SELECT, INSERT, CREATE, dictGet, SYSTEM VIEWS ON loads.*", "TABLE ENGINE ON Memory");
+        RightsRig.Caller caller = rig.as(user);
+        String dictionary = "CREATE DICTIONARY loads.d (k UInt64, v UInt8) PRIMARY KEY k LAYOUT(DIRECT()) SOURCE(";
+        String query = dictionary + "CLICKHOUSE(QUERY 'SELECT k, v FROM loaded.t'))";
+        denied(caller.http(query), "SELECT ON loaded.t");
+        denied(caller.http(dictionary.replace("DIRECT())", "FLAT()) LIFETIME(0)") + "FILE(PATH 'a.csv' FORMAT 'CSV'))"),
+                "READ ON FILE");
+        rig.admin("GRANT SELECT, FEED VIEW ON loaded.t TO " + user,
+                "CREATE ROW POLICY p ON loaded.t USING k = 1 TO " + user);
+        run(user, query);
+        String values = "SELECT dictGet('loads.d', 'v', 1), dictGet('loads.d', 'v', 2)";
+        assertThat(admin(values)).isEqualTo("10\t0");
+        rig.admin("CREATE MATERIALIZED VIEW loads.filled ENGINE = Memory POPULATE DEFINER = " + user
+                + " AS SELECT v FROM loaded.t");
+        assertThat(caller.http("SELECT v FROM loads.filled")).isEqualTo("10");
+        run(user, "CREATE MATERIALIZED VIEW loads.r REFRESH EVERY 1 YEAR ENGINE = Memory AS SELECT v FROM loaded.t",
+                "SYSTEM WAIT VIEW loads.r");
+        assertThat(caller.http("SELECT v FROM loads.r")).isEqualTo("10");
+
+        rig.admin("REVOKE SELECT ON loaded.t FROM " + user);
+        denied(admin(values), "SELECT ON loaded.t");
+        rig.admin("ALTER TABLE loads.d MODIFY DEFINER = default");
+        assertThat(admin(values)).isEqualTo("10\t20");
+    }
+
+    void aViewThatOnlyReadsATableDoesNotVetoItsChanges() throws Exception {
+        rig.admin("CREATE DATABASE veto", "CREATE TABLE veto.raw (n UInt8) ENGINE = Null",
+                "CREATE TABLE veto.side (n UInt8, a UInt8) ENGINE = MergeTree ORDER BY n");
+        String user = rig.newUser("SELECT, FEED VIEW ON veto.*");
+        rig.admin("CREATE MATERIALIZED VIEW veto.v ENGINE = Null DEFINER = " + user
+                + " AS SELECT a FROM veto.raw JOIN veto.side USING n");
+        assertThat(admin("ALTER TABLE veto.side DROP COLUMN a")).contains("would break materialized view veto.v");
+        rig.admin("REVOKE FEED VIEW ON veto.side FROM " + user, "ALTER TABLE veto.side DROP COLUMN a");
+    }
+}
