@@ -12,9 +12,10 @@ import java.util.UUID;
  * @param rows       for each shard, also an empty one; none for a table without a replica, or with {@code structure_only}. Those of a Kafka
  *                   table are its outbox
  * @param mayRepeat  whether it may have rows of messages after the saved ledgers, or of ledgers that are not saved
+ * @param hadPolicies whether row policies guarded it, saved or not
  */
 public record BackupTable(UUID uuid, List<String> partitions, Optional<Placement> placement, List<BackupRows> rows,
-        Optional<BackupFile> keeperRows, boolean mayRepeat) {
+        Optional<BackupFile> keeperRows, boolean mayRepeat, boolean hadPolicies) {
     public BackupTable {
         partitions = List.copyOf(partitions);
         rows = List.copyOf(rows);

@@ -168,6 +168,9 @@ public final class ContentsCodec {
         if (table.mayRepeat()) {
             f.with("mayRepeat", true);
         }
+        if (table.hadPolicies()) {
+            f.with("hadPolicies", true);
+        }
         return f;
     }
 
@@ -182,7 +185,8 @@ public final class ContentsCodec {
                                 MutationList.decode(rows.string("mutations").getBytes(StandardCharsets.UTF_8)),
                                 BackupFile.of(rows.object("list"))))
                         .toList(),
-                optional(f, "keeperRows").map(BackupFile::of), f.has("mayRepeat") && f.booleanValue("mayRepeat"));
+                optional(f, "keeperRows").map(BackupFile::of), f.has("mayRepeat") && f.booleanValue("mayRepeat"),
+                f.has("hadPolicies") && f.booleanValue("hadPolicies"));
     }
 
     private static Fields fields(BackupLedger ledger) {

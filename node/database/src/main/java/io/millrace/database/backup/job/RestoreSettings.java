@@ -19,12 +19,13 @@ import java.util.Optional;
  * @param allowsDifferentTableDef an existing table need not have the definition that the backup has
  * @param allowsDuplicates go on although a table would get messages twice
  * @param kafkaGroupName the consumer group of the restored Kafka tables
+ * @param skipsMissingRoles restore a user or role without those of its roles that do not exist
  */
 public record RestoreSettings(JobSettings job, Optional<String> password, boolean isStructureOnly, boolean isDryRun,
         boolean allowsNonEmptyTables, boolean replacesExistingTables, boolean allowsDifferentTableDef,
         Creation createTable,
         Creation createDatabase, boolean restoresKafkaOffsets, boolean allowsDuplicates,
-        Optional<String> kafkaGroupName) {
+        Optional<String> kafkaGroupName, AccessCreation createAccess, boolean skipsMissingRoles) {
     public static final RestoreSettings DEFAULTS = of(List.of());
 
     /** The values of {@code create_table} and {@code create_database}. */
@@ -32,6 +33,12 @@ public record RestoreSettings(JobSettings job, Optional<String> password, boolea
         /** It must not exist. */
         CREATE,
         MUST_EXIST, IF_NOT_EXISTS
+    }
+
+    /** The values of {@code create_access}. */
+    public enum AccessCreation {
+        /** It must not exist. */
+        CREATE, IF_NOT_EXISTS, REPLACE
     }
 
     /** @throws UserException a name or a value is wrong, or is not supported */
@@ -43,11 +50,12 @@ public record RestoreSettings(JobSettings job, Optional<String> password, boolea
                 written.flag("replace_existing_tables", false), written.flag("allow_different_table_def", false),
                 creation(written, "create_table"), creation(written, "create_database"),
                 written.flag("restore_kafka_offsets", true),
-                written.flag("allow_duplicates", false), written.text("kafka_group_name"));
-        // A backup has no users, and a database has no definition that matters.
-        var _ = written.text("create_access");
-        written.harmlessFlags("allow_different_database_def", "restore_access_entities_with_current_grants",
-                "skip_unresolved_access_dependencies", "update_access_entities_dependents");
+                written.flag("allow_duplicates", false), written.text("kafka_group_name"), accessCreation(written),
+                written.flag("skip_unresolved_access_dependencies", false));
+        // A database has no definition that matters, and entities name each other by names, which a RESTORE keeps.
+        written.harmlessFlags("allow_different_database_def", "update_access_entities_dependents");
+        written.onlyDefault("restore_access_entities_with_current_grants", SettingType.BOOL, "0",
+                "users and roles come with all their grants. Run it as a user who may give them");
         written.onlyDefault("create_function", new SettingType.Text("String"), "if-not-exists",
                 "replace_existing_tables and allow_different_table_def decide about functions too");
         written.onlyDefault("shard_num_in_backup", SettingType.UINT64, "0", "the statement always covers all shards");
@@ -72,6 +80,18 @@ public record RestoreSettings(JobSettings job, Optional<String> password, boolea
             default -> throw new UserException(ErrorCode.CANNOT_PARSE_BACKUP_SETTINGS,
                     "Unexpected value of " + name + ": '" + text
                             + "'. It must be 'create', 'must-exist' or 'if-not-exists'");
+        };
+    }
+
+    private static AccessCreation accessCreation(WrittenSettings written) {
+        String text = written.text("create_access").orElse("if-not-exists");
+        return switch (text.toLowerCase(Locale.ROOT).replace(' ', '-')) {
+            case "1", "true", "create" -> AccessCreation.CREATE;
+            case "if-not-exists", "create-if-not-exists" -> AccessCreation.IF_NOT_EXISTS;
+            case "replace", "create-or-replace" -> AccessCreation.REPLACE;
+            default -> throw new UserException(ErrorCode.CANNOT_PARSE_BACKUP_SETTINGS,
+                    "Unexpected value of create_access: '" + text
+                            + "'. It must be 'create', 'if-not-exists' or 'replace'");
         };
     }
 

@@ -173,8 +173,11 @@ public final class RestorePlanner {
                 .map(table -> table.existing().orElseThrow().uuid())
                 .collect(Collectors.toSet()), macros, lines);
         List<RestoredTable> tables = decided.values().stream().map(table -> placed(table, paths)).toList();
-        Catalog staged = new RestoredRest(request, choice, source, present, configured, lines).around(tables);
+        RestoredAccess access = new RestoredAccess(request, source, present.directory(), lines);
+        Catalog staged = new RestoredRest(request, choice, source, present, configured, lines).around(tables)
+                .with(access.staged(choice));
         Catalog after = after(staged, tables);
+        access.tellOfPolicies(tables, after.directory());
         lines.addAll(new ReferenceLines(source.catalog(), after, decided.keySet(), settings).of(tables));
         Map<String, String> map = RestoredShards.map(source.shards(), shards);
         if (tables.stream().anyMatch(table -> table.loadsRows() && ShardPaths.isSharded(table.entry()))) {

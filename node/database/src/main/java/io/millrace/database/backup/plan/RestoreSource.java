@@ -29,6 +29,9 @@ public interface RestoreSource {
 
     boolean lacksSecrets(NamedCollection collection);
 
+    /** Whether row policies guarded it at the time of the backup. */
+    boolean hadPolicies(TableEntry table);
+
     /** Whether it has no rows. */
     boolean isStructureOnly();
 

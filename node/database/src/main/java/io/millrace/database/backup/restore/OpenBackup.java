@@ -90,6 +90,11 @@ final class OpenBackup implements RestoreSource {
     }
 
     @Override
+    public boolean hadPolicies(TableEntry table) {
+        return manifest.table(table.uuid()).hadPolicies();
+    }
+
+    @Override
     public boolean isStructureOnly() {
         return manifest.isStructureOnly();
     }

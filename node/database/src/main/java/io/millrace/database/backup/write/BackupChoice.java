@@ -1,5 +1,6 @@
 package io.millrace.database.backup.write;
 
+import io.millrace.database.access.Directory;
 import io.millrace.database.backup.format.BackupDefinitions;
 import io.millrace.database.backup.format.SavedSystemTable;
 import io.millrace.database.backup.plan.Renaming;
@@ -11,6 +12,7 @@ import io.millrace.database.catalog.TableKind;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.namedcollection.CollectionArguments;
 import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.sql.syntax.AccessKind;
 import io.millrace.sql.syntax.BackupElement;
 import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
 import io.millrace.sql.syntax.QualifiedName;
@@ -101,7 +103,7 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
         if (SYSTEM.equals(name.database()) && catalog.entry(name).isEmpty()) {
             throw new UserException(ErrorCode.UNKNOWN_TABLE,
                     "Table " + name + " was not found. Of the database system, a backup takes"
-                            + " functions, named_collections, and the tables of dead letters if they exist");
+                            + " functions, named_collections, users, roles, row_policies, settings_profiles, quotas, and the tables of dead letters if they exist");
         }
         return catalog.require(name);
     }
@@ -169,7 +171,12 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
 
     /** Under their new names, with their secrets. */
     BackupDefinitions definitions() {
-        return new BackupDefinitions(part(tables.keySet()), part(withFeeders()));
+        return new BackupDefinitions(part(tables.keySet()).with(access()), part(withFeeders()));
+    }
+
+    private Directory access() {
+        Set<AccessKind> kinds = SavedSystemTable.kindsOf(systemTables);
+        return Directory.EMPTY.plus(catalog.directory().entities().filter(entity -> kinds.contains(entity.kind())));
     }
 
     private Set<QualifiedName> withFeeders() {

@@ -1,5 +1,6 @@
 package io.millrace.database.backup.write;
 
+import io.millrace.database.access.Directory;
 import io.millrace.database.backup.format.BackupDefinitions;
 import io.millrace.database.backup.format.SavedSystemTable;
 import io.millrace.database.catalog.Catalog;
@@ -102,7 +103,7 @@ public record BackupNeeds(Principal author, boolean isStructureOnly) {
                 && author.may(Need.global(Privilege.SHOW_NAMED_COLLECTIONS_SECRETS));
     }
 
-    /** Without what came along unasked, and is not the author's to see: tables that feed the saved ones, and named collections. */
+    /** Without what came along unasked, and is not the author's to see: tables that feed the saved ones, named collections, and users. */
     BackupDefinitions visible(BackupDefinitions all) {
         Catalog feeders = all.withFeeders()
                 .onlyTables(table -> all.catalog().entry(table.name()).isPresent()
@@ -115,7 +116,17 @@ public record BackupNeeds(Principal author, boolean isStructureOnly) {
         databases.values().removeIf(each -> each.tables().isEmpty() && saved.database(each.name()).isEmpty());
         Map<String, NamedCollection> collections = new TreeMap<>(part.collections());
         collections.values().removeIf(each -> !maySee(each));
-        return new Catalog(databases, part.ddlIndex(), part.formatLevel(), List.of(), collections, part.functions());
+        return new Catalog(databases, part.ddlIndex(), part.formatLevel(), List.of(), collections, part.functions())
+                .with(maySeeAccess(part) ? part.directory() : Directory.EMPTY);
+    }
+
+    private boolean maySeeAccess(Catalog part) {
+        return Stream.of(SavedSystemTable.values())
+                .filter(table -> table.kind()
+                        .filter(kind -> part.directory().all(kind).unordered().findAny().isPresent())
+                        .isPresent())
+                .flatMap(table -> table.needsToSave().stream())
+                .allMatch(author::may);
     }
 
     private boolean maySee(NamedCollection collection) {

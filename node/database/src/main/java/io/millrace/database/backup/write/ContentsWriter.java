@@ -16,10 +16,12 @@ import io.millrace.database.backup.format.BackupRows;
 import io.millrace.database.backup.format.BackupShard;
 import io.millrace.database.backup.format.BackupTable;
 import io.millrace.database.backup.format.ContentsCodec;
+import io.millrace.database.backup.format.GuardedTables;
 import io.millrace.database.backup.format.PieceWriter;
 import io.millrace.database.backup.job.BackupWatch;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.HiddenNames;
+import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.storage.cut.CutPart;
 import io.millrace.storage.object.ObjectStore;
@@ -63,6 +65,11 @@ final class ContentsWriter {
         this.hasPlainSecrets = key.isPresent() && needs.maySeeSecrets();
         this.watch = watch;
         selection.choice().notices().forEach(this::notice);
+        BackupDefinitions asked = selection.choice().definitions();
+        if (!asked.catalog().directory().equals(selection.definitions().catalog().directory())) {
+            notice("Users, roles, row policies, settings profiles and quotas are not saved, because "
+                    + needs.author().user() + " may not see them");
+        }
         if (!isStructureOnly) {
             HiddenNames hidden = new HiddenNames(selection.cut().catalog().tables(), needs.author());
             selection.cut().notices().stream().filter(text -> !hidden.areIn(text)).forEach(this::notice);
@@ -70,7 +77,7 @@ final class ContentsWriter {
             if (selection.definitions()
                     .withFeeders()
                     .tables()
-                    .count() < selection.choice().definitions().withFeeders().tables().count()) {
+                    .count() < asked.withFeeders().tables().count()) {
                 notice("A saved table gets rows from " + HiddenNames.SOMETHING
                         + ". If they come from Kafka, the positions are not saved");
             }
@@ -130,13 +137,19 @@ final class ContentsWriter {
                     .forEach(table -> rows.computeIfAbsent(table.table(), _ -> new ArrayList<>())
                             .add(writeList(table, parts, out)));
             Map<UUID, BackupTable> tables = new HashMap<>();
+            GuardedTables guarded = new GuardedTables(cut.catalog().directory());
+            Set<UUID> withPolicies = cut.catalog()
+                    .tables()
+                    .filter(table -> guarded.contains(table.name()))
+                    .map(TableEntry::uuid)
+                    .collect(Collectors.toSet());
             selection.choice()
                     .uuids()
                     .forEach(uuid -> tables.put(uuid,
                             new BackupTable(uuid, selection.partitions().getOrDefault(uuid, List.of()),
                                     Optional.ofNullable(cut.placements().get(uuid)),
                                     rows.getOrDefault(uuid, List.of()), Optional.ofNullable(keeperRows.get(uuid)),
-                                    cut.mayRepeat().contains(uuid))));
+                                    cut.mayRepeat().contains(uuid), withPolicies.contains(uuid))));
             Optional<ContentsCodec.Secrets> secrets = hasPlainSecrets ? Optional.empty() : secrets(hidden);
             out.write(ContentsCodec.encode(
                     new BackupManifest(cut.time(), isStructureOnly, hasPlainSecrets ? selection.definitions() : hidden,

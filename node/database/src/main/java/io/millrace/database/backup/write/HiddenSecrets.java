@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Takes from definitions what SHOW CREATE hides. Pure. */
+/** Takes from definitions what SHOW CREATE hides. The hashes of passwords stay: they are salted and slow. Pure. */
 final class HiddenSecrets {
     private static final Pattern HIDDEN = Pattern.compile("[HIDDEN]", Pattern.LITERAL);
 
@@ -43,7 +43,7 @@ final class HiddenSecrets {
         Map<String, NamedCollection> collections = new TreeMap<>(catalog.collections());
         collections.replaceAll((_, collection) -> collection.hidden());
         return new Catalog(databases, catalog.ddlIndex(), catalog.formatLevel(), List.of(), collections,
-                catalog.functions());
+                catalog.functions()).with(catalog.directory());
     }
 
     private static TableEntry of(TableEntry table) {

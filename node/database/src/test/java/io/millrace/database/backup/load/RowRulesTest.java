@@ -58,7 +58,7 @@ final class RowRulesTest {
                 Map.of(table.uuid(), new BackupTable(table.uuid(), List.of(), savedPlacement,
                         List.of(new BackupRows("a", 1, 1, 1, MutationList.NONE, list),
                                 new BackupRows("b", 1, 1, 1, MutationList.NONE, list)),
-                        Optional.empty(), false)),
+                        Optional.empty(), false, false)),
                 List.of(), List.of());
         RestorePlan plan = new RestorePlan(new UUID(1, 1),
                 List.of(new RestoredTable(table, table, action, Optional.of(Catalogs.table(now, "t")), true, replaced)),

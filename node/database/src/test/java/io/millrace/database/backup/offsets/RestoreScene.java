@@ -213,7 +213,7 @@ final class RestoreScene implements PresentPositions {
                                         new BackupFile("0".repeat(32), "contents-" + "0".repeat(32), 0, 0,
                                                 "0".repeat(32))))
                                 .toList(),
-                        Optional.empty(), unsure.contains(table.name().name()))));
+                        Optional.empty(), unsure.contains(table.name().name()), false)));
         return new BackupManifest(CUT, false, new BackupDefinitions(contents, saved),
                 shardMap.keySet().stream().map(name -> new BackupShard(name, 1, 1)).toList(), tables, savedLedgers,
                 List.of());

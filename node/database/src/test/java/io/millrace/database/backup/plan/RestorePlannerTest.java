@@ -3,6 +3,10 @@ package io.millrace.database.backup.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.database.access.Directories;
+import io.millrace.database.access.Directory;
+import io.millrace.database.access.StoredUser;
+import io.millrace.database.backup.format.GuardedTables;
 import io.millrace.database.backup.job.RestoreSettings;
 import io.millrace.database.backup.plan.RestoredTable.Action;
 import io.millrace.database.catalog.Catalog;
@@ -68,6 +72,11 @@ class RestorePlannerTest {
         @Override
         public boolean lacksSecrets(NamedCollection collection) {
             return lacksSecrets;
+        }
+
+        @Override
+        public boolean hadPolicies(TableEntry table) {
+            return new GuardedTables(saved.directory()).contains(table.name());
         }
 
         @Override
@@ -320,5 +329,68 @@ class RestorePlannerTest {
                 .isEqualTo(Map.of("1", "x", "2", "y", "3", "x"));
         assertThat(RestoredShards.lines(Map.of("1", "1"), List.of("1", "2")).getLast().text())
                 .contains("Shard 2 gets none", "rebalance");
+    }
+
+    private static Directory directory(String... statements) {
+        return new Directories().admin(statements).directory;
+    }
+
+    @Test
+    void createAccessDecidesAboutAUserThatExists() {
+        saved = saved.with(directory("CREATE USER ann", "GRANT SELECT ON d.* TO ann"));
+        present = present.with(directory("CREATE ROLE other", "CREATE USER ann"));
+        StoredUser old = present.directory().users().get("ann").orElseThrow();
+
+        assertThat(notices("TABLE system.users")).startsWith("User ann stays, although");
+        assertThat(plan("TABLE system.users").after().directory()).isEqualTo(present.directory());
+        assertThat(refusal("ALL SETTINGS create_access = 'create'")).startsWith("User ann already exists");
+        assertThat(plan("ALL SETTINGS create_access = 'replace'").after().directory().users().get("ann"))
+                .contains(old.with(saved.directory().users().get("ann").orElseThrow().holdings()));
+
+        present = present.with(directory("CREATE ROLE ann"));
+        assertThat(refusal("ALL SETTINGS create_access = 'replace'")).contains("the backup has a user of that name");
+    }
+
+    @Test
+    void aUserNeverComesWithARoleThatDoesNotExist() {
+        saved = saved.with(directory("CREATE ROLE r", "CREATE USER ann DEFAULT ROLE r"));
+
+        assertThat(refusal("TABLE system.users")).startsWith("User ann has the role r, which does not exist");
+        assertThat(refusal("TABLE system.users, TABLE system.roles")).isEmpty();
+        StoredUser ann = plan("TABLE system.users SETTINGS skip_unresolved_access_dependencies = 1").after()
+                .directory()
+                .users()
+                .get("ann")
+                .orElseThrow();
+        assertThat(ann.holdings().roles()).isEmpty();
+        assertThat(ann.id()).isNotEqualTo(saved.directory().users().get("ann").orElseThrow().id());
+    }
+
+    @Test
+    void nobodyRestoresGrantsThatItCouldNotGive() {
+        saved = saved.with(directory("CREATE USER ann", "GRANT SELECT ON d.t TO ann"));
+        Directories users = new Directories().admin("CREATE USER bob", "GRANT ACCESS MANAGEMENT, SELECT ON *.* TO bob");
+        present = present.with(users.directory);
+        author = users.principal("bob");
+        assertThatThrownBy(() -> plan("TABLE system.users")).hasMessageEndingWith("SELECT ON d.t WITH GRANT OPTION");
+
+        author = users.admin("GRANT SELECT ON d.* TO bob WITH GRANT OPTION").principal("bob");
+        assertThat(plan("TABLE system.users").staged().directory().users().get("ann")).isPresent();
+
+        author = users.principal("etl");
+        assertThat(notices("ALL")).contains("are not restored, because etl may not manage access");
+        assertThat(plan("ALL").staged().directory().isEmpty()).isTrue();
+    }
+
+    @Test
+    void aTableWithoutItsPoliciesIsToldOf() {
+        saved = saved.with(directory("CREATE ROW POLICY p ON default.t USING p = 1 TO ALL"));
+
+        assertThat(notices("ALL")).isEmpty();
+        assertThat(notices("TABLE t"))
+                .endsWith("without the row policies of default.t: whoever may read it sees all rows");
+        assertThat(notices("TABLE t AS u, TABLE system.row_policies")).startsWith("Table default.u comes without");
+        present = present.with(saved.directory());
+        assertThat(notices("TABLE t")).isEmpty();
     }
 }

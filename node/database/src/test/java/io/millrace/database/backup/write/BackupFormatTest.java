@@ -11,6 +11,7 @@ import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.shard.Placement;
+import io.millrace.database.access.Directories;
 import io.millrace.database.backup.cut.CutLedger;
 import io.millrace.database.backup.format.BackupFile;
 import io.millrace.database.backup.format.BackupHead;
@@ -24,6 +25,7 @@ import io.millrace.database.backup.format.BackupShard;
 import io.millrace.database.backup.format.ContentsCodec;
 import io.millrace.database.backup.format.PieceWriter;
 import io.millrace.database.backup.place.BackupPlace;
+import io.millrace.sql.access.Principal;
 import io.millrace.storage.part.GoldenFile;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -123,6 +125,41 @@ final class BackupFormatTest {
         try (BackupReader reader = scene.open(sealed, "p")) {
             assertThat(ContentsCodec.encode(reader.manifest(), Optional.empty()))
                     .isEqualTo(text(reader, reader.head().overview()));
+        }
+    }
+
+    @Test
+    void aBackupWithUsersIsRead() throws IOException {
+        start(true);
+        scene.catalog = scene.catalog.with(new Directories().admin("CREATE ROLE r", "CREATE USER ann DEFAULT ROLE r",
+                "GRANT SELECT(x) ON default.t TO r", "CREATE ROW POLICY p ON default.t USING x = 1 TO r").directory);
+
+        try (BackupReader reader = scene.open(golden("backup-v1-access.zip", null, ""), null)) {
+            assertThat(reader.manifest().catalog().directory()).isEqualTo(scene.catalog.directory());
+            assertThat(reader.manifest().table(scene.uuid("t")).hadPolicies()).isTrue();
+            assertThat(reader.manifest().table(scene.uuid("k")).hadPolicies()).isFalse();
+        }
+    }
+
+    @Test
+    void theFilesHaveNothingThatTheirAuthorMayNotSee() throws IOException {
+        start(true);
+        Directories users = new Directories().admin("CREATE USER ann", "GRANT BACKUP, SELECT ON default.t TO ann");
+        scene.catalog = scene.catalog.with(users.directory);
+
+        assertThat(overview(users.principal("ann"), "TABLE t", "a")).doesNotContain("topic", "VIEW", "\"access\"");
+        users.admin("GRANT SELECT ON default.* TO ann");
+        assertThat(overview(users.principal("ann"), "TABLE t", "b")).contains("topic", "VIEW")
+                .doesNotContain("'secret'");
+        assertThat(overview(users.principal("etl"), "ALL", "c")).contains("'secret'", "are not saved, because etl")
+                .doesNotContain("\"access\"");
+    }
+
+    private String overview(Principal author, String what, String name) throws IOException {
+        scene.author = author;
+        scene.backup("n1", what, scene.file(name), null, "password = 'p'");
+        try (BackupReader reader = scene.open(scene.file(name), "p")) {
+            return text(reader, reader.head().overview());
         }
     }
 

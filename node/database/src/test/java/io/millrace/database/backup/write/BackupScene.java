@@ -96,6 +96,7 @@ final class BackupScene implements Cuts, UncutState, AutoCloseable {
     final Map<String, BackupReaders> readers = new HashMap<>();
     final AtomicInteger openCuts = new AtomicInteger();
     Catalog catalog;
+    Principal author = Principal.NODE;
     MutationList mutations = MutationList.NONE;
     Optional<String> secretKey = Optional.empty();
     long bytesPerSecond;
@@ -186,7 +187,7 @@ final class BackupScene implements Cuts, UncutState, AutoCloseable {
                 new BackupOrder(statement.elements().stream().map(each -> each.inDatabase("default")).toList(), place,
                         Optional.ofNullable(base), BackupSettings.of(statement.clause().settings()), bytesPerSecond,
                         (_, partition) -> Optional.of(((DdlStatement.PartitionChoice.ById) partition).id()),
-                        Principal.NODE),
+                        author),
                 watch);
     }
 

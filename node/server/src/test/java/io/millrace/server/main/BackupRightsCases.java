@@ -1,0 +1,65 @@
+package io.millrace.server.main;
+
+import static io.millrace.server.main.RightsRig.denied;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What the statements about backups need, and how users and policies come back. */
+record BackupRightsCases(RightsRig rig) {
+    void aUserSavesAndRestoresOnlyWhatItMayReadWhole() throws Exception {
+        rig.admin("CREATE DATABASE saved", "CREATE TABLE saved.t (a UInt8) ENGINE = MergeTree ORDER BY a",
+                "CREATE TABLE saved.hushed (a UInt8) ENGINE = MergeTree ORDER BY a",
+                "INSERT INTO saved.t VALUES (1), (2)",
+                "CREATE MATERIALIZED VIEW saved.hushed_view TO saved.t AS SELECT a FROM saved.hushed");
+        String name = rig.newUser();
+        RightsRig.Caller user = rig.as(name);
+        String backup = "BACKUP TABLE saved.t TO File('own')";
+        denied(user.http("BACKUP TABLE saved.none TO File('own')"), "BACKUP ON saved.none");
+        grantInTurn(name, backup, "BACKUP ON saved.t", "SELECT ON saved.t", "WRITE ON FILE");
+        denied(user.http("BACKUP DATABASE saved TO File('all')"), "BACKUP ON saved.*");
+        denied(user.http("BACKUP ALL TO File('all')"), "BACKUP ON *.*");
+        denied(user.http("BACKUP TABLE system.users TO File('all')"), "BACKUP ON system.users");
+        denied(user.http("DROP BACKUP File('own')"), "BACKUP ON *.*");
+        assertThat(user.http(backup)).contains("BACKUP_CREATED");
+        assertThat(user.http("SELECT name, notices FROM system.backups")).startsWith("File(")
+                .contains("may not see")
+                .doesNotContain("hushed", "\n");
+        assertThat(rig.as(rig.newUser()).http("SELECT count() FROM system.backups")).isEqualTo("0");
+
+        String restore = "RESTORE TABLE saved.t AS saved.copy FROM File('own')";
+        grantInTurn(name, restore, "READ ON FILE", "CREATE TABLE ON saved.copy", "INSERT ON saved.copy");
+        denied(rig.as(rig.newUser("READ ON FILE", "ALL ON saved.copy")).http(restore), "SELECT ON saved.t");
+        rig.admin("CREATE ROW POLICY p ON saved.t USING a = 1 TO " + name);
+        assertThat(user.http(restore)).contains("Code: 497", "a row policy");
+        assertThat(user.http("BACKUP TABLE saved.t TO File('filtered')")).contains("Code: 497", "a row policy");
+        rig.admin("DROP ROW POLICY p ON saved.t");
+        assertThat(user.http(restore)).contains("RESTORED");
+        denied(user.http(restore + " SETTINGS replace_existing_tables = 1"), "DROP TABLE ON saved.copy");
+    }
+
+    private void grantInTurn(String user, String statement, String... grants) throws Exception {
+        for (String grant : grants) {
+            denied(rig.as(user).http(statement), grant);
+            rig.admin("GRANT " + grant + " TO " + user);
+        }
+    }
+
+    void usersAndPoliciesComeBackWithTheirTables() throws Exception {
+        rig.admin("CREATE DATABASE guarded", "CREATE TABLE guarded.t (a UInt8) ENGINE = MergeTree ORDER BY a",
+                "INSERT INTO guarded.t VALUES (1), (2)", "CREATE ROLE guard", "GRANT SELECT ON guarded.* TO guard");
+        String user = rig.newUser("guard");
+        rig.admin("CREATE ROW POLICY p ON guarded.t USING a = 1 TO guard");
+        RightsRig.Caller admin = rig.as("default");
+        String all = "DATABASE guarded, TABLE system.users, TABLE system.roles, TABLE system.row_policies";
+        assertThat(admin.http("BACKUP " + all + " TO File('guarded')")).contains("BACKUP_CREATED");
+        rig.admin("DROP DATABASE guarded", "DROP ROW POLICY p ON guarded.t", "DROP USER " + user, "DROP ROLE guard");
+
+        assertThat(admin.http("RESTORE DATABASE guarded FROM File('guarded') SETTINGS dry_run = 1"))
+                .contains("guarded.t comes without the row policies");
+        denied(rig.as(rig.newUser("READ ON FILE")).http("RESTORE TABLE system.roles FROM File('guarded')"),
+                "ACCESS MANAGEMENT ON *.*");
+        assertThat(admin.http("RESTORE " + all + " FROM File('guarded')")).contains("RESTORED");
+
+        assertThat(rig.as(user).http("SELECT a FROM guarded.t")).isEqualTo("1");
+        assertThat(rig.as(user, "s2r1").http("SELECT count() FROM guarded.t WHERE a = 2")).isEqualTo("0");
+    }
+}
