@@ -33,6 +33,7 @@ import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.rebuild.RestoreReplica;
 import io.millrace.server.rpc.AdminServer;
+import io.millrace.server.rpc.CallRights;
 import io.millrace.server.rpc.DrainService;
 import io.millrace.sql.settings.ServerVersion;
 import io.millrace.storage.partition.Partitions;
@@ -136,7 +137,8 @@ final class NodeParts {
         AdminServer admin = start.keep(AdminServer.start(config.listenHost(), port,
                 new RunningNodeAdmin(tables.running, tables.live.services().kafka().ledgers(), ticker,
                         Optional.of(drainer)),
-                doors.authentication(), start.certificates().rpc(config), doors.armed(), Optional.of(rebalancer),
+                doors.authentication(), new CallRights(tables.live.principals(), start.audit()),
+                start.certificates().rpc(config), doors.armed(), Optional.of(rebalancer),
                 Optional.of(rebuild.rebuilds()), Optional.of(tables.backups.service(doors.queries()))));
         admin.followReadiness(() -> start.readiness().missing().isEmpty());
         tellDrainAccess(admin.port(), drainer.secret());

@@ -63,7 +63,8 @@ public final class AdminServer implements AutoCloseable {
     /** Binds and serves without the rebalance, the recovery and backups. */
     public static AdminServer start(String host, int port, AdminSource source, Authentication authentication,
             Optional<CurrentSslContext> tls, Optional<ArmedFailpoints> failpoints) {
-        return start(host, port, source, authentication, tls, failpoints, Optional.empty(), Optional.empty(),
+        return start(host, port, source, authentication, CallRights.withoutDirectory(), tls, failpoints,
+                Optional.empty(), Optional.empty(),
                 Optional.empty());
     }
 
@@ -78,7 +79,8 @@ public final class AdminServer implements AutoCloseable {
      * @throws ConfigException the port cannot be bound; the message says what to do
      */
     public static AdminServer start(String host, int port, AdminSource source, Authentication authentication,
-            Optional<CurrentSslContext> tls, Optional<ArmedFailpoints> failpoints, Optional<Rebalancer> rebalancer,
+            CallRights rights, Optional<CurrentSslContext> tls, Optional<ArmedFailpoints> failpoints,
+            Optional<Rebalancer> rebalancer,
             Optional<ZooKeeperRebuilds> rebuilds, Optional<BackupService> backups) {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
@@ -93,7 +95,7 @@ public final class AdminServer implements AutoCloseable {
                 .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
                 .maxInboundMessageSize(MAX_REQUEST_BYTES)
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
-                .intercept(new CallerCheck(authentication, source.drain()))
+                .intercept(new CallerCheck(authentication, rights, source.drain()))
                 .addService(new AdminService(source))
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance());

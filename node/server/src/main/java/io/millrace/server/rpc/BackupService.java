@@ -84,7 +84,7 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
     @Override
     public void listBackupJobs(BackupJobRequest request, StreamObserver<ListBackupJobsResponse> observer) {
         AdminService.answer("ListBackupJobs", observer, () -> ListBackupJobsResponse.newBuilder()
-                .addAllJobs((request.getId().isEmpty() ? jobs.get() : List.of(job(request.getId()))).stream()
+                .addAllJobs((request.getId().isEmpty() ? shownJobs() : List.of(job(request.getId()))).stream()
                         .map(BackupService::info)
                         .toList())
                 .build());
@@ -155,8 +155,12 @@ public final class BackupService extends BackupsGrpc.BackupsImplBase {
         return new CallerStatement(queries).run(SqlText.format(statement));
     }
 
+    private List<BackupJob> shownJobs() {
+        return jobs.get().stream().filter(job -> job.isShownTo(CallRights.caller())).toList();
+    }
+
     private BackupJob job(String id) {
-        return jobs.get()
+        return shownJobs()
                 .stream()
                 .filter(job -> job.id().equals(id))
                 .findAny()

@@ -16,7 +16,6 @@ import io.millrace.server.login.Authentication;
 import io.millrace.server.login.CertificateNames;
 import io.millrace.server.login.Offer;
 import io.millrace.server.login.Verdict;
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -24,24 +23,23 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Lets through whom the node's users say, by Basic in the metadata {@code authorization}. Everybody may ask for health; a user
- * with a readonly profile may ask for lists. Runs on the call's own virtual thread, so that a refusal can wait in it.
+ * Lets through whom the node's users say, by Basic in the metadata {@code authorization}. Everybody may ask for health;
+ * other calls go on to {@link CallRights}. Runs on the call's own virtual thread, so that a refusal can wait in it.
  */
 final class CallerCheck implements ServerInterceptor {
     static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization",
             Metadata.ASCII_STRING_MARSHALLER);
     private static final String HOW = "Send it in the authorization metadata with the Basic or Bearer scheme;"
             + " 'millrace admin' has --user and --password for it";
-    /** How the names of calls begin that change nothing. */
-    private static final String LIST = "List";
-    private static final String REFLECTION = "grpc.reflection.";
 
     private static final Context.Key<Verdict.Known> CALLER = Context.key("caller");
 
     private final Authentication authentication;
+    private final CallRights rights;
     private final Optional<DrainService> drain;
 
-    CallerCheck(Authentication authentication, Optional<DrainService> drain) {
+    CallerCheck(Authentication authentication, CallRights rights, Optional<DrainService> drain) {
+        this.rights = rights;
         this.drain = drain;
         this.authentication = authentication;
     }
@@ -62,11 +60,9 @@ final class CallerCheck implements ServerInterceptor {
             return refuse(call, e);
         }
         return switch (verdict) {
-            case Verdict.Known known when known.isReadOnly() && !isForLooking(method) -> refuse(call,
-                    new UserException(ErrorCode.READONLY, "User " + known.name() + " has a readonly profile, and "
-                            + method.getBareMethodName() + " needs write access. Connect as another user"));
             case Verdict.Known known ->
-                Contexts.interceptCall(Context.current().withValue(CALLER, known), call, headers, next);
+                Contexts.interceptCall(Context.current().withValue(CALLER, known), call, headers,
+                        (_, _) -> rights.start(known, clientOf(call), call, headers, next));
             case Verdict.Refused refused -> {
                 await(refused.delay());
                 yield refuse(call, refused.why());
@@ -79,21 +75,19 @@ final class CallerCheck implements ServerInterceptor {
         return Objects.requireNonNull(CALLER.get(), "no call");
     }
 
-    private Verdict verdict(Metadata headers, ServerCall<?, ?> call) {
+    private static ClientFacts clientOf(ServerCall<?, ?> call) {
         if (!(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress caller)) {
             throw new IllegalStateException("a call without an address");
         }
-        CertificateNames certificate = CertificateNames.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-        String authorization = headers.get(AUTHORIZATION);
-        ClientFacts client = new ClientFacts(ClientFacts.Door.GRPC, caller.getAddress(), "", "", "", "");
-        Offer offer = authorization == null ? new Offer.Nothing(HOW, certificate)
-                : Offer.ofAuthorization(authorization, certificate);
-        return authentication.logIn(offer, client, () -> {});
+        return new ClientFacts(ClientFacts.Door.GRPC, caller.getAddress(), "", "", "", "");
     }
 
-    static boolean isForLooking(MethodDescriptor<?, ?> method) {
-        return String.valueOf(method.getBareMethodName()).startsWith(LIST)
-                || String.valueOf(method.getServiceName()).startsWith(REFLECTION);
+    private Verdict verdict(Metadata headers, ServerCall<?, ?> call) {
+        CertificateNames certificate = CertificateNames.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+        String authorization = headers.get(AUTHORIZATION);
+        Offer offer = authorization == null ? new Offer.Nothing(HOW, certificate)
+                : Offer.ofAuthorization(authorization, certificate);
+        return authentication.logIn(offer, clientOf(call), () -> {});
     }
 
     private static void await(Duration delay) {
@@ -105,7 +99,7 @@ final class CallerCheck implements ServerInterceptor {
         }
     }
 
-    private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, UserException why) {
+    static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, UserException why) {
         StatusRuntimeException status = CallErrors.toStatus(call.getMethodDescriptor().getFullMethodName(), why);
         Metadata trailers = status.getTrailers();
         call.close(status.getStatus(), trailers == null ? new Metadata() : trailers);

@@ -31,11 +31,14 @@ import io.millrace.database.access.credential.Password;
 import io.millrace.server.config.User;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.login.Authentication;
+import io.millrace.sql.access.Identity;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -111,7 +114,15 @@ final class CallerCheckTest {
                 Status.Code.PERMISSION_DENIED, "Code: 164", "reader", "PauseConsumption");
     }
 
-    /** A new call that changes something and is named List… would be open to readonly users. */
+    @Test
+    void aMethodThatNobodyListedIsClosed() {
+        CallNeeds.Rule rule = CallNeeds
+                .of(AdminGrpc.getListTablesMethod().toBuilder().setFullMethodName("millrace.New/ListSecrets").build());
+        assertThat(rule.effect()).isEqualTo(CallNeeds.Effect.CHANGES);
+        assertThatThrownBy(() -> rule.check().accept(Principal.of(new Identity.Stored(new UUID(0, 1), "ann")), ""))
+                .hasMessageContaining("the grant ALL ON *.*");
+    }
+
     @Test
     void knowsWhichCallsChangeSomething() {
         List<String> changes = Stream
@@ -119,7 +130,7 @@ final class CallerCheckTest {
                         RebalancerGrpc.getServiceDescriptor(), BackupsGrpc.getServiceDescriptor(),
                         ProtoReflectionServiceV1.newInstance().bindService().getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
-                .filter(method -> !CallerCheck.isForLooking(method))
+                .filter(method -> CallNeeds.of(method).effect() != CallNeeds.Effect.LOOKS)
                 .map(MethodDescriptor::getBareMethodName)
                 .toList();
         assertThat(changes).containsExactlyInAnyOrder("PauseConsumption", "ResumeConsumption", "SeekConsumption",

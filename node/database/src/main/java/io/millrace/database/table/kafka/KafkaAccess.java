@@ -20,7 +20,10 @@ import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.ingest.settings.ViewDelivery;
 import io.millrace.ingest.source.KafkaConnection;
 import io.millrace.ingest.source.LogProbe;
+import io.millrace.sql.access.Need;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -236,6 +239,9 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
             throw new UserException(ErrorCode.READONLY,
                     "Cannot read " + table + " in readonly mode: it has kafka_commit_on_select = 1");
         }
+        context.principal().require(new Need(Privilege.SYSTEM_SEEK_CONSUMERS, GrantTarget.table(entry.name())));
+        // Hidden rows would be lost to those who may see them.
+        context.principal().requireUnfiltered(entry.database(), entry.name().name());
         if (kafka.setup().hasViews(entry)) {
             throw new UserException(ErrorCode.QUERY_NOT_ALLOWED, "Cannot read " + table
                     + " with kafka_commit_on_select = 1: its materialized views would miss the messages");
