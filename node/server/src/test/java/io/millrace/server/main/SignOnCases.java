@@ -81,11 +81,11 @@ final class SignOnCases implements AutoCloseable {
         String user = rig.newUser("CREATE TABLE ON audited.*", "CREATE USER ON *.*", "SELECT ON system.audit_log");
         RightsRig.Caller caller = rig.as(user);
         String create = "CREATE TABLE audited.t (a UInt8) ENGINE = Memory";
-        assertThat(caller.http("/* password */ " + create + " SETTINGS log_queries = 0")).isEmpty();
+        TestNode node = caller.node();
+        assertThat(node.ask("log_queries=0&user=" + user, "/* password */ " + create)).isEmpty();
         assertThat(caller.http(create)).startsWith("Code: 57");
         RightsRig.denied(caller.tcp("DROP TABLE audited.t"), "DROP TABLE");
         assertThat(caller.http("CREATE USER audited IDENTIFIED BY 'hunter2'")).isEmpty();
-        TestNode node = rig.cluster().node("s1r1");
         assertThat(node.ask("user=audited&password=wrong", "SELECT 1")).startsWith("Code: 516");
 
         String events = caller.http("SELECT user, type, interface, action, substring(reason, 1, 9)"
