@@ -16,14 +16,19 @@ import java.util.List;
 public final class NodeSql implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    private final URI node;
+    private final URI address;
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(5))
             .build();
 
     public NodeSql(URI node) {
-        this.node = node;
+        this.address = URI.create(node + "/");
+    }
+
+    /** @param user and the password need no escaping in a URL */
+    public NodeSql(URI node, String user, String password) {
+        this.address = URI.create(node + "/?user=" + user + "&password=" + password);
     }
 
     /**
@@ -33,7 +38,7 @@ public final class NodeSql implements AutoCloseable {
      * @throws CommandException with the node's text, when it refuses the statement
      */
     public String run(String sql) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(node + "/"))
+        HttpRequest request = HttpRequest.newBuilder(address)
                 .timeout(TIMEOUT)
                 .POST(HttpRequest.BodyPublishers.ofString(sql, StandardCharsets.UTF_8))
                 .build();
