@@ -47,19 +47,24 @@ record BackupRightsCases(RightsRig rig) {
         rig.admin("CREATE DATABASE guarded", "CREATE TABLE guarded.t (a UInt8) ENGINE = MergeTree ORDER BY a",
                 "INSERT INTO guarded.t VALUES (1), (2)", "CREATE ROLE guard", "GRANT SELECT ON guarded.* TO guard");
         String user = rig.newUser("guard");
-        rig.admin("CREATE ROW POLICY p ON guarded.t USING a = 1 TO guard");
+        rig.admin("CREATE ROW POLICY p ON guarded.t USING a = 1 TO guard",
+                "CREATE VIEW guarded.v DEFINER = " + user + " SQL SECURITY DEFINER AS SELECT a FROM guarded.t");
         RightsRig.Caller admin = rig.as("default");
         String all = "DATABASE guarded, TABLE system.users, TABLE system.roles, TABLE system.row_policies";
         assertThat(admin.http("BACKUP " + all + " TO File('guarded')")).contains("BACKUP_CREATED");
         rig.admin("DROP DATABASE guarded", "DROP ROW POLICY p ON guarded.t", "DROP USER " + user, "DROP ROLE guard");
 
         assertThat(admin.http("RESTORE DATABASE guarded FROM File('guarded') SETTINGS dry_run = 1"))
-                .contains("guarded.t comes without the row policies");
+                .contains("guarded.t comes without the row policies",
+                        "The definer " + user + " of guarded.v does not exist");
         denied(rig.as(rig.newUser("READ ON FILE")).http("RESTORE TABLE system.roles FROM File('guarded')"),
                 "ACCESS MANAGEMENT ON *.*");
         assertThat(admin.http("RESTORE " + all + " FROM File('guarded')")).contains("RESTORED");
 
         assertThat(rig.as(user).http("SELECT a FROM guarded.t")).isEqualTo("1");
         assertThat(rig.as(user, "s2r1").http("SELECT count() FROM guarded.t WHERE a = 2")).isEqualTo("0");
+        assertThat(admin.http("SELECT a FROM guarded.v")).isEqualTo("1");
+        denied(rig.as(rig.newUser("READ ON FILE", "ALL ON guarded.*"))
+                .http("RESTORE VIEW guarded.v AS guarded.w FROM File('guarded')"), "SET DEFINER ON " + user);
     }
 }

@@ -6,8 +6,10 @@ import io.millrace.database.backup.plan.Renaming;
 import io.millrace.database.backup.plan.RestorePlan;
 import io.millrace.database.backup.plan.RestoredTable;
 import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.HiddenNames;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.definer.Borrowing;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;
@@ -37,6 +39,13 @@ record PlanNeeds(Principal author, BackupManifest backup, BiConsumer<DdlStatemen
                 .collections()
                 .keySet()
                 .forEach(name -> author.require(new Need(Privilege.CREATE_NAMED_COLLECTION, GrantTarget.named(name))));
+        Borrowing.check(author,
+                new CatalogStep(plan.after(),
+                        plan.tables()
+                                .stream()
+                                .filter(RestoredTable::isPublished).<CatalogStep
+                                        .Effect> map(table -> new CatalogStep.Effect.Appeared(table.entry()))
+                                .toList()));
         Map<QualifiedName, QualifiedName> viewByInner = new HashMap<>();
         plan.tables()
                 .forEach(view -> view.result().innerTable().ifPresent(inner -> viewByInner.put(inner, view.name())));

@@ -125,7 +125,7 @@ final class RestoreRun {
                 .toList());
         needs.check(plan);
         if (refusals(plan.lines()).isEmpty()) {
-            plan = plan.withLines(new RunnableCheck(services.tables(), plan).lines())
+            plan = plan.withLines(new RunnableCheck(services.tables(), plan, request.author()).lines())
                     .withLines(services.loader().check(plan, reader, settings));
         }
         return new Planned(plan, refusals(plan.lines()).isEmpty() ? Optional.of(planOffsets(plan)) : Optional.empty());
@@ -218,7 +218,7 @@ final class RestoreRun {
         while (true) {
             watch.phase("publishing");
             RestorePlan plan = confirm(first);
-            refuse(new RunnableCheck(services.tables(), plan).lines());
+            refuse(new RunnableCheck(services.tables(), plan, request.author()).lines());
             OffsetPlan kafka = planOffsets(plan);
             refuse(kafka.lines());
             if (!held.containsAll(kafka.held())) {

@@ -8,6 +8,7 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.catalog.ViewSources;
+import io.millrace.database.definer.DefinerNeeds;
 import io.millrace.database.definer.Definers;
 import io.millrace.database.table.DictionaryCheck;
 import io.millrace.database.table.LiveTables;
@@ -17,6 +18,7 @@ import io.millrace.database.table.dictionary.DictionaryRows;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.TableResolver;
@@ -37,11 +39,13 @@ import java.util.stream.Stream;
 final class RunnableCheck implements TableResolver {
     private final LiveTables live;
     private final RestorePlan plan;
+    private final Principal author;
     private final TableServices services;
     /** With a new definition. The open table speaks for one that is replaced by its like. */
     private final Set<QualifiedName> published;
 
-    RunnableCheck(LiveTables live, RestorePlan plan) {
+    RunnableCheck(LiveTables live, RestorePlan plan, Principal author) {
+        this.author = author;
         this.live = live;
         this.plan = plan;
         this.published = plan.tables()
@@ -51,11 +55,20 @@ final class RunnableCheck implements TableResolver {
                 .map(RestoredTable::name)
                 .collect(Collectors.toSet());
         TableServices under = live.services().under(plan.after());
-        this.services = new TableServices(under.server().withDictionaries(this), under.storage(), under.kafka());
+        this.services = new TableServices(
+                under.server()
+                        .withDictionaries(this)
+                        .withDefiners(name -> live.principals().definer(name, plan.after().directory())),
+                under.storage(), under.kafka());
     }
 
     List<PlanLine> lines() {
         List<PlanLine> lines = new ArrayList<>();
+        plan.tables()
+                .stream()
+                .filter(RestoredTable::isPublished)
+                .map(RestoredTable::entry)
+                .forEach(entry -> checkDefiner(entry).ifPresent(lines::add));
         for (RestoredTable table : plan.tables()) {
             failure(() -> checkEngine(table)).ifPresent(e -> lines.add(PlanLine.refusal("table", table.name(), e.code(),
                     "Table " + table.name() + " could not run in this cluster: " + e.getMessage())));
@@ -67,6 +80,25 @@ final class RunnableCheck implements TableResolver {
         failure(() -> new DictionaryCheck(services, this).run(plan.before(), plan.after())).ifPresent(
                 e -> lines.add(PlanLine.refusal("dictionary", "", e.code(), String.valueOf(e.getMessage()))));
         return lines;
+    }
+
+    /** Definers go by name, so whoever created a missing one later would get its views. */
+    private Optional<PlanLine> checkDefiner(TableEntry entry) {
+        return entry.definer().flatMap(name -> failure(() -> {
+            Principal definer = services.server().definers().named(name);
+            if (entry.kind() == TableKind.MATERIALIZED_VIEW) {
+                DefinerNeeds.require(definer, entry, plan.after(), List.of());
+            }
+        }).map(e -> {
+            if (e.code() == ErrorCode.UNKNOWN_USER) {
+                return PlanLine.refusal("definer", entry.name(), e.code(), "The definer " + name + " of " + entry.name()
+                        + " does not exist. Restore system.users and system.roles too, or create that user first");
+            }
+            // Such a view stops the inserts into its source, which only an operator may accept.
+            String text = "View " + entry.name() + " cannot run until its definer has more rights. " + e.getMessage();
+            return author.isUnrestricted() ? PlanLine.notice("definer", entry.name(), text)
+                    : PlanLine.refusal("definer", entry.name(), e.code(), text);
+        }));
     }
 
     private void checkEngine(RestoredTable table) {
@@ -106,7 +138,7 @@ final class RunnableCheck implements TableResolver {
         return failure(() -> {
             planner.checkColumns(view);
             planner.checkRows(view);
-        }).filter(e -> !Definers.isRefusal(e)); // its definer may come with the same RESTORE
+        }).filter(e -> !Definers.isRefusal(e)); // checkDefiner tells of these
     }
 
     private static Optional<UserException> failure(Runnable check) {

@@ -50,7 +50,8 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         if (statement instanceof DdlStatement.Attach attach && attach.kind() == DdlStatement.EntityKind.DATABASE) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "ATTACH DATABASE is not supported");
         }
-        Runnable execution = () -> execute(statement, database, timeout(context), context);
+        Runnable execution = () -> discreetly(statement, context,
+                () -> execute(statement, database, timeout(context), context));
         if (statement instanceof DdlStatement.AlterTable alter) {
             Catalog now = catalog.catalog();
             now.attached(alter.name().inDatabase(database))
@@ -83,9 +84,18 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         String database = context.currentDatabase();
         new DropLimits(tables, context.settings()).check(statement, catalog.catalog(), database);
         if (statement instanceof DdlStatement.AlterTable) {
-            ddl.check(new NestedColumns(catalog.catalog(), database, context.settings())
-                    .flatten(TableArguments.qualify(withSecurity(statement, context), database)), database,
-                    query -> columns(query, context), guard(context));
+            discreetly(statement, context,
+                    () -> ddl.check(new NestedColumns(catalog.catalog(), database, context.settings())
+                            .flatten(TableArguments.qualify(withSecurity(statement, context), database)), database,
+                            query -> columns(query, context), guard(context)));
+        }
+    }
+
+    private void discreetly(DdlStatement statement, QueryContext context, Runnable work) {
+        try {
+            work.run();
+        } catch (UserException e) {
+            throw new DiscreetErrors(context, catalog.catalog(), tables.collections()).of(e, statement);
         }
     }
 

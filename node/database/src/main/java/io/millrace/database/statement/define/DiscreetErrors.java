@@ -1,4 +1,4 @@
-package io.millrace.database.statement;
+package io.millrace.database.statement.define;
 
 import io.millrace.database.backup.plan.Renaming;
 import io.millrace.database.catalog.Catalog;
@@ -13,6 +13,7 @@ import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Comparator;
@@ -31,11 +32,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A user can make an error say anything, and would learn from what is then hidden. So only what such errors really name is looked for.
  */
-record DiscreetErrors(Principal author, Catalog catalog, Map<String, NamedCollection> collections) {
+record DiscreetErrors(QueryContext context, Catalog catalog, Map<String, NamedCollection> collections) {
     private static final Logger LOG = LoggerFactory.getLogger(DiscreetErrors.class);
 
     UserException of(UserException error, DdlStatement statement) {
-        if (author.isUnrestricted() || error.code() == ErrorCode.ACCESS_DENIED) {
+        if (author().isUnrestricted() || error.code() == ErrorCode.ACCESS_DENIED) {
             return error;
         }
         String message = String.valueOf(error.getMessage());
@@ -43,8 +44,8 @@ record DiscreetErrors(Principal author, Catalog catalog, Map<String, NamedCollec
         Stream<TableEntry> others = catalog.tables()
                 .filter(table -> HiddenNames.isWordOf(table.name().name(), message)
                         && !HiddenNames.isWordOf(table.name().name(), sent) && dependsOnVisible(table));
-        if (new HiddenNames(others, author).areIn(message)) {
-            LOG.info("User {} is not told why its statement has failed: {}", author.user(), error.describe());
+        if (new HiddenNames(others, author()).areIn(message)) {
+            LOG.info("User {} is not told why its statement has failed: {}", author().user(), error.describe());
             return new UserException(error.code(), "The statement is refused because of " + HiddenNames.SOMETHING
                     + ". An administrator finds the reason in the server's log");
         }
@@ -57,10 +58,14 @@ record DiscreetErrors(Principal author, Catalog catalog, Map<String, NamedCollec
         return shown.equals(message) ? error : new UserException(error.code(), shown);
     }
 
+    private Principal author() {
+        return context.principal();
+    }
+
     private boolean dependsOnVisible(TableEntry table) {
         return table.engine().flatMap(CollectionArguments::name).isPresent() || Renaming.namedBy(table)
                 .stream()
-                .anyMatch(name -> author.maySee(Objects.requireNonNull(name.database()), name.name()));
+                .anyMatch(name -> author().maySee(Objects.requireNonNull(name.database()), name.name()));
     }
 
     /** The longest first. No error quotes a password, and looking for one would let the author test guesses. */
@@ -68,11 +73,12 @@ record DiscreetErrors(Principal author, Catalog catalog, Map<String, NamedCollec
         Optional<DdlStatement.Engine> engine = switch (statement) {
             case DdlStatement.CreateTable s -> Optional.ofNullable(s.storage().engine());
             case DdlStatement.CreateMaterializedView s -> Optional.ofNullable(s.storage().engine());
-            case DdlStatement.AlterTable s -> catalog.entry(s.name()).flatMap(TableEntry::engine);
+            case DdlStatement.AlterTable s ->
+                catalog.entry(s.name().inDatabase(context.currentDatabase())).flatMap(TableEntry::engine);
             default -> Optional.empty();
         };
         return engine.flatMap(CollectionArguments::name)
-                .filter(name -> !author
+                .filter(name -> !author()
                         .may(new Need(Privilege.SHOW_NAMED_COLLECTIONS_SECRETS, GrantTarget.named(name))))
                 .map(collections::get)
                 .stream()
