@@ -66,4 +66,21 @@ final class RightsIT {
         cases.aNamesakeGetsNeitherSessionNorConnection();
         cases.rolesAreChosenForASessionOrARequest();
     }
+
+    @Test
+    void systemTablesAndErrorsShowOnlyWhatWasGranted() throws Exception {
+        ShowingCases cases = new ShowingCases(rig);
+        cases.listsHaveOnlyWhatTheUserMaySee();
+        cases.noSystemTableTellsOfHiddenTablesOrRows();
+        cases.theLogHasOthersStatementsOnlyWithAGrant();
+        cases.deadLettersAreShownRowByRow();
+        cases.errorsNameNothingThatIsHidden();
+    }
+
+    @Test
+    void backupsHoldAndGiveOnlyWhatWasGranted() throws Exception {
+        BackupRightsCases cases = new BackupRightsCases(rig);
+        cases.aUserSavesAndRestoresOnlyWhatItMayReadWhole();
+        cases.usersAndPoliciesComeBackWithTheirTables();
+    }
 }
