@@ -59,7 +59,7 @@ final class PreviousRelease {
     /** By the name of their system table. */
     private static final Map<String, Set<String>> NEW_COLUMNS = Map.of(
             "kafka_outboxes", Set.of("restamped_messages", "last_restamped"),
-            "parts", Set.of("projections"), "query_log", Set.of("projections", "notices"),
+            "tables", Set.of("definer"), "parts", Set.of("projections"), "query_log", Set.of("projections", "notices"),
             "kafka_consumers", Set.of("num_dates_changed"), "kafka_ledger", Set.of("shard"),
             "clusters",
             Set.of("shard_name", "internal_replication", "database_shard_name", "database_replica_name", "is_active"));

@@ -48,7 +48,7 @@ public record SecurityClauses(Principal author, SettingValues settings) {
             return named(written);
         }
         ViewSecurity.Kind usual = kind(QuerySettings.DEFAULT_NORMAL_VIEW_SQL_SECURITY);
-        return usual == ViewSecurity.Kind.INVOKER ? null : byDefault(usual);
+        return usual == ViewSecurity.Kind.INVOKER ? null : named(ViewSecurity.unnamed(usual));
     }
 
     /** An unrestricted author who says nothing stores nothing: the definition is then one that the previous release reads. */
@@ -57,14 +57,13 @@ public record SecurityClauses(Principal author, SettingValues settings) {
             return named(written);
         }
         return author.isUnrestricted() && usual == ViewSecurity.Kind.DEFINER && usualDefiner().isEmpty() ? null
-                : byDefault(usual);
+                : named(ViewSecurity.unnamed(usual));
     }
 
-    private ViewSecurity byDefault(ViewSecurity.Kind kind) {
-        return named(new ViewSecurity(kind, kind == ViewSecurity.Kind.DEFINER ? usualDefiner().orElse(null) : null));
-    }
-
-    private ViewSecurity named(ViewSecurity security) {
+    private ViewSecurity named(ViewSecurity written) {
+        ViewSecurity security = "".equals(written.definer())
+                ? new ViewSecurity(written.kind(), usualDefiner().orElse(null))
+                : written;
         if (security.kind() != ViewSecurity.Kind.DEFINER || security.definer() != null) {
             return security;
         }

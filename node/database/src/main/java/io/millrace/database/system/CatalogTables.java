@@ -154,6 +154,7 @@ final class CatalogTables {
                 has_own_data UInt8
                 target_database String
                 target_table String
+                definer String
                 table String ALIAS name
                 """, (sink, scan) -> {
             ShownStatements shown = new ShownStatements(node.catalog(), node::viewColumns);
@@ -175,7 +176,7 @@ final class CatalogTables {
                             "", "", "", "", "",
                             null, null, "", 0, "",
                             List.of(), "", 0, List.of(), List.of(), "", null, null, null, null, null, null, false, "",
-                            ""));
+                            "", ""));
         });
     }
 
@@ -202,7 +203,8 @@ final class CatalogTables {
                 t.kind().has(TableKind.Feature.PARTS) ? new StorageNames(t).policy() : "",
                 sumOfParts(node, t, part -> part.stored().valueBytes()), parts, parts,
                 sumOfParts(node, t, part -> PartLayout.granuleCount(part.fact().rowCount())), null, null, isOnDisk,
-                t.target().map(QualifiedName::database).orElse(""), t.target().map(QualifiedName::name).orElse(""));
+                t.target().map(QualifiedName::database).orElse(""), t.target().map(QualifiedName::name).orElse(""),
+                t.definer().orElse(""));
     }
 
     private static Object key(NodeFacts node, TableEntry t, Function<TableDefinition, String> text) {

@@ -50,6 +50,9 @@ final class PreviousReleaseTest {
             CREATE VIEW v AS SELECT 'a'::Nullable(NATIONAL CHAR)                             | NATIONAL CHAR
             CREATE VIEW v AS SELECT CAST('a', 'CHAR LARGE OBJECT')                           | LARGE OBJECT
             CREATE OR REPLACE MATERIALIZED VIEW v TO t AS SELECT a FROM s                    | OR REPLACE
+            CREATE MATERIALIZED VIEW v TO t DEFINER = a AS SELECT a FROM s                   | SQL SECURITY
+            CREATE VIEW v SQL SECURITY INVOKER AS SELECT 1                                   | SQL SECURITY
+            ALTER TABLE v MODIFY DEFINER = a                                                 | SECURITY
             RENAME TABLE a TO b, IF EXISTS c TO d                                            | IF EXISTS
             ALTER NAMED COLLECTION c SET kafka_sasl_mechanism = 'AWS_MSK_IAM'                | AWS_MSK_IAM
             CREATE VIEW v AS SELECT o.last_restamped != '' AS a FROM system.kafka_outboxes o | last_restamped

@@ -19,6 +19,8 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.access.change.AccessChange;
+import io.millrace.database.catalog.AccessStep;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogMachine;
 import io.millrace.database.catalog.CatalogStep;
@@ -36,6 +38,7 @@ import io.millrace.database.table.definition.MergeServices;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.TableFixture;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.database.table.mergetree.BackPressure;
@@ -44,8 +47,11 @@ import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.AccessStatement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
@@ -199,6 +205,32 @@ final class LiveTablesTest {
             assertThatThrownBy(() -> pressure.admit(List.of(PartitionIds.ALL), InsertLimits.NONE, true))
                     .isInstanceOf(RetriableException.class)
                     .hasMessageContaining("Too many parts (2)");
+        }
+    }
+
+    @Test
+    void onlyAChangeOfItsDefinerMakesAPlanAnew() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = Null",
+                "CREATE TABLE default.b (x UInt64) ENGINE = Null",
+                "CREATE MATERIALIZED VIEW default.v TO default.b DEFINER = olga AS SELECT x FROM default.a");
+        TableEntry source = Catalogs.table(catalog, "a");
+        try (Run run = new Run()) {
+            run.lifecycle.start(catalog);
+            Consumer<String> access = text -> run.lifecycle.follow(AccessStep.apply(run.tables.catalog(),
+                    new AccessChange((AccessStatement) SqlParser.parse(text).statement(), Principal.of("default"),
+                            "default", UUID.randomUUID(), AccessChange.Logins.NONE,
+                            AccessChange.Outsiders.of(run.tables.principals().config()))));
+            InsertPlans plans = run.tables.inserts();
+            // As on a node whose configuration lacks the definer.
+            assertThatThrownBy(() -> plans.planOf(source)).hasMessageContainingAll("default.v", "no user `olga`");
+            List.of("CREATE USER olga, other", "GRANT ALL ON default.* TO olga").forEach(access);
+            InsertPlan plan = plans.planOf(source);
+
+            access.accept("GRANT SELECT ON default.a TO other");
+            assertThat(plans.planOf(source)).isSameAs(plan);
+            access.accept("REVOKE SELECT(x) ON default.a FROM olga");
+            assertThatThrownBy(() -> plans.planOf(source))
+                    .hasMessageContainingAll("default.v", "olga", "SELECT(x) ON default.a");
         }
     }
 

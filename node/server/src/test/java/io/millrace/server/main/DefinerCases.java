@@ -20,6 +20,10 @@ record DefinerCases(RightsRig rig) {
         return rig.as("default").http(statement);
     }
 
+    private String headersOf(String statement) throws Exception {
+        return rig.cluster().node("s1r1").send("", statement).headers().toString();
+    }
+
     void aViewNeedsItsDefinersGrantsAndNotTheInserters() throws Exception {
         rig.admin("CREATE DATABASE fed", "CREATE TABLE fed.raw (n UInt8, secret UInt8) ENGINE = Null",
                 "CREATE TABLE fed.out (n UInt8) ENGINE = Memory");
@@ -41,9 +45,10 @@ record DefinerCases(RightsRig rig) {
         assertThat(rig.as(writer).http("SELECT n FROM fed.v")).isEqualTo("1");
 
         assertThat(admin("CREATE ROW POLICY p ON fed.raw USING 1 TO " + writer)).contains("Code: 630", "fed.v");
-        rig.admin("CREATE ROW POLICY p ON fed.raw USING secret = 0 TO " + owner);
+        assertThat(headersOf("CREATE ROW POLICY p ON fed.raw USING secret = 0 TO " + owner)).contains("only the rows",
+                "fed.v");
         run(writer, "INSERT INTO fed.raw VALUES (2, 9), (3, 0)");
-        assertThat(rig.cluster().node("s1r1").send("", "REVOKE INSERT ON fed.out FROM " + owner).headers().toString())
+        assertThat(headersOf("REVOKE INSERT ON fed.out FROM " + owner))
                 .contains("View fed.v cannot run");
         assertThat(
                 rig.as(writer).http("INSERT INTO fed.raw SETTINGS materialized_views_ignore_errors = 1 VALUES (4, 0)"))
@@ -145,6 +150,11 @@ record DefinerCases(RightsRig rig) {
                 .ask("user=" + user + "&default_normal_view_sql_security=NONE",
                         "CREATE VIEW mine.w AS SELECT 1"),
                 none);
+        denied(rig.cluster()
+                .node("s1r1")
+                .ask("user=" + user + "&default_view_definer=default",
+                        "CREATE VIEW mine.w SQL SECURITY DEFINER AS SELECT 1"),
+                "SET DEFINER ON default");
         denied(caller.http("ALTER TABLE mine.old MODIFY QUERY SELECT n FROM mine.raw WHERE n IN theirs.t"), none);
         run(user, "DETACH TABLE mine.v", "DROP TABLE mine.side SYNC", "CREATE VIEW mine.w AS SELECT n FROM theirs.t");
         denied(caller.http("ATTACH TABLE mine.v"), "SET DEFINER ON default");

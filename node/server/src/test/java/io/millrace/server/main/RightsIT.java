@@ -83,4 +83,34 @@ final class RightsIT {
         cases.aUserSavesAndRestoresOnlyWhatItMayReadWhole();
         cases.usersAndPoliciesComeBackWithTheirTables();
     }
+
+    @Test
+    void aViewNeedsItsDefinersGrantsAndNotTheInserters() throws Exception {
+        new DefinerCases(rig).aViewNeedsItsDefinersGrantsAndNotTheInserters();
+    }
+
+    @Test
+    void aRevokedDefinerPausesKafkaAndSkipsNothing() throws Exception {
+        new DefinerCases(rig).aRevokedDefinerPausesKafkaAndSkipsNothing();
+    }
+
+    @Test
+    void theReaderOfAViewReachesOnlyItsRows() throws Exception {
+        new DefinerCases(rig).theReaderOfAViewReachesOnlyItsRows();
+    }
+
+    @Test
+    void nobodyBorrowsTheRightsOfAnother() throws Exception {
+        new DefinerCases(rig).nobodyBorrowsTheRightsOfAnother();
+    }
+
+    @Test
+    void dictionariesRefreshesAndPopulateReadAsTheirDefiner() throws Exception {
+        new DefinerCases(rig).dictionariesRefreshesAndPopulateReadAsTheirDefiner();
+    }
+
+    @Test
+    void aViewThatOnlyReadsATableDoesNotVetoItsChanges() throws Exception {
+        new DefinerCases(rig).aViewThatOnlyReadsATableDoesNotVetoItsChanges();
+    }
 }

@@ -29,7 +29,7 @@ record SecurityReader(TreeReader tree) {
             }
         }
         if (definer == null || (kind != null && kind != Kind.DEFINER)) {
-            return kind == null ? null : new ViewSecurity(kind, null);
+            return kind == null ? null : ViewSecurity.unnamed(kind);
         }
         return new ViewSecurity(Kind.DEFINER, user(definer));
     }

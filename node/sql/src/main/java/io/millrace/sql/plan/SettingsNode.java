@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * A query with a SETTINGS clause: its limits hold for what is below.
  *
- * @param definer of a view, as whom all below runs. Its rows are not the reader's to see, so nothing that may fail is moved there
+ * @param definer of a view, as whom all below runs. It is then a barrier for the reader's conditions, like a {@link BarrierNode}
  */
 public record SettingsNode(PlanNode input, SettingValues settings, Optional<Definer> definer) implements UnaryNode {
     public SettingsNode(PlanNode input, SettingValues settings) {

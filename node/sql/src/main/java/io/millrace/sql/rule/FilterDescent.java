@@ -52,7 +52,7 @@ final class FilterDescent {
         return switch (step) {
             case FilterNode node when !node.condition().isVolatile() -> merged(node);
             case ProjectNode node -> projection(node);
-            case SettingsNode node -> below(node, take(node.definer().isEmpty(), condition -> condition));
+            case SettingsNode node when node.definer().isEmpty() -> below(node, take(true, condition -> condition));
             case UnionNode _ -> intoEach(step, take(true, condition -> condition));
             case SetFilterNode _ -> intoEach(step, takeOver(step.layout().slots()));
             case SortNode node when node.limit() == Long.MAX_VALUE -> below(node, takeOf(node.input()));

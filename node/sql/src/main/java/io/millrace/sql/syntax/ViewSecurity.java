@@ -5,9 +5,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * With whose rights a view or dictionary reads: {@code DEFINER = user SQL SECURITY kind}.
  *
- * @param definer null for CURRENT_USER, and unless the kind is DEFINER
+ * @param definer null for CURRENT_USER, and unless the kind is DEFINER; empty if it is left to {@code default_view_definer}
  */
 public record ViewSecurity(Kind kind, @Nullable String definer) {
+    public static ViewSecurity unnamed(Kind kind) {
+        return new ViewSecurity(kind, kind == Kind.DEFINER ? "" : null);
+    }
+
     public ViewSecurity {
         if (definer != null && kind != Kind.DEFINER) {
             throw new IllegalArgumentException("definer with SQL SECURITY " + kind);
@@ -53,6 +57,6 @@ public record ViewSecurity(Kind kind, @Nullable String definer) {
 
     public String text() {
         String user = definer == null ? "CURRENT_USER" : AccessText.member(definer);
-        return (kind == Kind.DEFINER ? "DEFINER = " + user + " " : "") + "SQL SECURITY " + kind;
+        return (kind == Kind.DEFINER && !"".equals(definer) ? "DEFINER = " + user + " " : "") + "SQL SECURITY " + kind;
     }
 }

@@ -1,11 +1,15 @@
 package io.millrace.database.statement.access;
 
 import io.millrace.database.access.Directory;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.ViewSources;
+import io.millrace.database.definer.Definers;
 import io.millrace.database.table.LiveTables;
 import io.millrace.sql.syntax.AccessStatement;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -20,9 +24,10 @@ record PausedViews(LiveTables tables) {
      * @throws UserException HAVE_DEPENDENT_OBJECTS (630)
      */
     Optional<String> check(AccessStatement statement, Directory next) {
-        List<UserException> reasons = tables.inserts().pausedWith(tables.principals().under(next)::definer);
+        Definers after = tables.principals().under(next)::definer;
+        List<UserException> reasons = tables.inserts().pausedWith(after);
         if (reasons.isEmpty()) {
-            return Optional.empty();
+            return newlyFiltered(after);
         }
         String text = reasons.stream().limit(MAX_NAMED).map(UserException::getMessage).collect(Collectors.joining(". "))
                 + (reasons.size() > MAX_NAMED ? ". And " + (reasons.size() - MAX_NAMED) + " more" : "");
@@ -34,5 +39,31 @@ record PausedViews(LiveTables tables) {
         }
         return Optional
                 .of("Materialized views are stopped now: INSERTs that feed them fail, and Kafka tables wait. " + text);
+    }
+
+    /** Rows that a filter keeps from a view do not come again. */
+    private Optional<String> newlyFiltered(Definers after) {
+        Definers before = tables.principals()::definer;
+        return Optional.of(tables.names()
+                .catalog()
+                .tables()
+                .filter(view -> view.definer().isPresent() && isFiltered(view, after) && !isFiltered(view, before))
+                .limit(MAX_NAMED)
+                .map(view -> view.name().toString())
+                .collect(Collectors.joining(", ")))
+                .filter(names -> !names.isEmpty())
+                .map(names -> "These materialized views now get only the rows that row policies leave to their definers: "
+                        + names);
+    }
+
+    private static boolean isFiltered(TableEntry view, Definers definers) {
+        try {
+            return ViewSources.of(view)
+                    .flatMap(source -> definers.of(view)
+                            .rowFilter(Objects.requireNonNull(source.database()), source.name()))
+                    .isPresent();
+        } catch (UserException e) {
+            return false; // without its definer, the view gets no rows at all
+        }
     }
 }
