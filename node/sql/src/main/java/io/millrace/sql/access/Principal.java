@@ -59,6 +59,13 @@ public record Principal(Identity identity, Optional<Set<String>> chosenRoles, Ri
         return new Principal(identity, chosenRoles, rights, Optional.of(reason));
     }
 
+    /** For a read that the node makes on its behalf, and has checked in another way. Other nodes do not learn of it. */
+    public Principal alsoReading(String database, String table) {
+        return with(new Rights(rights.grants().grant(Privilege.SELECT, GrantTarget.table(database, table), false),
+                rights.rowFilters(), rights.currentRoles(), rights.enabledRoles(), rights.defaultRoles(),
+                rights.adminRoles()));
+    }
+
     public String user() {
         return identity.name();
     }

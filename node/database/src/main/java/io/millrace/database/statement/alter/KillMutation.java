@@ -7,10 +7,8 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.system.TextRows;
-import io.millrace.sql.access.Grants;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
-import io.millrace.sql.access.Rights;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
@@ -74,11 +72,8 @@ public record KillMutation(TargetTables targets) implements StatementTask<Statem
     private List<List<String>> select(Statement.Kill statement, QueryContext context) {
         // The table shows only the mutations of tables that the principal may see.
         Principal principal = context.principal();
-        Rights own = principal.rights();
-        Grants withList = own.grants()
-                .grant(Privilege.SELECT, GrantTarget.table(SystemTables.DATABASE, "mutations"), false);
-        List<List<String>> rows = select(statement.where(), context.as(principal.with(new Rights(withList,
-                own.rowFilters(), own.currentRoles(), own.enabledRoles(), own.defaultRoles(), own.adminRoles()))));
+        List<List<String>> rows = select(statement.where(),
+                context.as(principal.alsoReading(SystemTables.DATABASE, "mutations")));
         if (statement.mode() != Statement.KillMode.TEST) {
             rows.forEach(row -> requireMayKill(QualifiedName.of(row.get(0), row.get(1)), Long.parseLong(row.get(2)),
                     principal));

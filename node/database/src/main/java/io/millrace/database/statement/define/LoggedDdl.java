@@ -14,6 +14,8 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.insert.Inserts;
+import io.millrace.database.statement.need.Asking;
+import io.millrace.database.statement.need.StatementNeeds;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.sql.execution.SelectExecutor;
@@ -111,7 +113,8 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         NestedColumns nested = new NestedColumns(catalog.catalog(), database,
                 settings);
         Consumer<DdlStatement> run = each -> ddl.execute(nested.flatten(TableArguments.qualify(each, database)),
-                database, timeout, query -> columns(query, context), guard(context));
+                database, timeout, query -> columns(query, context), guard(context).andThen(step -> StatementNeeds
+                        .recheck(statement, step, new Asking(context, catalog.catalog(), tables::collections))));
         Optional<TableReplacement> replacement = TableReplacement.of(statement, catalog.catalog(), database);
         if (replacement.isPresent()) {
             replacement.get().run(database, run, (table, query) -> inserts.fill(table, query, context));

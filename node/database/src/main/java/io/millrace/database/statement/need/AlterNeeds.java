@@ -66,9 +66,7 @@ record AlterNeeds(QualifiedName table, Asking asking) {
                         .map(column -> column.written().defaultExpression())
                         .ifPresent(value -> stores(List.of(value)));
             }
-            case AlterAction.ModifySetting a -> settings(a.settings());
-            case AlterAction.ResetSetting a ->
-                settings(a.names().stream().map(name -> new Setting(name, null)).toList());
+            case AlterAction.ModifySetting _,AlterAction.ResetSetting _ -> settings(settingsOf(action));
             case AlterAction.ModifyQuery _ -> asking.require(table, Privilege.ALTER_VIEW_MODIFY_QUERY);
             case AlterAction.ModifyRefresh _ -> asking.require(table, Privilege.ALTER_VIEW_MODIFY_REFRESH);
             case AlterAction.ModifySecurity _ -> asking.require(table, Privilege.ALTER_VIEW_MODIFY_SQL_SECURITY);
@@ -154,6 +152,14 @@ record AlterNeeds(QualifiedName table, Asking asking) {
     private void onAllRows(Privilege... privileges) {
         asking.require(table, privileges);
         asking.requireUnfiltered(table);
+    }
+
+    /** Those that a command changes. One that it resets has no value. */
+    static List<Setting> settingsOf(AlterAction action) {
+        if (action instanceof AlterAction.ResetSetting reset) {
+            return reset.names().stream().map(name -> new Setting(name, null)).toList();
+        }
+        return action instanceof AlterAction.ModifySetting modify ? modify.settings() : List.of();
     }
 
     private void settings(List<Setting> changed) {

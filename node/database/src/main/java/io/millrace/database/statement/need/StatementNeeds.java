@@ -1,6 +1,7 @@
 package io.millrace.database.statement.need;
 
 import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.CopiedStorage;
 import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.catalog.TableEntry;
@@ -69,7 +70,22 @@ public final class StatementNeeds {
         }
     }
 
-    public static void onCluster(@Nullable String cluster, Asking asking) {
+    /** Asks again about the very tables that a step changes or copies: another may have had the name during {@link #check}. */
+    public static void recheck(DdlStatement statement, CatalogStep step, Asking asking) {
+        for (CatalogStep.Effect effect : step.effects()) {
+            if (statement instanceof DdlStatement.AlterTable alter
+                    && effect instanceof CatalogStep.Effect.Altered(TableEntry before, _)) {
+                alter.actions().forEach(action -> EngineNeeds.alter(before, AlterNeeds.settingsOf(action), asking));
+            } else if (statement instanceof DdlStatement.CreateTable create
+                    && create.as() instanceof DdlStatement.CreateSource.OfTable
+                    && effect instanceof CatalogStep.Effect.Appeared(TableEntry table)) {
+                SecretRoutes.checkCopy(create.storage(), table.storage(), asking);
+                EngineNeeds.create(table.name(), create.uuid(), table.storage(), asking);
+            }
+        }
+    }
+
+    private static void onCluster(@Nullable String cluster, Asking asking) {
         if (cluster != null) {
             asking.require(GrantTarget.ALL, Privilege.CLUSTER);
         }
@@ -154,9 +170,8 @@ public final class StatementNeeds {
         if (kind == Statement.EntityKind.DATABASE) {
             seeDatabase(name.name(), asking);
         } else if (asking.context().temporaryTable(name).isEmpty() && !isBuiltIn(asking.databaseOf(name), asking)) {
-            boolean isDictionary = kind == Statement.EntityKind.DICTIONARY
-                    && kindOf(name, Kind.DICTIONARY, asking) == Kind.DICTIONARY;
-            asking.require(name, isDictionary ? Privilege.SHOW_DICTIONARIES : ofTable);
+            boolean isDictionary = kindOf(name, Kind.TABLE, asking) == Kind.DICTIONARY;
+            asking.require(name, isDictionary && !asking.may(name, ofTable) ? Privilege.SHOW_DICTIONARIES : ofTable);
         }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.database.table.keyvalue;
 
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.TargetColumns;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.CompiledView;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.Expression;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -55,21 +57,23 @@ public final class RowEdit implements MergeRule {
                 .filter(ColumnDefinition::isOrdinary)
                 .map(c -> new Field(c.name(), c.type()))
                 .toList());
-        this.completion = new TargetColumns(table, context.serverZone(), () -> context);
+        this.completion = new TargetColumns(table, context.serverZone(), () -> context.as(Principal.NODE));
         List<Expression> results = new ArrayList<>(List.of(Expression.Identifier.of(ROW.name())));
         for (Field field : ordinary.fields()) {
             Expression value = assigned.getOrDefault(field.name(), Expression.Identifier.of(field.name()));
             results.add(new Expression.Aliased(SmallRows.cast(value, field.type()), ROW.name() + results.size()));
         }
         // The block has a name of its own, so that subqueries read the whole table.
-        String block = ".edited." + table.name();
+        // The statement's columns were asked for. It cannot guess this name, and so cannot read the others.
+        String block = ".edited." + UUID.randomUUID();
+        QueryContext reader = context.as(context.principal().alsoReading(table.database(), block));
         this.matches = CompiledView.compile(
                 SmallRows.select(results,
                         new FromItem.Table(QualifiedName.of(table.database(), block), table.name(), false, null),
                         where),
                 new TableDefinition(table.database(), block, table.uuid(), table.engine(), table.columns(),
                         List.of(ROW), List.of(), List.of(), null),
-                tables, () -> context);
+                tables, () -> reader);
     }
 
     private static Map<String, Expression> check(TableDefinition table, List<AlterAction.Assignment> assignments) {

@@ -6,6 +6,7 @@ import io.millrace.database.catalog.MergeVariant;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.access.RowFilter;
 import io.millrace.sql.analysis.binding.PolicyCondition;
 import io.millrace.sql.execution.CompiledExpressions;
@@ -198,7 +199,8 @@ public final class MutationPlanner {
                     "The condition of a mutation must be deterministic, but it calls " + call.name()
                             + ". Use a hash of a column");
         });
-        DataType type = CompiledExpressions.compileOnce(List.of(where), null, layout.schema(), by.context(), constants)
+        DataType type = CompiledExpressions
+                .compileOnce(List.of(where), null, layout.schema(), by.context().as(Principal.NODE), constants)
                 .fields()
                 .getFirst()
                 .type();
@@ -240,7 +242,8 @@ public final class MutationPlanner {
 
     private Set<String> inputsOf(Expression value) {
         Schema all = new Schema(table.columns().stream().map(each -> new Field(each.name(), each.type())).toList());
-        return CompiledExpressions.compileWithDictionaries(List.of(value), null, all, () -> context).requiredColumns();
+        return CompiledExpressions.compileWithDictionaries(List.of(value), null, all, () -> context.as(Principal.NODE))
+                .requiredColumns();
     }
 
     private boolean isStored(CatalogColumn column) {
