@@ -1,5 +1,6 @@
 package io.millrace.sql.parser;
 
+import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.grammar.SqlLexer;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.hash.SipHash;
@@ -44,18 +45,25 @@ public final class SqlWords {
      */
     public static Optional<String> beforeSecret(String text) {
         Matcher word = BEFORE_SECRET.matcher(text);
-        if (!word.find()) {
+        int start = Math.min(word.find() ? word.start() : text.length(), lastBeforePasswords(text));
+        if (start == text.length()) {
             return Optional.empty();
         }
         // The word may itself be part of a secret, so all of its token goes.
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        int wordOffset = text.substring(0, word.start()).getBytes(StandardCharsets.UTF_8).length;
+        int wordOffset = text.substring(0, start).getBytes(StandardCharsets.UTF_8).length;
         Lexer lexer = Tokens.newLexer(bytes, 0);
         Token token = lexer.nextToken();
         while (token.getType() != Token.EOF && token.getStopIndex() < wordOffset) {
             token = lexer.nextToken();
         }
         return Optional.of(new String(bytes, 0, Math.min(wordOffset, token.getStartIndex()), StandardCharsets.UTF_8));
+    }
+
+    /** The end of a word such as BY in a statement about users, in which IDENTIFIED may be misspelled; else the length. */
+    private static int lastBeforePasswords(String text) {
+        int length = SecretText.lengthBeforePasswords(text);
+        return length < text.length() ? length - 1 : length;
     }
 
     /** The same for texts that {@link #normalize} makes equal. */

@@ -38,7 +38,8 @@ public final class SecretText {
 
     /** At the start of a statement: a literal in a definition may have these words, too. */
     private static final Pattern ABOUT_USERS = Pattern
-            .compile("(?i)(?:^|[;\\n]|\\*/)\\h*+(?:CREATE(?:\\s++OR\\s++REPLACE)?|ALTER|ATTACH)\\s++USER\\b");
+            .compile("(?i)(?:^|[;\\n]|\\*/)\\h*+(?:EXPLAIN\\s++(?:\\w++\\s++)?)?"
+                    + "(?:CREATE(?:\\s++OR\\s++REPLACE)?|ALTER|ATTACH)\\s++USER\\b");
     /** Either word is enough, since the other may be misspelled or missing. */
     private static final Pattern NEAR_PASSWORD = Pattern.compile("(?i)\\b(?:IDENTIFIED|BY)\\b");
     /** For text that begins in another way. A column may be called {@code identified}, but BY does not follow it. */
@@ -56,7 +57,7 @@ public final class SecretText {
     }
 
     /** A user may have several passwords, in any kind of quotes, so all that follows is hidden. */
-    private static int lengthBeforePasswords(String statement) {
+    public static int lengthBeforePasswords(String statement) {
         Matcher identified = IDENTIFIED_BY.matcher(statement);
         int length = identified.find() ? identified.end() : statement.length();
         Matcher head = ABOUT_USERS.matcher(statement);
