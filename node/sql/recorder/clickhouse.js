@@ -54,12 +54,18 @@ class ClickHouse {
         this.restart();
     }
 
-    /** Forgets all tables and settings. */
-    restart() {
+    /** Forgets all tables and settings. As a library it takes users and roles only from a file, whose sections `users` may give. */
+    restart(users) {
         this.#session?.close();
         const data = path.join(this.#folder, 'data');
         fs.rmSync(data, {recursive: true, force: true});
-        this.#session = new this.#library.Session(data);
+        const options = {};
+        if (users) {
+            const config = path.join(this.#folder, 'users.xml');
+            fs.writeFileSync(config, `<clickhouse><users_config>${config}</users_config>${users}</clickhouse>`);
+            options.connectionArgs = ['--config-file=' + config];
+        }
+        this.#session = new this.#library.Session(data, options);
     }
 
     /** Lets statements read the files of the folder by their names. */

@@ -5,6 +5,7 @@ const {settingsOf} = require('./cases');
 
 const hex = text => Buffer.from(text, 'hex');
 const unpacked = text => zlib.gunzipSync(Buffer.from(text, 'base64'));
+const oneLine = text => text.replaceAll('\n', '\\n');
 const chomped = bytes => String(bytes).replace(/\n$/, '');
 
 /**
@@ -123,8 +124,28 @@ function capnpLayouts(lines, {report}) {
     return lines;
 }
 
+const accessTexts = table({separator: '\t'}, async (clickHouse, [statement]) =>
+    ({1: await orCode('!! ', () => clickHouse.text(`SELECT formatQuery(${quoted(statement)})`, 'TSVRaw').then(oneLine))}));
+
+/** Each line becomes a role, so that ClickHouse starts only once. */
+async function shownGrants(lines, context) {
+    const cases = lines.map(line => line.split('\t')[0]);
+    const role = (steps, i) => `<r${i}><grants>${steps.split('; ').map(step => `<query>${step}</query>`).join('')}</grants></r${i}>`;
+    const roles = cases.map((steps, i) => steps === '' || steps.startsWith('# ') ? '' : role(steps, i)).join('');
+    context.clickHouse.restart(`<profiles><default/></profiles><roles>${roles}</roles>
+        <users><default><password/><profile>default</profile><access_management>1</access_management></default></users>`);
+    const recorded = await table({separator: '\t', entryCell: 3}, async (clickHouse, [steps]) => {
+        const shown = await clickHouse.text(`SHOW GRANTS FOR r${cases.indexOf(steps)}`, 'TSVRaw');
+        return {1: shown.replace(/ (TO|FROM) r\d+/g, ' $1 r').replaceAll('\n', '; ')};
+    })(lines, context);
+    context.clickHouse.restart();
+    return recorded;
+}
+
 const TABLES = new Map(Object.entries({
     'refused.txt': refused,
+    'access_texts.tsv': accessTexts,
+    'shown_grants.tsv': shownGrants,
     'states.tsv': states,
     'typed_input.tsv': typedInput,
     'avro-inputs.txt': avroInputs,

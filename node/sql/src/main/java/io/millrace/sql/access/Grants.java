@@ -7,9 +7,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +25,11 @@ public final class Grants {
     public static final Grants NONE = new Grants(new TreeMap<>(Map.of("", new BitSet())));
     /** With grant option. */
     public static final Grants ALL = NONE.grant(Privilege.ALL, GrantTarget.ALL, true);
+
+    /** Those that {@link #allows} may find without a grant. */
+    private static final List<Privilege> IMPLICIT = List.of(Privilege.SHOW_DATABASES, Privilege.SHOW_TABLES,
+            Privilege.SHOW_COLUMNS, Privilege.SHOW_DICTIONARIES, Privilege.CREATE_VIEW, Privilege.DROP_VIEW,
+            Privilege.FEED_VIEW, Privilege.ALTER_VIEW, Privilege.CREATE_ARBITRARY_TEMPORARY_TABLE);
 
     private final NavigableMap<String, BitSet> held;
 
@@ -146,6 +154,35 @@ public final class Grants {
                 hasAnyIn(Privilege.CREATE_TABLE, GrantTarget.ALL);
             default -> false;
         };
+    }
+
+    /** With all that it {@link #allows} as if that had been granted, without grant option. */
+    public Grants withImplicit() {
+        NavigableSet<String> paths = new TreeSet<>(held.keySet());
+        for (String path : held.keySet()) {
+            List<String> names = TargetPaths.target(path, false).names();
+            IntStream.range(1, names.size())
+                    .forEach(
+                            count -> paths.add(TargetPaths.of(new GrantTarget(names.subList(0, count), false, false))));
+        }
+        return plus(of(paths.stream().flatMap(this::implicitAt).toList()));
+    }
+
+    private Stream<GrantLine> implicitAt(String path) {
+        GrantTarget target = TargetPaths.target(path, false);
+        Grants here = new Grants(new TreeMap<>(Map.of("", at(path))));
+        return IMPLICIT.stream().map(privilege -> {
+            // These follow from what is granted on anything within the target, and the others from what holds on itself.
+            boolean looksWithin = !target.isPrefix() && target.names().size() == switch (privilege) {
+                case CREATE_ARBITRARY_TEMPORARY_TABLE -> 0;
+                case SHOW_DATABASES -> 1;
+                case SHOW_TABLES -> 2;
+                default -> -1;
+            };
+            boolean follows = looksWithin ? allows(privilege, target)
+                    : here.allows(privilege, GrantTarget.database(""));
+            return new GrantLine(!follows, false, List.of(privilege), target);
+        });
     }
 
     private boolean everywhereIn(String path, Predicate<BitSet> holds) {

@@ -152,7 +152,7 @@ record GrantReader(AccessCursor in) {
         return Privilege.named(name.replace('_', ' '))
                 .filter(source -> source.level() == Privilege.Level.SOURCE_NAME)
                 .map(source -> source == Privilege.SOURCES ? GrantTarget.ALL : GrantTarget.named(source.text()))
-                .orElseThrow(() -> new UserException(ErrorCode.INVALID_GRANT, "Unknown source: " + name));
+                .orElseThrow(() -> new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: unknown source " + name));
     }
 
     private static List<GrantElement> elements(List<Written> privileges, GrantTarget target,

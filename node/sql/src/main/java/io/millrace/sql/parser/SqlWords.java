@@ -1,7 +1,7 @@
 package io.millrace.sql.parser;
 
-import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.grammar.SqlLexer;
+import io.millrace.sql.syntax.SecretText;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.hash.SipHash;
 import io.millrace.values.text.ByteSink;

@@ -40,6 +40,8 @@ record RecordedCase(String file, String question, String theirs, String topic, S
         return switch (file) {
             case "refused.txt", "states.tsv", "schemaless.tsv", "capnp-layouts.txt", "avro-all-types.txt" ->
                 Stream.empty();
+            case "access_texts.tsv", "shown_grants.tsv" -> rows(text, "\t", 2)
+                    .map(c -> new RecordedCase(file, c[0] + "\n", c[1], cell(c, 3), c.length > 2 ? c[2] : c[1]));
             case "typed_input.tsv" ->
                 rows(text, "\t", 4).map(c -> new RecordedCase(file, "to " + c[1] + "\n", c[2], cell(c, 4), c[3]));
             case "avro-inputs.txt" -> rows(text, " | ", 6)
