@@ -46,8 +46,9 @@ public record ArchiveTasks(Archives archives, WrittenPlaces places, JobStarter s
         new BackupNeeds(context.principal(), settings.isStructureOnly()).check(elements,
                 places.tables().names().catalog());
         WrittenPlaces.Named named = places.backup(statement.clause(), Privilege.WRITE, context);
-        // The schedule has an age of its own.
-        boolean countsAsGood = !settings.isStructureOnly() && !context.principal().isNode();
+        // The schedule has an age of its own, and a tenant's backups must not silence the operator's alert.
+        boolean countsAsGood = !settings.isStructureOnly() && !context.principal().isNode()
+                && context.principal().may(Need.global(Privilege.BACKUP));
         return starter.run(JobStarter.wish(BackupJob.Kind.BACKUP, settings.job(), named, statement.clause()),
                 settings.job().isAsync(),
                 countsAsGood, call, watch -> {

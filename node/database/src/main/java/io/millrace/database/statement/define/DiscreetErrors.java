@@ -43,7 +43,7 @@ record DiscreetErrors(QueryContext context, Catalog catalog, Map<String, NamedCo
         String sent = SqlText.format(statement);
         Stream<TableEntry> others = catalog.tables()
                 .filter(table -> HiddenNames.isWordOf(table.name().name(), message)
-                        && !HiddenNames.isWordOf(table.name().name(), sent) && dependsOnVisible(table));
+                        && !HiddenNames.isWordOf(SqlText.name(table.name()), sent) && dependsOnVisible(table));
         if (new HiddenNames(others, author()).areIn(message)) {
             LOG.info("User {} is not told why its statement has failed: {}", author().user(), error.describe());
             return new UserException(error.code(), "The statement is refused because of " + HiddenNames.SOMETHING
