@@ -24,7 +24,10 @@ final class ClientDefaults {
             + "(?<host>[\\w.-]*|\\[[\\p{XDigit}:.]+])(?::(?<port>\\d+))?)?(?:/(?<database>[^@/?]*))?(?:\\?(?<secure>s|secure))?");
     private static final Set<String> KEYS = Set.of("host", "port", "user", "password", "database", "format", "secure",
             "ca-certificate",
-            "accept-invalid-certificate", "compression", "pager", "history_file");
+            "client-certificate", "client-key", "accept-invalid-certificate", "compression", "pager", "history_file");
+
+    private static final Map<String, String> OF_OPENSSL = Map.of("openSSL.client.caConfig", "ca-certificate",
+            "openSSL.client.certificateFile", "client-certificate", "openSSL.client.privateKeyFile", "client-key");
 
     private ClientDefaults() {}
 
@@ -46,7 +49,9 @@ final class ClientDefaults {
             values.keySet().removeAll(Set.of("user", "password"));
         }
         if (!line.has("secure") && (line.has("no-secure") || !ClientSwitches.isOn(values, "secure"))) {
-            values.keySet().removeAll(Set.of("secure", "ca-certificate", "accept-invalid-certificate"));
+            values.keySet()
+                    .removeAll(Set.of("secure", "ca-certificate", "accept-invalid-certificate", "client-certificate",
+                            "client-key"));
         }
         return values;
     }
@@ -62,8 +67,8 @@ final class ClientDefaults {
     private static void addKey(String path, ConfigNode key, Map<String, String> values) {
         if (!key.children().isEmpty()) {
             key.children().forEach(child -> addKey(path + "." + child.name(), child, values));
-        } else if (path.equals("openSSL.client.caConfig")) {
-            values.put("ca-certificate", key.text());
+        } else if (OF_OPENSSL.containsKey(path)) {
+            values.put(OF_OPENSSL.get(path), key.text());
         } else if (KEYS.contains(path) || KnownSettings.get().isKnown(path)) {
             values.put(path, key.text());
         } else {
