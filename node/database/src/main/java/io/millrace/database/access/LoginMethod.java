@@ -36,6 +36,11 @@ public record LoginMethod(MethodKind kind, Optional<PasswordHash> password, List
         }
     }
 
+    /** Whether a certificate can have it as a subject alternative name. */
+    public static boolean isAlternativeName(String name) {
+        return name.matches("(DNS|URI|EMAIL):.+");
+    }
+
     public LoginMethod until(Optional<Instant> end) {
         return new LoginMethod(kind, password, names, end);
     }

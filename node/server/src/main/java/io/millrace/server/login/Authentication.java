@@ -84,7 +84,7 @@ public final class Authentication {
     }
 
     /**
-     * @param beforeWaiting runs before a password waits for its turn, to give back what others need meanwhile
+     * @param beforeWaiting runs before a password waits for its turn, or a token perhaps for its issuer, to give back what others need meanwhile
      * @throws UserException if it cannot be decided now; the client may try again
      */
     public Verdict logIn(Offer offer, ClientFacts client, Runnable beforeWaiting) {
@@ -114,7 +114,10 @@ public final class Authentication {
         return switch (offer) {
             case Offer.Nothing nothing -> byNothing(nothing, client, beforeWaiting);
             case Offer.Named named -> byName(named, client, beforeWaiting);
-            case Offer.Bearer bearer -> byToken(bearer.token(), client);
+            case Offer.Bearer bearer -> {
+                beforeWaiting.run();
+                yield byToken(bearer.token(), client);
+            }
         };
     }
 

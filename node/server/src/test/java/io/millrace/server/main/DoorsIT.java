@@ -18,6 +18,7 @@ import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.health.ProcessEnd;
+import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.tcp.WireClient;
 import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.ClusterSecret;
@@ -104,6 +105,9 @@ final class DoorsIT {
             | `interserver_https_port` | a secret | a node with the secret and another authority's certificate | refused: do not accept each other's certificates |
             | `interserver_https_port` | a secret | a node without TLS | refused: serves parts only over TLS |
             """;
+    private static final List<InitialStatement> INITIAL = List.of(
+            new InitialStatement("users.sql", 1, "CREATE USER first IDENTIFIED BY 'one'"),
+            new InitialStatement("users.sql", 2, "GRANT SELECT ON shop.* TO first"));
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String OURS = "interserver_http_credentials: {user: a, password: ours}";
 
@@ -190,7 +194,7 @@ final class DoorsIT {
         write(name, more);
         ConfigInForce inForce = new ConfigInForce(() -> ConfigFiles.load(dir.resolve(name + ".yaml")));
         configurations.put(name, inForce);
-        started.add(NodeServer.start(inForce, new ProcessEnd()));
+        started.add(NodeServer.start(inForce, INITIAL, new ProcessEnd()));
     }
 
     @AfterAll
@@ -216,6 +220,11 @@ final class DoorsIT {
             lines.assertThat(heard).as(line).contains(cells[4].replace("refused: ", ""));
         }
         lines.assertAll();
+    }
+
+    @Test
+    void initialStatementsMakeUsersAndGrants() {
+        assertThat(sql("second", "first", "one", "CHECK GRANT SELECT ON shop.*")).isEqualTo("1\n");
     }
 
     /** The steps of the manual's "Locked out". */

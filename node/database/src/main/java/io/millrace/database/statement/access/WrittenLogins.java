@@ -33,6 +33,10 @@ record WrittenLogins(ZoneId zone) {
 
     private LoginMethod method(UserClauses.Method written) {
         List<String> values = written.values();
+        if (written.kind() == MethodKind.CERTIFICATE_SAN && !values.stream().allMatch(LoginMethod::isAlternativeName)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Each name after SAN must begin with DNS:, URI: or EMAIL:, but they are " + values);
+        }
         Optional<PasswordHash> hash = Optional.ofNullable(switch (written.kind()) {
             case PASSWORD, SHA256_PASSWORD -> PasswordHash.of(PasswordHash.Declared.SHA256_PASSWORD, values.getFirst());
             case PLAINTEXT_PASSWORD -> PasswordHash.of(PasswordHash.Declared.PLAINTEXT_PASSWORD, values.getFirst());
