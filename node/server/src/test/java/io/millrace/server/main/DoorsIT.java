@@ -224,7 +224,7 @@ final class DoorsIT {
 
     @Test
     void initialStatementsMakeUsersAndGrants() {
-        assertThat(sql("second", "first", "one", "CHECK GRANT SELECT ON shop.*")).isEqualTo("1\n");
+        assertThat(sql("second", "first", "one", "SELECT * FROM shop.t")).as("not denied").contains("does not exist");
     }
 
     /** The steps of the manual's "Locked out". */

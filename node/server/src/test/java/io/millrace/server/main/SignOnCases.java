@@ -7,9 +7,11 @@ import com.sun.net.httpserver.HttpServer;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.server.login.token.MockIssuer;
+import io.millrace.server.tcp.WireClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -66,6 +68,19 @@ final class SignOnCases implements AutoCloseable {
             assertThat(ask(rig, refused, query)).startsWith("Code: 516").doesNotContain(refused);
         }
 
+        TestNode node = rig.cluster().node("s1r1");
+        AdminRun.of(node, "tables", "--jwt", ann).expect(0, "sso");
+        assertThat(AdminRun.of(node, "tables", "--jwt", "a.b.c").text()).contains("Code: 516");
+        try (WireClient open = new WireClient(new Socket(InetAddress.getLoopbackAddress(), node.tcpPort()))) {
+            assertThat(open.hello("", " JWT AUTHENTICATION ", ann)).startsWith("hello");
+            assertThat(open.run(query).toString()).contains("ann");
+            rotate(rig, later, query);
+            assertThat(open.run(query)).containsExactly("error 516");
+        }
+        assertThat(ask(rig, ann, query)).startsWith("Code: 516");
+    }
+
+    private void rotate(RightsRig rig, Instant later, String query) throws Exception {
         issuer.rotate();
         String next = issuer.sign(issuer.claims("ann", later, "/data"));
         Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofSeconds(60));
@@ -73,7 +88,6 @@ final class SignOnCases implements AutoCloseable {
             assertThat(deadline.sleep(Duration.ofMillis(200)) && !deadline.isPassed()).as("the new key counts")
                     .isTrue();
         }
-        assertThat(ask(rig, ann, query)).startsWith("Code: 516");
     }
 
     static void audit(RightsRig rig) throws Exception {
