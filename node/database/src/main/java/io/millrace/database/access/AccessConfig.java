@@ -9,10 +9,16 @@ import java.util.Map;
  * @param readsWithoutPolicy whether a user whom no permissive policy of a table names sees its rows
  * @param hasTokens          whether tokens let users in, who then have roles that no stored user shows
  */
-public record AccessConfig(Map<String, Identity.Configured> users, boolean readsWithoutPolicy, boolean hasTokens) {
+public record AccessConfig(Map<String, Identity.Configured> users, boolean readsWithoutPolicy, boolean hasTokens,
+        ConfiguredProfiles profiles) {
     public static final AccessConfig NONE = new AccessConfig(Map.of(), false, false);
 
     public AccessConfig {
         users = Map.copyOf(users);
+    }
+
+    /** Without profiles. */
+    public AccessConfig(Map<String, Identity.Configured> users, boolean readsWithoutPolicy, boolean hasTokens) {
+        this(users, readsWithoutPolicy, hasTokens, ConfiguredProfiles.NONE);
     }
 }

@@ -29,14 +29,14 @@ public final class Principals {
     private final BooleanSupplier isCurrent;
     private final Ticker ticker;
     private final InstantSource clock;
-    private volatile Known known = new Known(Directory.EMPTY, false);
+    private volatile Known known = new Known(Directory.EMPTY, AccessConfig.NONE);
 
     private record Asked(Identity identity, Optional<Set<String>> chosenRoles) {}
 
-    private record Known(Directory directory, boolean readsWithoutPolicy, Resolution resolution,
+    private record Known(Directory directory, AccessConfig config, Resolution resolution,
             Map<Asked, Principal> resolved) {
-        Known(Directory directory, boolean readsWithoutPolicy) {
-            this(directory, readsWithoutPolicy, new Resolution(directory, readsWithoutPolicy),
+        Known(Directory directory, AccessConfig config) {
+            this(directory, config, new Resolution(directory, config),
                     new ConcurrentHashMap<>());
         }
     }
@@ -67,6 +67,10 @@ public final class Principals {
 
     public AccessConfig config() {
         return config.get();
+    }
+
+    public Profiles profiles() {
+        return new Profiles(config().profiles(), directory());
     }
 
     /** See {@link Resolution#resolve}. Never blocks. */
@@ -129,7 +133,7 @@ public final class Principals {
 
     /** The same in another directory, such as the one that a statement would make. */
     public Principal definer(String name, Directory other) {
-        return new Resolution(other, config().readsWithoutPolicy()).resolve(named(name, other));
+        return new Resolution(other, config()).resolve(named(name, other));
     }
 
     private Principal named(String name, Directory among) {
@@ -166,10 +170,11 @@ public final class Principals {
     @SuppressWarnings("ReferenceEquality") // a change makes a new directory, and comparing two would cost more than it saves
     private Known known() {
         Directory present = directory();
-        boolean readsWithoutPolicy = config().readsWithoutPolicy();
+        AccessConfig configured = config();
         Known last = known;
-        if (last.directory() != present || last.readsWithoutPolicy() != readsWithoutPolicy) {
-            last = new Known(present, readsWithoutPolicy);
+        if (last.directory() != present || last.config().profiles() != configured.profiles()
+                || last.config().readsWithoutPolicy() != configured.readsWithoutPolicy()) {
+            last = new Known(present, configured);
             known = last;
         }
         return last;

@@ -20,11 +20,12 @@ public final class Resolution {
     private final Directory directory;
     private final boolean readsWithoutPolicy;
     private final PolicyIndex policies;
+    private final Profiles profiles;
 
-    /** @param readsWithoutPolicy see {@link AccessConfig} */
-    public Resolution(Directory directory, boolean readsWithoutPolicy) {
+    public Resolution(Directory directory, AccessConfig config) {
+        this.profiles = new Profiles(config.profiles(), directory);
         this.directory = directory;
-        this.readsWithoutPolicy = readsWithoutPolicy;
+        this.readsWithoutPolicy = config.readsWithoutPolicy();
         this.policies = new PolicyIndex(directory.policies());
     }
 
@@ -63,7 +64,8 @@ public final class Resolution {
         }
         RowFilters filters = filters(identity.name(), enabled, grants, principal.isUnrestricted());
         return new Principal(identity, principal.chosenRoles(),
-                new Rights(grants, filters, current, enabled, byDefault, administered), principal.readOnlyReason());
+                new Rights(grants, filters, current, enabled, byDefault, administered, profiles.of(identity, enabled)),
+                principal.readOnlyReason());
     }
 
     /** With only those roles that exist. */

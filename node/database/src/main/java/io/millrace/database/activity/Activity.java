@@ -1,5 +1,6 @@
 package io.millrace.database.activity;
 
+import io.millrace.database.limit.Quotas;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.sql.access.Need;
@@ -11,6 +12,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ public final class Activity {
     private final NewestItems<QueryEvent> log;
     private final AsyncInsertLog asyncInserts;
     private final IdleLimits idleLimits = new IdleLimits();
+    private final Quotas quotas = new Quotas(InstantSource.system());
     private final Map<ErrorCode, ErrorCount> errors = new ConcurrentHashMap<>();
 
     /** A statement between its start and its end. */
@@ -63,6 +66,10 @@ public final class Activity {
 
     public IdleLimits idleLimits() {
         return idleLimits;
+    }
+
+    public Quotas quotas() {
+        return quotas;
     }
 
     public int runningCount() {
@@ -110,8 +117,20 @@ public final class Activity {
         return isAll ? _ -> true : viewer.user()::equals;
     }
 
-    /** @param maxRunning of statements that clients sent to this node; 0 for no limit */
-    synchronized void add(RunningQuery query, long maxRunning) {
+    /** The limits are on statements that clients sent to this node; 0 is none. */
+    synchronized void add(RunningQuery query, long maxRunning, long maxOfUser) {
+        String user = query.facts().user();
+        long ofUser = maxOfUser == 0 ? 0
+                : running.values()
+                        .stream()
+                        .filter(each -> each.facts().partOf().isEmpty()
+                                && !each.context().principal().isNode() && each.facts().user().equals(user))
+                        .count();
+        if (maxOfUser > 0 && ofUser >= maxOfUser) {
+            throw new UserException(ErrorCode.TOO_MANY_SIMULTANEOUS_QUERIES,
+                    "Too many simultaneous queries for user " + user + ". Current: " + ofUser + ", maximum: "
+                            + maxOfUser + " (see " + QuerySettings.MAX_CONCURRENT_QUERIES_FOR_USER + ")");
+        }
         long count = maxRunning == 0 ? 0
                 : running.values().stream().filter(each -> each.facts().partOf().isEmpty()).count();
         if (maxRunning > 0 && count >= maxRunning) {

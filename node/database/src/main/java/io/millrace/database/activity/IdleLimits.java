@@ -19,7 +19,7 @@ public final class IdleLimits {
     IdleLimits() {}
 
     public void note(SettingValues settings) {
-        settings.texts().forEach((name, text) -> {
+        settings.without(name -> !KnownSettings.get().isKnown(name)).texts().forEach((name, text) -> {
             KnownSetting setting = KnownSettings.get().find(name);
             if (setting.effect() == KnownSetting.Effect.WARNING && !text.equals(setting.defaultText())
                     && names.add(name)) {

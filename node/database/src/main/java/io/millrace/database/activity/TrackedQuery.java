@@ -2,6 +2,8 @@ package io.millrace.database.activity;
 
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.limit.Exemptions;
+import io.millrace.database.session.ClientFacts;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.UserErrors;
@@ -78,8 +80,11 @@ public final class TrackedQuery {
         }
         // KILL is how an operator makes room. A fragment's query was let in already, and must not wait for itself.
         boolean isKill = parsed != null && parsed.statement() instanceof Statement.Kill;
+        boolean isFree = initial.isPresent() || request.session().client().door() == ClientFacts.Door.LOCAL
+                || (parsed != null && Exemptions.makesRoom(parsed.statement()));
         activity.add(query,
-                isKill || initial.isPresent() ? 0 : settings.get(QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS));
+                isKill || initial.isPresent() ? 0 : settings.get(QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS),
+                isFree ? 0 : settings.get(QuerySettings.MAX_CONCURRENT_QUERIES_FOR_USER));
         running = query;
     }
 

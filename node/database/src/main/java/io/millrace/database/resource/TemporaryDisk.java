@@ -21,12 +21,12 @@ public final class TemporaryDisk {
 
     private final Path directory;
     private final long keepFreeBytes;
-    private final Quota node;
+    private final Bound node;
     private final Map<String, AtomicLong> bytesByUser = new ConcurrentHashMap<>();
     private final AtomicLong writtenBytes = new AtomicLong();
 
     /** @param limitBytes 0 for none */
-    private record Quota(String setting, long limitBytes, AtomicLong usedBytes) {}
+    private record Bound(String setting, long limitBytes, AtomicLong usedBytes) {}
 
     /**
      * @param limitBytes {@code max_temporary_data_on_disk_size}; 0 for none
@@ -35,7 +35,7 @@ public final class TemporaryDisk {
     public TemporaryDisk(Path directory, long limitBytes, long keepFreeBytes) {
         this.directory = directory;
         this.keepFreeBytes = keepFreeBytes;
-        this.node = new Quota("max_temporary_data_on_disk_size", limitBytes, new AtomicLong());
+        this.node = new Bound("max_temporary_data_on_disk_size", limitBytes, new AtomicLong());
     }
 
     /** Returns this. */
@@ -61,37 +61,37 @@ public final class TemporaryDisk {
     }
 
     TemporaryFiles forStatement(String user, SettingValues settings) {
-        List<Quota> quotas = List.of(
-                new Quota(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_QUERY.name(),
+        List<Bound> bounds = List.of(
+                new Bound(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_QUERY.name(),
                         settings.get(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_QUERY), new AtomicLong()),
-                new Quota(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_USER.name(),
+                new Bound(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_USER.name(),
                         settings.get(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_USER),
                         bytesByUser.computeIfAbsent(user, _ -> new AtomicLong())),
                 node);
-        return () -> new CountedFile(new UnnamedFile(directory, "query", this::refusal), quotas);
+        return () -> new CountedFile(new UnnamedFile(directory, "query", this::refusal), bounds);
     }
 
     private final class CountedFile implements TemporaryFiles.TemporaryFile {
         private final UnnamedFile file;
-        private final List<Quota> quotas;
+        private final List<Bound> bounds;
         private final AtomicLong sizeBytes = new AtomicLong();
 
-        CountedFile(UnnamedFile file, List<Quota> quotas) {
+        CountedFile(UnnamedFile file, List<Bound> bounds) {
             this.file = file;
-            this.quotas = quotas;
+            this.bounds = bounds;
         }
 
         /** Bytes that are refused count until the file is closed, which follows at once. */
         @Override
         public long append(byte[] bytes, int from, int length) {
             sizeBytes.addAndGet(length);
-            quotas.forEach(quota -> quota.usedBytes().addAndGet(length));
-            for (Quota quota : quotas) {
-                long usedBytes = quota.usedBytes().get();
-                if (quota.limitBytes() > 0 && usedBytes > quota.limitBytes()) {
+            bounds.forEach(bound -> bound.usedBytes().addAndGet(length));
+            for (Bound bound : bounds) {
+                long usedBytes = bound.usedBytes().get();
+                if (bound.limitBytes() > 0 && usedBytes > bound.limitBytes()) {
                     throw new UserException(ErrorCode.TOO_MANY_ROWS_OR_BYTES,
                             "Limit for temporary files size exceeded: would use " + usedBytes + " bytes, maximum: "
-                                    + quota.limitBytes() + " (" + quota.setting() + ")");
+                                    + bound.limitBytes() + " (" + bound.setting() + ")");
                 }
             }
             long position = file.append(bytes, from, length);
@@ -107,7 +107,7 @@ public final class TemporaryDisk {
         @Override
         public void close() {
             long freedBytes = sizeBytes.getAndSet(0);
-            quotas.forEach(quota -> quota.usedBytes().addAndGet(-freedBytes));
+            bounds.forEach(bound -> bound.usedBytes().addAndGet(-freedBytes));
             file.close();
         }
     }

@@ -4,7 +4,7 @@ import java.net.InetAddress;
 
 /** Who sends statements, for {@code system.processes} and {@code query_log}. The texts are the client's own words, or empty. */
 public record ClientFacts(Door door, InetAddress address, String name, String osUser, String hostName,
-        String userAgent) {
+        String userAgent, String quotaKey, String forwardedFor) {
     /** The node itself. */
     public static final ClientFacts LOCAL = new ClientFacts(Door.LOCAL, InetAddress.getLoopbackAddress(), "", "", "",
             "");
@@ -27,5 +27,14 @@ public record ClientFacts(Door door, InetAddress address, String name, String os
 
     public static ClientFacts http(InetAddress address, String userAgent) {
         return new ClientFacts(Door.HTTP, address, "", "", "", userAgent);
+    }
+
+    public ClientFacts(Door door, InetAddress address, String name, String osUser, String hostName, String userAgent) {
+        this(door, address, name, osUser, hostName, userAgent, "", "");
+    }
+
+    /** With what a quota may be keyed by. */
+    public ClientFacts keyed(String key, String forwarded) {
+        return new ClientFacts(door, address, name, osUser, hostName, userAgent, key, forwarded);
     }
 }

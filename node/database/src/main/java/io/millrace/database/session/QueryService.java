@@ -21,6 +21,19 @@ public interface QueryService {
     /** Logs and counts a statement as failed that a door has not passed on, because one of its settings is wrong. */
     default void reportRefused(QueryRequest request, UserException reason) {}
 
+    /** One of the sessions that {@code max_sessions_for_user} counts. Closing it again does nothing. */
+    interface Place extends AutoCloseable {
+        Place NONE = () -> {};
+
+        @Override
+        void close();
+    }
+
+    /** For a connection that stays with one user. @throws UserException USER_SESSION_LIMIT_EXCEEDED (700) */
+    default Place connect(Principal principal) {
+        return Place.NONE;
+    }
+
     /** Asks a running query to stop. @return whether one of that id was running */
     boolean kill(String queryId);
 

@@ -44,7 +44,7 @@ public final class Session {
         this.database = database;
     }
 
-    /** Those of the user's profile, and those made by SET. */
+    /** Those made by SET. Each statement takes those of the user's profiles anew. */
     public SettingValues settings() {
         return settings;
     }

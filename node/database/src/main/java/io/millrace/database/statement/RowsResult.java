@@ -1,5 +1,6 @@
 package io.millrace.database.statement;
 
+import io.millrace.database.limit.QuotaAccount;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryResult;
 import io.millrace.sql.execution.SelectResult;
@@ -26,6 +27,7 @@ final class RowsResult implements QueryResult.Rows {
     private final QueryContext context;
     private final List<Runnable> closers = new ArrayList<>();
     private final SizeLimit limit;
+    private QuotaAccount quota = QuotaAccount.NONE;
     private boolean isEnough;
     private @Nullable Block rest; // of the last block, not given yet
     private long rows;
@@ -47,6 +49,10 @@ final class RowsResult implements QueryResult.Rows {
 
     Optional<LaterWork> later() {
         return later;
+    }
+
+    void chargeTo(QuotaAccount account) {
+        quota = account;
     }
 
     /** Called once, at the end. */
@@ -98,6 +104,7 @@ final class RowsResult implements QueryResult.Rows {
             if (block == null) {
                 return null;
             }
+            quota.addResult(block.rowCount(), block.sizeBytes());
             rows += block.rowCount();
             bytes += block.sizeBytes();
             isEnough = !limit.allows(rows, bytes);

@@ -1,8 +1,10 @@
 package io.millrace.database.statement;
 
 import io.millrace.database.activity.TrackedQuery;
+import io.millrace.database.limit.QuotaAccount;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryResult;
+import io.millrace.database.session.QueryService;
 import io.millrace.database.session.UserErrors;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.Statement;
@@ -17,6 +19,8 @@ final class StatementLife {
     private final AuditedStatement audited;
     private @Nullable Statement parsed;
     private @Nullable Allowance allowance;
+    private QuotaAccount quota = QuotaAccount.NONE;
+    private QueryService.Place session = QueryService.Place.NONE;
 
     StatementLife(QueryMeters.Measured measured, TrackedQuery tracked, AuditedStatement audited) {
         this.audited = audited;
@@ -33,17 +37,29 @@ final class StatementLife {
         tracked.parsed(statement);
     }
 
+    /** From now on a failure counts as an error of the user. */
+    void chargeTo(QuotaAccount account) {
+        quota = account;
+    }
+
+    /** Takes ownership. It is given back with the answer. */
+    void occupy(QueryService.Place place) {
+        session = place;
+    }
+
     /** Takes ownership of the context's allowance. */
     void begin(Statement statement, QueryContext context) {
         allowance = context.allowance();
         tracked.begin(context);
         measured.begin(statement);
+        quota.begin(statement, context);
         audited.begin(statement);
     }
 
     /** Ends now, or when the rows are closed, or with its {@link LaterWork}. */
     void endWith(QueryResult result) {
         if (result instanceof RowsResult rows) {
+            rows.chargeTo(quota);
             rows.onClose(() -> closed(rows));
             tracked.started();
         } else {
@@ -52,6 +68,7 @@ final class StatementLife {
     }
 
     private void closed(RowsResult rows) {
+        session.close();
         if (rows.later().isEmpty()) {
             end(rows.progress(), rows.failure());
             return;
@@ -63,6 +80,8 @@ final class StatementLife {
     }
 
     void end(QueryProgress progress, @Nullable Throwable failure) {
+        session.close();
+        quota.end(progress.writtenBytes(), failure);
         if (allowance != null) {
             allowance.close();
         }

@@ -7,7 +7,10 @@ import io.millrace.database.activity.TrackedQuery;
 import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.definer.Invoker;
+import io.millrace.database.limit.Exemptions;
+import io.millrace.database.limit.SessionCounts;
 import io.millrace.database.resource.QueryResources;
+import io.millrace.database.session.ClientFacts;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
@@ -18,14 +21,10 @@ import io.millrace.database.statement.need.StatementNeeds;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.sql.access.Principal;
-import io.millrace.sql.settings.KnownSetting;
-import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.ParsedStatement;
-import io.millrace.sql.syntax.Query;
-import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.ToTimeCalls;
 import io.millrace.sql.table.ProfileLimits;
@@ -36,8 +35,6 @@ import io.millrace.values.text.FormatSetting;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -58,6 +55,7 @@ public final class StatementRunner implements QueryService {
     private final Activity activity;
     private final AuditTrail audit;
     private final QueryMeters meters;
+    private final SessionCounts sessions = new SessionCounts();
     private final Instant startedAt = Instant.now();
 
     public StatementRunner(Supplier<DatabaseConfig> config, StatementTasks tasks, CatalogHolder catalog,
@@ -96,35 +94,27 @@ public final class StatementRunner implements QueryService {
     }
 
     private QueryResult execute(QueryRequest request, StatementLife life) {
-        SettingValues profile = config.get().profile();
-        ProfileLimits limits = ProfileLimits.of(profile,
-                config.get().userProfiles().getOrDefault(request.principal().user(), SettingValues.DEFAULTS));
-        SettingValues settings = limits.held(profile.with(request.session().settings()).with(request.settings()));
-        boolean wasReadOnly = isReadOnly(settings);
-        SentStatement text = read(request, settings, life.tracked());
+        Principals principals = tables.principals();
+        Principal admitted = principals.admit(request.principal());
+        ClientFacts client = request.session().client();
+        if (client.door() != ClientFacts.Door.LOCAL) { // what a node passes on was counted where it came in
+            life.chargeTo(activity.quotas()
+                    .open(() -> principals.directory().quotas(), admitted, client, config.get().zone()));
+        }
+        StatementSettings merged = new StatementSettings(principals.profiles(), admitted, request.session().settings());
+        SentStatement text = read(request, merged, life);
         ParsedStatement parsed = text.parsed();
-        life.parsed(parsed);
-        try {
-            for (Setting setting : clauses(parsed)) {
-                settings = settings.with(List.of(setting));
-            }
-        } finally {
-            // The log of a statement with a wrong setting has those before it.
-            settings = limits.held(settings);
-            life.tracked().settings(settings);
+        if (client.door() == ClientFacts.Door.HTTP && !Exemptions.makesRoom(parsed.statement())) {
+            life.occupy(sessions.take(admitted));
         }
-        Principal principal = tables.principals().admit(request.principal());
-        if (isReadOnly(profile) || isReadOnly(request.session().settings())) {
-            principal = principal.readOnly("readonly is set in the user's profile or in the session");
-        } else if (wasReadOnly || isReadOnly(settings)) {
-            principal = principal.readOnly("readonly is set for this query");
-        }
+        SettingValues settings = merged.values();
+        Principal principal = merged.principal();
         if (StatementNeeds.isWrite(parsed.statement())) {
             principal.requireWrite();
         }
         SyntaxLimits.check(parsed.statement(), settings);
         activity.idleLimits().note(settings);
-        QueryContext context = context(request, principal, settings, limits);
+        QueryContext context = context(request, principal, settings, merged.limits());
         life.tracked().settings(RowsResult.settingsOf(context));
         life.begin(parsed.statement(), context);
         request.link().started(context);
@@ -138,6 +128,7 @@ public final class StatementRunner implements QueryService {
                 context.settings().get(QuerySettings.USE_LEGACY_TO_TIME));
         Statement statement = parsed instanceof DdlStatement ddl ? context.userFunctions().expand(ddl) : parsed;
         StatementNeeds.check(statement, new Asking(context, catalog.catalog(), tables::collections));
+        StatementSettings.requireAllowed(statement, context);
         RescueRule.check(statement, tables.services().storage().rescue(), context);
         showAnsweredInserts(statement, context);
         return Invoker.during(context.principal(), () -> tasks.run(statement, call));
@@ -159,60 +150,14 @@ public final class StatementRunner implements QueryService {
         }
     }
 
-    /** The settings in the text of a statement. Later ones win. */
-    private static List<Setting> clauses(ParsedStatement parsed) {
-        List<Setting> all = new ArrayList<>(parsed.settings());
-        if (parsed.statement() instanceof Statement.Insert insert) {
-            // SETTINGS at the end of the SELECT count for all of the statement.
-            if (insert.source() instanceof Statement.InsertSource.FromQuery source) {
-                all.addAll(source.query() instanceof Query.Select select ? select.settings()
-                        : forStatement(members(source.query())));
-            }
-            all.addAll(insert.settings());
-        }
-        if (parsed.statement() instanceof DdlStatement.CreateTable create
-                && create.as() instanceof DdlStatement.CreateSource.OfQuery source) {
-            all.addAll(forStatement(members(source.query())));
-        }
-        if (parsed.statement() instanceof Statement.AboutBackups about) {
-            all.addAll(about.clause()
-                    .settings()
-                    .stream()
-                    .filter(each -> KnownSettings.get().isKnown(each.name()))
-                    .toList());
-        }
-        if (parsed.statement() instanceof Statement.SelectStatement select) {
-            all.addAll(select.query() instanceof Query.Select only ? only.settings()
-                    : forStatement(List.of(members(select.query()).getLast())));
-        }
-        return all;
-    }
-
-    private static List<Query> members(Query query) {
-        return query instanceof Query.Union union ? union.members() : List.of(query);
-    }
-
-    /**
-     * What the clauses of these SELECTs say about a statement that has more in it. Such a clause may have any names and values, as
-     * that of a subquery, and its {@code limit} and {@code offset} are about its own rows.
-     */
-    private static List<Setting> forStatement(List<Query> selects) {
-        return selects.stream()
-                .flatMap(select -> clauseOf(select).stream())
-                .filter(setting -> KnownSettings.get().isKnown(setting.name())
-                        && KnownSettings.get().find(setting.name()).effect() != KnownSetting.Effect.DEFAULT
-                        && !setting.name().equals(QuerySettings.LIMIT.name())
-                        && !setting.name().equals(QuerySettings.OFFSET.name()))
-                .toList();
-    }
-
-    public static List<Setting> clauseOf(Query query) {
-        return query instanceof Query.Select select ? select.settings() : List.of();
-    }
-
     @Override
     public void reportRefused(QueryRequest request, UserException reason) {
         lifeOf(request).end(QueryProgress.NONE, reason);
+    }
+
+    @Override
+    public Place connect(Principal principal) {
+        return sessions.take(tables.principals().resolve(principal));
     }
 
     @Override
@@ -237,17 +182,27 @@ public final class StatementRunner implements QueryService {
         return query.isPresent();
     }
 
+    /** Parses the text, and merges the settings of the request and of the text. */
+    private SentStatement read(QueryRequest request, StatementSettings settings, StatementLife life) {
+        // The text is read first, so that the log has a statement whose request is refused.
+        SentStatement text = read(request, settings.heldWith(request.settings()), life.tracked());
+        life.parsed(text.parsed());
+        try {
+            var _ = settings.change(request.settings());
+            settings.read(text.parsed());
+            return text;
+        } finally {
+            // The log of a statement with a wrong setting has those before it.
+            life.tracked().settings(settings.values());
+        }
+    }
+
     private SentStatement read(QueryRequest request, SettingValues settings, TrackedQuery tracked) {
         try (Allowance parsing = resources.newAllowance(settings)) {
             return parsing.during(() -> SentStatement.read(request.text(), MAX_HELD_BYTES,
                     settings.get(QuerySettings.MAX_QUERY_SIZE), request.parameters(),
                     sent -> tracked.received(sent, settings)));
         }
-    }
-
-    /** No later level takes back what an earlier one has forbidden. */
-    private static boolean isReadOnly(SettingValues settings) {
-        return settings.get(QuerySettings.READONLY) != 0;
     }
 
     private QueryContext context(QueryRequest request, Principal principal, SettingValues settings,

@@ -4,8 +4,11 @@ import io.millrace.database.catalog.EngineName;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.sql.settings.KnownSetting;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.Profile;
+import io.millrace.sql.settings.SettingConstraint;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.SecretText;
+import io.millrace.sql.syntax.SettingsChange.Writability;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -27,10 +30,17 @@ final class ServerTables {
                 is_obsolete UInt8
                 """, (sink, scan) -> {
             SettingValues settings = node.profile().with(scan.context().settings());
+            Profile profile = scan.context().profile();
+            new TreeMap<>(settings.without(KnownSettings.get()::isKnown).texts())
+                    .forEach((name, value) -> sink.row(name,
+                            SecretText.shown(name, value), true, "", null, null, profile.is(name, Writability.CONST),
+                            "Custom", "", false));
             for (KnownSetting s : KnownSettings.get().all()) {
                 String value = settings.text(s);
+                SettingConstraint bounds = profile.constraints().get(s.name());
                 sink.row(s.name(), SecretText.shown(s.name(), value), !value.equals(s.defaultText()), s.description(),
-                        null, null, 0,
+                        bounds == null ? null : bounds.min(), bounds == null ? null : bounds.max(),
+                        profile.is(s.name(), Writability.CONST),
                         s.type().text(), s.defaultText(), s.description().startsWith("Obsolete"));
             }
         });

@@ -23,6 +23,7 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
     private static final Set<String> RELOADED = Set.of(
             "access_control_improvements",
             "backups",
+            "custom_settings_prefixes",
             "include_from",
             "interserver_http_credentials",
             "kafka",

@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigNode;
 import io.millrace.database.access.AccessConfig;
+import io.millrace.database.access.ConfiguredProfiles;
 import io.millrace.database.backup.place.BackupConfig;
 import io.millrace.database.backup.schedule.BackupSchedule;
 import io.millrace.database.namedcollection.NamedCollection;
@@ -85,6 +86,7 @@ public record NodeConfig(
         List<RegistryLogin> registryLogins,
         SettingValues profile,
         Map<String, User> users,
+        ConfiguredProfiles profiles,
         boolean readsWithoutPolicy,
         ZoneId zone,
         Logger logger,
@@ -132,6 +134,7 @@ public record NodeConfig(
                 next.registryLogins,
                 next.profile,
                 next.users,
+                next.profiles,
                 next.readsWithoutPolicy,
                 zone,
                 next.logger,
@@ -215,7 +218,7 @@ public record NodeConfig(
                 users.entrySet()
                         .stream()
                         .collect(Collectors.toMap(Map.Entry::getKey, user -> user.getValue().identity(user.getKey()))),
-                readsWithoutPolicy, oidc.isPresent());
+                readsWithoutPolicy, oidc.isPresent(), profiles);
     }
 
     public DatabaseConfig database() {

@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.access.ConfiguredProfiles;
 import io.millrace.database.access.LoginMethod;
 import io.millrace.database.access.credential.Networks;
 import io.millrace.database.access.credential.Origin;
@@ -10,7 +11,6 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.UserClauses;
-import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,15 +34,17 @@ final class UsersSection {
             "http_authentication");
     private static final String DEFAULT = "default";
 
-    private final Map<String, SettingValues> profiles = new LinkedHashMap<>();
+    private final ProfilesSection profiles;
+    private final Map<String, String> profileOfUser = new LinkedHashMap<>();
     private final Map<String, User> users = new LinkedHashMap<>();
 
-    private UsersSection() {}
+    private UsersSection(ProfilesSection profiles) {
+        this.profiles = profiles;
+    }
 
     /** @throws ConfigException naming the key at fault */
     static UsersSection parse(ConfigNode root) {
-        UsersSection section = new UsersSection();
-        root.child("profiles").ifPresent(all -> all.children().forEach(p -> section.profile(all, p, 0)));
+        UsersSection section = new UsersSection(new ProfilesSection(root));
         root.child("users").ifPresent(all -> all.children().forEach(u -> section.user(root, u)));
         if (section.users.isEmpty()) {
             section.users.put(DEFAULT,
@@ -53,43 +55,15 @@ final class UsersSection {
     }
 
     SettingValues defaultProfile() {
-        return profiles.getOrDefault(DEFAULT, SettingValues.DEFAULTS);
+        return profiles.values(DEFAULT).orElse(SettingValues.DEFAULTS);
     }
 
     Map<String, User> users() {
         return users;
     }
 
-    /** An element {@code profile} within a profile takes in another one, for what it does not say itself. */
-    private SettingValues profile(ConfigNode all, ConfigNode profile, int depth) {
-        String path = "profiles." + profile.name() + ".";
-        if (depth > all.children().size()) {
-            throw new ConfigException(path + "profile inherits from itself");
-        }
-        SettingValues settings = SettingValues.DEFAULTS;
-        for (ConfigNode child : profile.children()) {
-            if (child.name().equals("profile")) {
-                ConfigNode other = all.child(child.text())
-                        .orElseThrow(() -> new ConfigException(path + "profile names '" + child.text()
-                                + "', which is not in the section profiles"));
-                settings = settings.with(profile(all, other, depth + 1));
-            }
-        }
-        for (ConfigNode child : profile.children()) {
-            if (child.name().equals("constraints")) {
-                throw new ConfigException(path + "constraints is not supported; remove it, or give the user a profile"
-                        + " with readonly");
-            }
-            if (!child.name().equals("profile")) {
-                try {
-                    settings = settings.with(child.name(), child.text());
-                } catch (UserException e) {
-                    throw new ConfigException(path + child.name() + ": " + e.getMessage(), e);
-                }
-            }
-        }
-        profiles.put(profile.name(), settings);
-        return settings;
+    ConfiguredProfiles profiles() {
+        return profiles.configured(profileOfUser);
     }
 
     private void user(ConfigNode root, ConfigNode user) {
@@ -127,7 +101,8 @@ final class UsersSection {
                     + (isOpen ? "no_password" : passwords.getFirst().name()) + "; remove one of them");
         }
         String profile = user.value("profile").orElse(DEFAULT);
-        SettingValues settings = profiles.get(profile);
+        profileOfUser.put(user.name(), profile);
+        SettingValues settings = profiles.values(profile).orElse(null);
         if (settings == null && !profile.equals(DEFAULT)) {
             throw new ConfigException(path + "profile names '" + profile + "', which is not in the section profiles");
         }

@@ -8,6 +8,7 @@ import io.millrace.database.access.Principals;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
+import io.millrace.sql.access.Principal;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -73,6 +74,11 @@ public final class AwaitedQueries implements QueryService {
     public boolean kill(String queryId) {
         QueryService queries = service;
         return queries != null && queries.kill(queryId);
+    }
+
+    @Override
+    public Place connect(Principal principal) {
+        return await().connect(principal);
     }
 
     @Override

@@ -182,13 +182,16 @@ final class StatementExchange implements ClientLink {
             form.files().forEach(file -> externalTables.add(file, pairs));
             body = InputStream.nullInputStream();
         }
-        StatementParameters parameters = StatementParameters.of(pairs);
+        StatementParameters parameters = StatementParameters.of(pairs,
+                queries.principals().config().profiles().custom());
         reserved = parameters.reserved();
         Optional<String> database = headerOr("X-ClickHouse-Database", parameters.text("database"));
 
         SessionRegistry.Held session = sessions.hold(known, parameters, database);
         held = session;
-        session.session().client(client);
+        session.session()
+                .client(client.keyed(headerOr("X-ClickHouse-Quota", parameters.text("quota_key")).orElse(""),
+                        String.join(",", exchange.headers().getAll("X-Forwarded-For"))));
         Principal principal = known.principal(exchange.method().equals(HttpMethod.POST))
                 .choosing(parameters.roles().isEmpty() ? session.session().chosenRoles()
                         : Optional.of(parameters.roles()));
@@ -197,16 +200,21 @@ final class StatementExchange implements ClientLink {
             var _ = RoleChoice.of(RoleSet.of(List.copyOf(parameters.roles())), principals.admit(principal), principals);
         }
         database.ifPresent(name -> queries.requireDatabase(name, principal));
-        session.session().inherit(known.settings());
-        if (exchange.header(HttpHeaderNames.USER_AGENT).contains("clickhouse-java-v2/")) {
+        Supplier<SettingValues> ofProfile = () -> queries.principals().resolve(principal).rights().profile().values();
+        if (exchange.header(HttpHeaderNames.USER_AGENT).contains("clickhouse-java-v2/")
+                && !ofProfile.get()
+                        .texts()
+                        .containsKey(FormatSetting.LOW_CARDINALITY_ALLOW_IN_NATIVE_FORMAT.settingName())) {
             // This client's Native reader does not know dictionaries: it returns empty rows, without an error.
             session.session()
                     .inherit(SettingValues.DEFAULTS
                             .with(FormatSetting.LOW_CARDINALITY_ALLOW_IN_NATIVE_FORMAT.settingName(), "0"));
         }
         externalTables.decode(
-                () -> parameters.settings()
-                        .formats(session.session().settings().formats(FormatSettings.defaults(zone))),
+                () -> ofProfile.get()
+                        .with(session.session().settings())
+                        .with(parameters.settings())
+                        .formats(FormatSettings.defaults(zone)),
                 queries);
         try (InputStream text = statementText(parameters.query(), body)) {
             exchange.running(headers.queryId());

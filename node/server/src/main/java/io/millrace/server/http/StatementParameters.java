@@ -1,6 +1,6 @@
 package io.millrace.server.http;
 
-import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.CustomSettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -37,7 +37,7 @@ record StatementParameters(byte[] query, Map<String, String> reserved, SettingVa
      *
      * @throws UserException UNKNOWN_SETTING (115) and the like
      */
-    static StatementParameters of(List<UrlEncoding.Pair> pairs) {
+    static StatementParameters of(List<UrlEncoding.Pair> pairs, CustomSettings custom) {
         byte[] query = new byte[0];
         Map<String, String> reserved = new LinkedHashMap<>();
         Map<String, String> settings = new LinkedHashMap<>();
@@ -54,7 +54,7 @@ record StatementParameters(byte[] query, Map<String, String> reserved, SettingVa
             } else if (name.startsWith(PARAMETER)) {
                 parameters.put(name.substring(PARAMETER.length()), pair.text());
             } else {
-                settings.put(name, KnownSettings.get().check(name, pair.text()));
+                settings.put(name, custom.check(name, pair.text()));
             }
         }
         return new StatementParameters(query, reserved, SettingValues.ofChecked(settings), parameters, roles);

@@ -89,7 +89,7 @@ final class NodeStatements {
                 new OwnShardNotice(new SelectRows(tables), tables.services().storage().topologies(), catalog::catalog));
         tasks.add(Statement.Explain.class, new ExplainStatement(tables));
         tasks.add(Statement.Use.class, new UseDatabase(tables));
-        tasks.add(Statement.SetSettings.class, new SetInSession());
+        tasks.add(Statement.SetSettings.class, new SetInSession(tables.principals()));
         tasks.add(Statement.SetRole.class, new ChooseRoles(tables.principals()));
         tasks.add(Statement.Kill.class, new KillQuery(activity, tables));
         ShowLists lists = new ShowLists(tables);

@@ -34,6 +34,7 @@ import io.millrace.database.resource.QueryResources;
 import io.millrace.database.resource.QueryThreads;
 import io.millrace.database.resource.TemporaryDisk;
 import io.millrace.database.system.AuditTables;
+import io.millrace.database.system.LimitTables;
 import io.millrace.database.system.ShardWarning;
 import io.millrace.database.system.StorageFacts;
 import io.millrace.database.system.SystemTables;
@@ -77,6 +78,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The catalog and the tables: made in step 4 of the start, opened in step 5. Used by the thread {@code startup}. */
 final class TableParts {
@@ -166,7 +168,8 @@ final class TableParts {
                 new StorageFacts(start.store(), storage.merges().history(), cluster.inspector,
                         live.services().contexts()),
                 Ticker.SYSTEM, live::collections, activity, history, backups.facts(),
-                AuditTables.of(config.nodeName(), start.audit())));
+                Stream.concat(AuditTables.of(config.nodeName(), start.audit()).stream(),
+                        LimitTables.of(live.principals(), activity).stream()).toList()));
         KafkaGauges.showIn(meters, running, InstantSource.system());
         TableGauges.showIn(meters, running, Ticker.SYSTEM);
     }

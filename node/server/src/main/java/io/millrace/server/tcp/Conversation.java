@@ -1,6 +1,7 @@
 package io.millrace.server.tcp;
 
 import io.millrace.database.session.ClientFacts;
+import io.millrace.database.session.QueryService;
 import io.millrace.database.session.Session;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.login.Verdict;
@@ -22,6 +23,8 @@ final class Conversation implements Runnable {
     private final PacketInput in;
     private final TcpServices services;
     private final Executor workers;
+    /** For queries that bring none. */
+    private String quotaKey = "";
     /** Guarded by this, as is the next. */
     private boolean isBusy;
     private boolean isEnding;
@@ -73,9 +76,9 @@ final class Conversation implements Runnable {
         Verdict.Known user = admit(
                 services.authentication().logIn(hello.offer(socket.certificate()), client, () -> {}));
         Session session = new Session(hello.database().isEmpty() ? user.database() : hello.database());
-        try {
+        try (QueryService.Place _ = services.queries().connect(user.principal(true))) {
             session.client(client);
-            session.inherit(user.settings());
+
             if (!hello.database().isEmpty()) {
                 services.queries().requireDatabase(hello.database(), user.principal(true));
             }
@@ -92,13 +95,14 @@ final class Conversation implements Runnable {
         boolean lacksAddendum = hello.revision() >= Revisions.ADDENDUM;
         do {
             in.feed().shrink();
-            socket.limitWaits(timeouts(session).idle(), timeouts(session).send());
+            TcpTimeouts timeouts = timeouts(user, session);
+            socket.limitWaits(timeouts.idle(), timeouts.send());
             if (!awaitPacket() || !become(true)) {
                 return true;
             }
-            socket.limitWaits(timeouts(session).receive(), timeouts(session).send());
+            socket.limitWaits(timeouts.receive(), timeouts.send());
             if (lacksAddendum) {
-                in.readName(); // quota key
+                quotaKey = in.readName();
                 lacksAddendum = false;
             } else if (!answer(in.readKind(), hello, user, session)) {
                 return false;
@@ -136,7 +140,7 @@ final class Conversation implements Runnable {
             throws InterruptedException {
         Verdict.Known known = admit(
                 services.authentication().confirm(before, hello.offer(socket.certificate()), session.client()));
-        session.inherit(known.settings());
+        session.client(session.client().keyed(quotaKey, ""));
         return known;
     }
 
@@ -150,8 +154,9 @@ final class Conversation implements Runnable {
         };
     }
 
-    private TcpTimeouts timeouts(Session session) {
-        return new TcpTimeouts(services.config().get().profile().with(session.settings()));
+    /** Of the configuration and the session. While a statement runs, its own settings hold. */
+    private TcpTimeouts timeouts(Verdict.Known user, Session session) {
+        return new TcpTimeouts(services.config().get().profile().with(user.settings()).with(session.settings()));
     }
 
     /** @return false if the conversation should end instead */

@@ -30,12 +30,12 @@ record QueryPacket(String queryId, Sender sender, Map<String, String> settings, 
     private static final int IMPORTANT_OR_CUSTOM = 0b11;
 
     /** What the client says of itself. The program may differ from query to query, and may be empty. */
-    record Sender(String osUser, String hostName, String program) {}
+    record Sender(String osUser, String hostName, String program, String quotaKey) {}
 
     /** Reads what follows the packet's kind. */
     static QueryPacket read(PacketInput in, int revision) {
         String queryId = in.readName();
-        Sender sender = in.readByte() == NO_CLIENT_INFO ? new Sender("", "", "") : readClientInfo(in, revision);
+        Sender sender = in.readByte() == NO_CLIENT_INFO ? new Sender("", "", "", "") : readClientInfo(in, revision);
         Map<String, String> settings = readEntries(in,
                 name -> revision >= Revisions.SETTINGS_AS_TEXT ? textSetting(name, in)
                         : Optional.of(binarySetting(name, in)));
@@ -66,11 +66,13 @@ record QueryPacket(String queryId, Sender sender, Map<String, String> settings, 
         if (in.readByte() != TCP_INTERFACE) {
             throw fromServer();
         }
-        Sender sender = new Sender(in.readName(), in.readName(), in.readName());
+        String osUser = in.readName();
+        String hostName = in.readName();
+        String program = in.readName();
         in.readNumber(); // major version
         in.readNumber(); // minor version
         in.readNumber(); // revision
-        in.readName(); // quota key
+        String quotaKey = in.readName();
         if (revision >= Revisions.DISTRIBUTED_DEPTH) {
             in.readNumber();
         }
@@ -87,7 +89,7 @@ record QueryPacket(String queryId, Sender sender, Map<String, String> settings, 
             in.readNumber(); // their count
             in.readNumber(); // its number
         }
-        return sender;
+        return new Sender(osUser, hostName, program, quotaKey);
     }
 
     private static UserException fromServer() {

@@ -135,7 +135,8 @@ final class TcpStatement implements ClientLink {
             queryId = query.queryId();
             String program = query.sender().program().isEmpty() ? hello.clientName() : query.sender().program();
             session.client(new ClientFacts(ClientFacts.Door.TCP, socket.clientAddress(), program,
-                    query.sender().osUser(), query.sender().hostName(), ""));
+                    query.sender().osUser(), query.sender().hostName(), "",
+                    query.sender().quotaKey().isEmpty() ? session.client().quotaKey() : query.sender().quotaKey(), ""));
             readExternalTables();
             byte[] text = FileClauses.removedFor(hello.clientName(), query.text());
             slot = services.admission().beginStatement();
@@ -156,7 +157,7 @@ final class TcpStatement implements ClientLink {
                 new ByteArrayInputStream(text), settings, query.parameters(), this);
         SettingValues checked;
         try {
-            checked = SettingValues.of(query.settings());
+            checked = services.queries().principals().config().profiles().custom().checked(query.settings());
         } catch (UserException e) {
             services.queries().reportRefused(request.apply(SettingValues.DEFAULTS), e);
             throw e;

@@ -7,6 +7,7 @@ import io.millrace.api.http.Credentials;
 import io.millrace.api.http.ResponseCompression;
 import io.millrace.server.http.RequestTarget.Route;
 import io.millrace.server.login.Offer;
+import io.millrace.sql.settings.CustomSettings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -49,7 +50,8 @@ final class RequestPartsTest {
     @Test
     void sortsParametersIntoReservedSettingsAndValues() {
         StatementParameters parameters = StatementParameters.of(UrlEncoding.parse(
-                "query=SELECT+1&query_id=i&compress=1&max_threads=4&max_threads=5&param_a=%5CN&buffer_size=10&user="));
+                "query=SELECT+1&query_id=i&compress=1&max_threads=4&max_threads=5&param_a=%5CN&buffer_size=10&user="),
+                CustomSettings.DEFAULT);
         assertThat(parameters.query()).asString(StandardCharsets.UTF_8).isEqualTo("SELECT 1");
         assertThat(parameters.settings().texts()).isEqualTo(Map.of("max_threads", "5"));
         assertThat(parameters.parameters()).isEqualTo(Map.of("a", "\\N"));
@@ -57,13 +59,17 @@ final class RequestPartsTest {
         assertThat(parameters.flag("decompress")).isFalse();
         assertThat(parameters.number("buffer_size")).hasValue(10L);
         assertThat(parameters.text("user")).isEmpty();
-        fails(ErrorCode.CANNOT_PARSE_BOOL, () -> StatementParameters.of(UrlEncoding.parse("compress=maybe"))
-                .flag("compress"));
-        fails(ErrorCode.CANNOT_PARSE_NUMBER, () -> StatementParameters.of(UrlEncoding.parse("buffer_size=-1"))
-                .number("buffer_size"));
-        fails(ErrorCode.UNKNOWN_SETTING, () -> StatementParameters.of(UrlEncoding.parse("nope=1")));
+        fails(ErrorCode.CANNOT_PARSE_BOOL,
+                () -> StatementParameters.of(UrlEncoding.parse("compress=maybe"), CustomSettings.DEFAULT)
+                        .flag("compress"));
+        fails(ErrorCode.CANNOT_PARSE_NUMBER,
+                () -> StatementParameters.of(UrlEncoding.parse("buffer_size=-1"), CustomSettings.DEFAULT)
+                        .number("buffer_size"));
+        fails(ErrorCode.UNKNOWN_SETTING,
+                () -> StatementParameters.of(UrlEncoding.parse("nope=1"), CustomSettings.DEFAULT));
         fails(ErrorCode.NOT_IMPLEMENTED,
-                () -> StatementParameters.of(UrlEncoding.parse("data_type_default_nullable=1")));
+                () -> StatementParameters.of(UrlEncoding.parse("data_type_default_nullable=1"),
+                        CustomSettings.DEFAULT));
     }
 
     private static Credentials offered(HttpHeaders headers, Map<String, String> reserved) {

@@ -7,6 +7,7 @@ import io.millrace.database.session.TemporaryTable;
 import io.millrace.server.http.SessionRegistry.Held;
 import io.millrace.server.login.Verdict;
 import io.millrace.sql.access.Identity;
+import io.millrace.sql.settings.CustomSettings;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.allowance.Allowance;
@@ -29,7 +30,8 @@ final class SessionRegistryTest {
 
     private Held hold(String user, String query, Optional<String> database) {
         return sessions.hold(new Verdict.Known(Identity.Configured.unrestricted(user, false), "password",
-                SettingValues.DEFAULTS, "default"), StatementParameters.of(UrlEncoding.parse(query)), database);
+                SettingValues.DEFAULTS, "default"),
+                StatementParameters.of(UrlEncoding.parse(query), CustomSettings.DEFAULT), database);
     }
 
     private void fails(ErrorCode code, String query) {

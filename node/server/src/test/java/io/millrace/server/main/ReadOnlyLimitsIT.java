@@ -30,7 +30,7 @@ final class ReadOnlyLimitsIT {
                   writer: {password: w, profile: writing}
                   guarded: {password: g, profile: guards}
                 profiles:
-                  default: {max_columns_to_read: 2, max_sessions_for_user: 5}
+                  default: {max_columns_to_read: 2, max_bytes_to_transfer: 5}
                   guards: {readonly: 1, force_primary_key: 1, max_partitions_to_read: 1, max_subquery_depth: 1}
                   sized: {readonly: 1, max_rows_to_read: 1000, max_result_rows: 100}
                   timed: {readonly: 1, max_execution_time: 0.2, max_memory_usage: 5000000}
@@ -119,7 +119,7 @@ final class ReadOnlyLimitsIT {
         assertThat(node.ask("SELECT 1 SETTINGS max_network_bytes = 1")).isEqualTo("1");
         assertThat(node
                 .ask("SELECT extract(message, 'max_[a-z_]+') FROM system.warnings WHERE message LIKE '%no effect%'"))
-                .isEqualTo("max_network_bytes\nmax_sessions_for_user");
+                .isEqualTo("max_bytes_to_transfer\nmax_network_bytes");
     }
 
     /** The second is how JDBC asks for the first rows. */
@@ -152,7 +152,8 @@ final class ReadOnlyLimitsIT {
         assertThat(node.ask(READER, "SET readonly = DEFAULT")).startsWith("Code: 164");
         assertThat(node.ask(READER, "SET readonly = 2")).isEmpty();
         assertThat(node.ask(READER + "&readonly=0", "SELECT getSetting('readonly')")).isEqualTo("1");
-        assertThat(node.ask(READER, "SET profile = 'default'")).startsWith("Code: 115");
+        assertThat(node.ask(READER, "SET profile = 'default'")).isEmpty();
+        assertThat(node.ask(READER + "&profile=writing", "CREATE DATABASE never")).startsWith("Code: 164");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.millrace.sql.access;
 
+import io.millrace.sql.settings.Profile;
 import java.util.Set;
 
 /**
@@ -10,7 +11,7 @@ import java.util.Set;
  * @param adminRoles   those that it may grant
  */
 public record Rights(Grants grants, RowFilters rowFilters, Set<String> currentRoles, Set<String> enabledRoles,
-        Set<String> defaultRoles, Set<String> adminRoles) {
+        Set<String> defaultRoles, Set<String> adminRoles, Profile profile) {
     public static final Rights NONE = of(Grants.NONE, RowFilters.NONE);
     public static final Rights ALL = of(Grants.ALL, RowFilters.NONE);
 
@@ -20,6 +21,16 @@ public record Rights(Grants grants, RowFilters rowFilters, Set<String> currentRo
         enabledRoles = Set.copyOf(enabledRoles);
         defaultRoles = Set.copyOf(defaultRoles);
         adminRoles = Set.copyOf(adminRoles);
+    }
+
+    /** Without settings and constraints. */
+    public Rights(Grants grants, RowFilters rowFilters, Set<String> currentRoles, Set<String> enabledRoles,
+            Set<String> defaultRoles, Set<String> adminRoles) {
+        this(grants, rowFilters, currentRoles, enabledRoles, defaultRoles, adminRoles, Profile.NONE);
+    }
+
+    public Rights with(Profile other) {
+        return new Rights(grants, rowFilters, currentRoles, enabledRoles, defaultRoles, adminRoles, other);
     }
 
     /** Without roles. */

@@ -1,5 +1,6 @@
 package io.millrace.sql.function;
 
+import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.SettingValues;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -33,6 +34,11 @@ public interface FunctionContext {
     long uptimeSeconds();
 
     SettingValues settings();
+
+    /** Of the user on whose behalf it runs. */
+    default Profile profile() {
+        return Profile.NONE;
+    }
 
     /** A macro of this server, for getMacro. */
     Optional<String> macro(String name);

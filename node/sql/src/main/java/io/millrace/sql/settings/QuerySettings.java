@@ -100,6 +100,10 @@ public final class QuerySettings {
     public static final SettingKey<String> READ_OVERFLOW_MODE = oneOf("read_overflow_mode",
             "throw", List.of("throw", "break"),
             "When exceeding max_rows_to_read and max_bytes_to_read: fail, or return a partial result.");
+    public static final SettingKey<Boolean> ALLOW_DDL = bool("allow_ddl", true,
+            "0: reject statements that create, alter or drop databases, tables and functions. It cannot be switched on again.");
+    public static final SettingKey<String> PROFILE = text("profile", "",
+            "A settings profile whose settings the session or the statement takes.");
     public static final SettingKey<Long> READONLY = unsigned("readonly", 0, "1 or 2: reject all writes.");
     public static final SettingKey<String> RESULT_OVERFLOW_MODE = oneOf("result_overflow_mode",
             "throw", List.of("throw", "break"),
@@ -135,6 +139,11 @@ public final class QuerySettings {
     public static final SettingKey<Long> MAX_CONCURRENT_QUERIES_FOR_ALL_USERS = unsigned(
             "max_concurrent_queries_for_all_users", 0,
             "A statement other than KILL fails if the node runs this many already; 0 is no limit.");
+    public static final SettingKey<Long> MAX_CONCURRENT_QUERIES_FOR_USER = unsigned("max_concurrent_queries_for_user",
+            0,
+            "A statement fails if the node runs this many of its user already; 0 is no limit.");
+    public static final SettingKey<Long> MAX_SESSIONS_FOR_USER = unsigned("max_sessions_for_user", 0,
+            "Native connections and running HTTP requests of one user on a node; 0 is no limit. Only the profile's value counts.");
     public static final SettingKey<Duration> MAX_ESTIMATED_EXECUTION_TIME = seconds("max_estimated_execution_time", 0,
             "Seconds that a query may need for its scans, judged by its speed so far; 0 is no limit.");
     public static final SettingKey<Duration> MAX_EXECUTION_TIME_LEAF = seconds("max_execution_time_leaf", 0,

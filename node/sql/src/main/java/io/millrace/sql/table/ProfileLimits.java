@@ -1,12 +1,15 @@
 package io.millrace.sql.table;
 
+import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.SettingsChange.Writability;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * What a read-only user cannot loosen: the limits and the query log of its profile. A looser value is held at the profile's and not
@@ -14,7 +17,7 @@ import java.util.function.BiPredicate;
  */
 public final class ProfileLimits {
     /** Of a user who may write: the profile has only defaults. */
-    public static final ProfileLimits NONE = new ProfileLimits(SettingValues.DEFAULTS, false);
+    public static final ProfileLimits NONE = new ProfileLimits(SettingValues.DEFAULTS, _ -> true, false);
 
     /** A shorter time is rounded to none. */
     private static final double SMALLEST_LIMIT = 1e-6;
@@ -29,6 +32,7 @@ public final class ProfileLimits {
             QuerySettings.MAX_ANALYZE_DEPTH, QuerySettings.MAX_PARSER_DEPTH, QuerySettings.MAX_AST_DEPTH,
             QuerySettings.MAX_AST_ELEMENTS, QuerySettings.MAX_EXPANDED_AST_ELEMENTS,
             QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS, QuerySettings.MAX_MEMORY_USAGE_FOR_USER,
+            QuerySettings.MAX_CONCURRENT_QUERIES_FOR_USER,
             QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_QUERY,
             QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_USER);
     /** A smaller value is looser. */
@@ -49,20 +53,21 @@ public final class ProfileLimits {
             QuerySettings.LOG_QUERIES_CUT_TO_LENGTH, (value, own) -> maximum(value) >= maximum(own));
 
     private final SettingValues profile;
+    private final Predicate<String> isChangeable;
     private final boolean isBinding;
 
-    private ProfileLimits(SettingValues profile, boolean isBinding) {
+    private ProfileLimits(SettingValues profile, Predicate<String> isChangeable, boolean isBinding) {
+        this.isChangeable = isChangeable;
         this.profile = profile;
         this.isBinding = isBinding;
     }
 
-    /** From the profile {@code default} and the user's own profile. It is enough that one of them is read-only. */
-    public static ProfileLimits of(SettingValues defaultProfile, SettingValues own) {
-        SettingValues deciding = own.get(QuerySettings.READONLY) != 0 ? own : defaultProfile;
-        return deciding.get(QuerySettings.READONLY) == 0 ? NONE
-                : new ProfileLimits(
-                        defaultProfile.with(own).with(QuerySettings.READONLY, deciding.text(QuerySettings.READONLY)),
-                        true);
+    /** Settings that are CHANGEABLE_IN_READONLY are left to their constraints. */
+    public static ProfileLimits of(Profile profile) {
+        Predicate<String> isChangeable = name -> profile.is(name, Writability.CHANGEABLE_IN_READONLY)
+                && !name.equals(QuerySettings.READONLY.name());
+        return profile.values().get(QuerySettings.READONLY) == 0 ? NONE
+                : new ProfileLimits(profile.values().without(isChangeable), isChangeable, true);
     }
 
     /** Whether the profile is read-only. */
@@ -104,6 +109,7 @@ public final class ProfileLimits {
                 looser.add(key);
             }
         });
+        looser.removeIf(key -> isChangeable.test(key.name()));
         SettingValues held = settings;
         for (SettingKey<?> key : looser) {
             held = held.with(key, profile.text(key));

@@ -4,6 +4,7 @@ import io.millrace.sql.access.Principal;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
+import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.QualifiedName;
@@ -55,6 +56,11 @@ public final class QueryContext implements FunctionContext {
 
     /** The surroundings of a subquery with a SETTINGS clause. What it reads counts here too. */
     public QueryContext withSettings(SettingValues changed) {
+        return withNodesSettings(profile().held(changed));
+    }
+
+    /** The same for what the node sets to get a right answer. The user's constraints do not change that. */
+    public QueryContext withNodesSettings(SettingValues changed) {
         return new QueryContext(made, made.profileLimits.held(settings.with(changed)), this, now, hasGuards, acting);
     }
 
@@ -75,6 +81,11 @@ public final class QueryContext implements FunctionContext {
     /** The surroundings of the whole statement. */
     QueryContext outermost() {
         return whole == null ? this : whole.outermost();
+    }
+
+    @Override
+    public Profile profile() {
+        return principal().rights().profile();
     }
 
     public ProfileLimits profileLimits() {
@@ -317,6 +328,8 @@ public final class QueryContext implements FunctionContext {
         readBytes.add(bytes);
         if (whole != null) {
             whole.addRead(rows, bytes);
+        } else {
+            made.usage.addRead(rows, bytes);
         }
     }
 

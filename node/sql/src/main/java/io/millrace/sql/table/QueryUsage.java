@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -30,6 +31,7 @@ public final class QueryUsage {
     private volatile LongSupplier writtenBytes = () -> 0;
     private volatile Consumer<QualifiedName> beforeFirstUse = _ -> {};
     private volatile Consumer<UUID> afterSnapshot = _ -> {};
+    private volatile BiConsumer<Long, Long> afterRead = (_, _) -> {};
 
     /** What a statement has written to temporary files. */
     public record Spilled(long fileCount, long sizeBytes) {
@@ -70,6 +72,15 @@ public final class QueryUsage {
     public void followWrites(LongSupplier rows, LongSupplier bytes) {
         writtenRows = rows;
         writtenBytes = bytes;
+    }
+
+    /** The action gets the rows and bytes of each read, on the thread that has read them. */
+    public void followReads(BiConsumer<Long, Long> action) {
+        afterRead = action;
+    }
+
+    void addRead(long rows, long bytes) {
+        afterRead.accept(rows, bytes);
     }
 
     /** A scan begins that will read this many rows, unless it is ended early. */

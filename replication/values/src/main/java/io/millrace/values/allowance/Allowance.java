@@ -38,6 +38,7 @@ public final class Allowance implements AutoCloseable {
     private long takenBytes;
     private long ownPeakBytes;
     private volatile boolean cancelled;
+    private volatile @Nullable UserException stoppedBy;
 
     /**
      * @param limitBytes {@code max_memory_usage}; 0 for no other limit than the budget's
@@ -274,6 +275,11 @@ public final class Allowance implements AutoCloseable {
         cancelled = true;
     }
 
+    /** As {@link #cancel}, but the statement fails with the code and the text of this error. Any thread. */
+    public void stop(UserException reason) {
+        stoppedBy = reason;
+    }
+
     public boolean isCancelled() {
         return cancelled;
     }
@@ -306,6 +312,11 @@ public final class Allowance implements AutoCloseable {
     public void checkRunning() {
         if (statement != null) {
             statement.checkRunning();
+        }
+        UserException reason = stoppedBy;
+        if (reason != null) {
+            // Each thread gets an exception of its own, since one may suppress another.
+            throw new UserException(reason.code(), String.valueOf(reason.getMessage()));
         }
         if (cancelled) {
             throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "Query was cancelled");

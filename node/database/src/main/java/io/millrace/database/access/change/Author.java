@@ -1,5 +1,6 @@
 package io.millrace.database.access.change;
 
+import io.millrace.database.access.AccessConfig;
 import io.millrace.database.access.Directory;
 import io.millrace.database.access.NameSet;
 import io.millrace.database.access.Resolution;
@@ -21,7 +22,7 @@ final class Author {
     private final NameSet grantees;
 
     Author(Principal unresolved, Directory directory) {
-        principal = new Resolution(directory, false).resolve(unresolved);
+        principal = new Resolution(directory, AccessConfig.NONE).resolve(unresolved);
         grantees = principal.identity() instanceof Identity.Stored stored
                 ? directory.user(stored).orElseThrow().grantees()
                 : NameSet.ALL;

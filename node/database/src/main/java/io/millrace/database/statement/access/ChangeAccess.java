@@ -36,6 +36,7 @@ public record ChangeAccess(LoggedDdl logged) implements StatementTask<AccessStat
                 UUID.randomUUID(), logins, AccessChange.Outsiders.of(logged.tables().principals().config()));
         // What is refused here need not be logged.
         Directory next = AccessStep.apply(logged.catalog().catalog(), change).next().directory();
+        logged.tables().principals().profiles().check(statement);
         if (statement instanceof DefinePolicy policy) {
             checkCondition(policy, context);
         }

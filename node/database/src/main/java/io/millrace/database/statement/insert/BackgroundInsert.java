@@ -1,7 +1,7 @@
 package io.millrace.database.statement.insert;
 
 import io.millrace.database.resource.QueryResources;
-import io.millrace.database.statement.StatementRunner;
+import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.sql.execution.SelectExecutor;
@@ -25,7 +25,7 @@ public final class BackgroundInsert {
     /** Close its allowance when the work is done. */
     public static QueryContext context(Query query, TableServices services, String database, QueryResources resources) {
         QueryContext server = services.contexts().get();
-        SettingValues settings = server.settings().with(StatementRunner.clauseOf(query));
+        SettingValues settings = server.settings().with(StatementSettings.clauseOf(query));
         String zone = settings.text(FormatSetting.SESSION_TIMEZONE);
         return resources.newContext(server.principal(), settings)
                 .now(server.now())

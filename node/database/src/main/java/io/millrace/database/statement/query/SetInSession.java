@@ -1,8 +1,10 @@
 package io.millrace.database.statement.query;
 
+import io.millrace.database.access.Principals;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.Session;
 import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementSettings;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
@@ -12,14 +14,15 @@ import io.millrace.sql.syntax.Statement;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** SET. It sets all of the settings and query parameters, or none. */
-public record SetInSession() implements StatementTask<Statement.SetSettings> {
+public record SetInSession(Principals principals) implements StatementTask<Statement.SetSettings> {
     @Override
     public QueryResult run(Statement.SetSettings statement, StatementCall call) {
         Session session = call.session();
+        StatementSettings checks = new StatementSettings(principals.profiles(), call.context().principal(),
+                session.settings());
         SettingValues settings = SettingValues.DEFAULTS;
         Map<String, String> parameters = new HashMap<>();
         for (Setting setting : statement.settings()) {
@@ -29,7 +32,7 @@ public record SetInSession() implements StatementTask<Statement.SetSettings> {
             } else if (setting.name().startsWith(Setting.PARAMETER)) {
                 parameters.put(setting.name().substring(Setting.PARAMETER.length()), Settings.text(setting));
             } else {
-                settings = settings.with(List.of(setting));
+                settings = settings.with(checks.change(setting));
             }
         }
         if (call.context().profileLimits().isBinding() && settings.isSet(QuerySettings.READONLY)

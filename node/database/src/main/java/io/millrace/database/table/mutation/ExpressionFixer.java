@@ -193,7 +193,7 @@ record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tab
     private SelectResult execute(Query query, Expression of) {
         try {
             // A set that was cut short would make NOT IN delete too much.
-            return SelectExecutor.execute(query, context.withSettings(WHOLE_RESULT), tables);
+            return SelectExecutor.execute(query, context.withNodesSettings(WHOLE_RESULT), tables);
         } catch (UserException e) {
             if (e.code() == ErrorCode.UNKNOWN_IDENTIFIER && isCorrelated(of)) {
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED,

@@ -18,8 +18,8 @@ import io.millrace.database.table.remote.FragmentReply.Progress;
 import io.millrace.database.table.remote.FragmentRequest.Work;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.Fragments;
+import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.ProfileLimits;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
@@ -175,10 +175,9 @@ public final class FragmentService {
         DatabaseConfig node = config.get();
         // The call has waited for the asker's DDL index, so these rights are no older than those there.
         Principal principal = principals.resolve(work.principal());
-        ProfileLimits limits = work.principal().isNode() ? ProfileLimits.NONE
-                : ProfileLimits.of(node.profile(),
-                        node.userProfiles().getOrDefault(work.principal().user(), SettingValues.DEFAULTS));
-        QueryContext context = resources.newContext(principal, limits.held(work.settings()))
+        Profile profile = principal.rights().profile();
+        ProfileLimits limits = ProfileLimits.of(profile);
+        QueryContext context = resources.newContext(principal, limits.held(profile.held(work.settings())))
                 .now(work.now())
                 .serverZone(work.zone())
                 .nodeZone(work.settings().text(FormatSetting.SESSION_TIMEZONE).isEmpty() ? work.zone() : node.zone())

@@ -11,12 +11,16 @@ import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.ServerVersion;
+import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.FixedBytesColumn;
+import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -26,6 +30,7 @@ import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.ValueText;
+import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.FixedStringType;
@@ -35,9 +40,11 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
 /** What the server knows, randomness, and functions that are there for their side effect. */
 final class ServerFunctions implements FunctionFamily {
@@ -71,6 +78,9 @@ final class ServerFunctions implements FunctionFamily {
         r.add("connectionId", List.of("connection_id"), (a, c) -> Kernels.constantLong(NumberType.UINT64, 0),
                 Trait.ANY_CASE);
         r.add("getSetting", (a, c) -> setting(a, c), Trait.PER_QUERY);
+        profiles(r, "currentProfiles", Profile.Names::current);
+        profiles(r, "enabledProfiles", Profile.Names::enabled);
+        profiles(r, "defaultProfiles", Profile.Names::defaults);
         r.add("getMacro", (a, c) -> {
             String name = Signatures.constantString("getMacro", a, 0);
             return Kernels.constantString(c.macro(name)
@@ -163,8 +173,33 @@ final class ServerFunctions implements FunctionFamily {
         }, traits);
     }
 
+    private static void profiles(FunctionRegistry.Registration r, String name,
+            Function<Profile.Names, List<String>> which) {
+        r.add(name, Takes.takes(), (a, c) -> {
+            List<String> names = which.apply(c.profile().names());
+            return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> Kernels.arrays(StringType.STRING, n,
+                    (_, elements) -> names.forEach(((StringColumnBuilder) elements)::append)));
+        }, Trait.PER_QUERY);
+    }
+
+    private static Resolved custom(Literal value) {
+        return switch (value) {
+            case Literal.IntegerLiteral whole -> Kernels.constantLong(
+                    whole.value().signum() < 0 ? NumberType.INT64 : NumberType.UINT64, whole.value().longValue());
+            case Literal.BooleanLiteral truth -> Kernels.constantLong(NumberType.UINT8, truth.value() ? 1 : 0);
+            case Literal.FloatLiteral real -> new Resolved(NumberType.FLOAT64,
+                    (columns, n) -> Kernels.doubles(NumberType.FLOAT64, n, _ -> real.value()));
+            case Literal.StringLiteral _,Literal.NullLiteral _ -> Kernels.constantString(Settings.text(value));
+        };
+    }
+
     private static Resolved setting(List<Argument> a, FunctionContext c) {
         String name = Signatures.constantString("getSetting", a, 0);
+        Optional<Literal> custom = KnownSettings.get().isKnown(name) ? Optional.empty()
+                : c.profile().custom(name, c.settings());
+        if (custom.isPresent()) {
+            return custom(custom.get());
+        }
         String value = c.settings().text(KnownSettings.get().find(name));
         try {
             long whole = Long.parseLong(value);

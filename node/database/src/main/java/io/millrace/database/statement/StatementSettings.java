@@ -1,0 +1,194 @@
+package io.millrace.database.statement;
+
+import io.millrace.database.access.ConfiguredProfiles;
+import io.millrace.database.access.Profiles;
+import io.millrace.database.session.TemporaryTable;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.settings.CustomSettings;
+import io.millrace.sql.settings.KnownSetting;
+import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.Profile;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.AccessStatement;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.ParsedStatement;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Setting;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.sql.table.ProfileLimits;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Merges the settings of one statement: the user's profile, the session, the request and the text, where later ones win. Owned by the
+ * statement's thread.
+ */
+public final class StatementSettings {
+    private final Profiles profiles;
+    private final Principal principal;
+    private final Profile own;
+    private final ProfileLimits limits;
+    private final boolean isSessionReadOnly;
+    /** With the constraints of what the setting {@code profile} names. */
+    private Profile inForce;
+    private SettingValues values;
+    private boolean wasReadOnly;
+
+    /**
+     * @param principal resolved
+     * @param session was checked when it was set. What a constraint forbids since then gives way, or the session could do nothing more
+     */
+    public StatementSettings(Profiles profiles, Principal principal, SettingValues session) {
+        this.profiles = profiles;
+        this.principal = principal;
+        this.own = principal.isNode() ? Profile.NONE.with(profiles.named(ConfiguredProfiles.DEFAULT).values())
+                : principal.rights().profile();
+        this.limits = ProfileLimits.of(own);
+        this.inForce = profiles.find(session.get(QuerySettings.PROFILE)).map(own::choosing).orElse(own);
+        this.values = own.values().with(inForce.held(session));
+        this.isSessionReadOnly = limits.isBinding() || isReadOnly(values);
+        if (!own.values().get(QuerySettings.ALLOW_DDL)) {
+            values = values.with(QuerySettings.ALLOW_DDL, "0");
+        }
+    }
+
+    /** As far as they are known. */
+    SettingValues values() {
+        return limits.held(values);
+    }
+
+    /** What would hold with these changes, each as far as it is allowed. */
+    SettingValues heldWith(SettingValues changes) {
+        return limits.held(values.with(inForce.held(changes)));
+    }
+
+    ProfileLimits limits() {
+        return limits;
+    }
+
+    /**
+     * Takes what a request, a clause or a SET says.
+     *
+     * @return the changes, with the settings of the profile that they name
+     * @throws UserException a change is not allowed
+     */
+    public SettingValues change(SettingValues written) {
+        SettingValues changes = written;
+        String name = written.get(QuerySettings.PROFILE);
+        if (!name.isEmpty()) {
+            Profile chosen = profiles.named(name);
+            changes = chosen.values().with(written);
+            inForce = own.choosing(chosen);
+        }
+        inForce.requireAllowed(changes);
+        if (changes.isSet(QuerySettings.ALLOW_DDL) && changes.get(QuerySettings.ALLOW_DDL)
+                && !values.get(QuerySettings.ALLOW_DDL)) {
+            throw new UserException(ErrorCode.QUERY_IS_PROHIBITED,
+                    "Cannot modify 'allow_ddl' setting when DDL queries are prohibited for the user");
+        }
+        wasReadOnly |= isReadOnly(values);
+        values = values.with(changes);
+        return changes;
+    }
+
+    public SettingValues change(Setting setting) {
+        return change(profiles.configured().custom().checked(setting));
+    }
+
+    /** Takes the settings of the text, and checks those of its subqueries. */
+    void read(ParsedStatement parsed) {
+        boolean wasEarlier = wasReadOnly || isReadOnly(values);
+        clauses(parsed).forEach(this::change);
+        wasReadOnly = wasEarlier; // within the text, the last value counts
+        if (inForce.constraints().isEmpty()) {
+            return;
+        }
+        CustomSettings custom = profiles.configured().custom();
+        SyntaxTrees.nodes(parsed.statement())
+                .flatMap(node -> node instanceof Query.Select select ? select.settings().stream() : null)
+                .filter(setting -> setting.value() != null && inForce.constraints().containsKey(setting.name()))
+                .forEach(setting -> inForce.requireAllowed(custom.checked(setting)));
+    }
+
+    /** With the profile in force. No later level takes back a {@code readonly} of an earlier one. */
+    Principal principal() {
+        Principal next = principal.isNode() ? principal : principal.with(principal.rights().with(inForce));
+        if (isSessionReadOnly) {
+            return next.readOnly("readonly is set in the user's profile or in the session");
+        }
+        return wasReadOnly || isReadOnly(values) ? next.readOnly("readonly is set for this query") : next;
+    }
+
+    /** @throws UserException QUERY_IS_PROHIBITED (392) if {@code allow_ddl} forbids the statement */
+    static void requireAllowed(Statement statement, QueryContext context) {
+        boolean isDdl = switch (statement) {
+            case AccessStatement _,DdlStatement.Optimize _ -> false;
+            case DdlStatement ddl -> !TemporaryTable.isTargetOf(ddl, context);
+            default -> statement instanceof Statement.Restore;
+        };
+        if (isDdl && !context.settings().get(QuerySettings.ALLOW_DDL)) {
+            throw new UserException(ErrorCode.QUERY_IS_PROHIBITED,
+                    "Cannot execute query. DDL queries are prohibited for the user " + context.principal().user());
+        }
+    }
+
+    private static boolean isReadOnly(SettingValues settings) {
+        return settings.get(QuerySettings.READONLY) != 0;
+    }
+
+    /** The settings in the text of a statement. Later ones win. */
+    private static List<Setting> clauses(ParsedStatement parsed) {
+        List<Setting> all = new ArrayList<>(parsed.settings());
+        if (parsed.statement() instanceof Statement.Insert insert) {
+            // SETTINGS at the end of the SELECT count for all of the statement.
+            if (insert.source() instanceof Statement.InsertSource.FromQuery source) {
+                all.addAll(source.query() instanceof Query.Select select ? select.settings()
+                        : forStatement(members(source.query())));
+            }
+            all.addAll(insert.settings());
+        }
+        if (parsed.statement() instanceof DdlStatement.CreateTable create
+                && create.as() instanceof DdlStatement.CreateSource.OfQuery source) {
+            all.addAll(forStatement(members(source.query())));
+        }
+        if (parsed.statement() instanceof Statement.AboutBackups about) {
+            all.addAll(about.clause()
+                    .settings()
+                    .stream()
+                    .filter(each -> KnownSettings.get().isKnown(each.name()))
+                    .toList());
+        }
+        if (parsed.statement() instanceof Statement.SelectStatement select) {
+            all.addAll(select.query() instanceof Query.Select only ? only.settings()
+                    : forStatement(List.of(members(select.query()).getLast())));
+        }
+        return all;
+    }
+
+    private static List<Query> members(Query query) {
+        return query instanceof Query.Union union ? union.members() : List.of(query);
+    }
+
+    /**
+     * What the clauses of these SELECTs say about a statement that has more in it. Such a clause may have any names and values, as
+     * that of a subquery, and its {@code limit} and {@code offset} are about its own rows.
+     */
+    private static List<Setting> forStatement(List<Query> selects) {
+        return selects.stream()
+                .flatMap(select -> clauseOf(select).stream())
+                .filter(setting -> KnownSettings.get().isKnown(setting.name())
+                        && KnownSettings.get().find(setting.name()).effect() != KnownSetting.Effect.DEFAULT
+                        && !setting.name().equals(QuerySettings.LIMIT.name())
+                        && !setting.name().equals(QuerySettings.OFFSET.name()))
+                .toList();
+    }
+
+    public static List<Setting> clauseOf(Query query) {
+        return query instanceof Query.Select select ? select.settings() : List.of();
+    }
+}
