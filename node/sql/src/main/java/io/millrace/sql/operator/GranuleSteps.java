@@ -3,7 +3,7 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
-import io.millrace.sql.expression.RowFilter;
+import io.millrace.sql.expression.RowSieve;
 import io.millrace.sql.expression.SlotValues;
 import io.millrace.sql.plan.BarrierNode;
 import io.millrace.sql.plan.FilterNode;
@@ -122,7 +122,7 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
         }));
         int split = afterLastFilter();
         Evaluator passed = through(stored, 0, split);
-        Evaluator rows = through(picked == null ? passed : RowFilter.pick(passed, picked), split, steps.size());
+        Evaluator rows = through(picked == null ? passed : RowSieve.pick(passed, picked), split, steps.size());
         List<Column> columns = new ArrayList<>();
         for (int c = 0; rows.rowCount() > 0 && c < outputs.size(); c++) {
             columns.add(keepsCodes ? rows.evaluateCoded(outputs.get(c)) : rows.evaluate(outputs.get(c)));
@@ -137,7 +137,7 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
             rows = steps.get(i) instanceof ProjectNode project
                     ? new Evaluator(
                             new SlotValues(below.rowCount(), slot -> below.evaluateCoded(expressionOf(project, slot))))
-                    : RowFilter.where(below, ((FilterNode) steps.get(i)).condition());
+                    : RowSieve.where(below, ((FilterNode) steps.get(i)).condition());
         }
         return rows;
     }

@@ -9,7 +9,7 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Fingerprints;
 import io.millrace.sql.expression.Parts;
-import io.millrace.sql.expression.RowFilter;
+import io.millrace.sql.expression.RowSieve;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.FilterNode;
@@ -163,7 +163,7 @@ record ProjectionQuery(ScanNode scan, Optional<Bound> filter, boolean isAggregat
     Evaluator passed(Block granule) {
         Evaluator all = new Evaluator(new Batch(scan.layout(),
                 scan.request().columns().stream().map(granule::column).toList(), granule.rowCount()));
-        return filter.map(condition -> RowFilter.where(all, condition)).orElse(all);
+        return filter.map(condition -> RowSieve.where(all, condition)).orElse(all);
     }
 
     /** The table, without rows. */

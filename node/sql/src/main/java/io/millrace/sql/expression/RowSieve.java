@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The rows that meet a condition. Owned by one thread. */
-public final class RowFilter {
+public final class RowSieve {
     /** Each copy of the remaining rows keeps the one before it in memory, and asks it for results. So only the first few do. */
     private static final int MAX_LINKED_COPIES = 8;
 
@@ -20,7 +20,7 @@ public final class RowFilter {
     private int count;
     private int copyCount;
 
-    private RowFilter(Evaluator all) {
+    private RowSieve(Evaluator all) {
         this.all = all;
         this.narrowed = all;
         this.count = all.rowCount();
@@ -33,7 +33,7 @@ public final class RowFilter {
      * @param condition not volatile
      */
     public static Evaluator where(Evaluator all, Bound condition) {
-        RowFilter filter = new RowFilter(all);
+        RowSieve filter = new RowSieve(all);
         boolean isAnd = condition instanceof Bound.Call call && call.function().name().equals("and");
         for (Bound term : isAnd ? condition.children() : List.of(condition)) {
             if (filter.count > 0) {

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class RowFilterTest {
+class RowSieveTest {
     private static final Bound.Slot X = new Bound.Slot(0, NumberType.INT64, "x");
 
     private final List<String> calls = new ArrayList<>();
@@ -43,7 +43,7 @@ class RowFilterTest {
                 List.of(divided(X, 2), divided(divided(X, 2), 3)),
                 NumberType.UINT8, (_, _) -> null);
 
-        Column halves = RowFilter.where(all, both).evaluate(divided(X, 2));
+        Column halves = RowSieve.where(all, both).evaluate(divided(X, 2));
 
         assertThat(IntStream.range(0, halves.rowCount()).mapToLong(LongInput.of(halves, true)::at)).containsExactly(3L,
                 3L, 4L, 4L);
