@@ -162,7 +162,7 @@ final class UsersSection {
                     case "subject_alt_name" -> UserClauses.MethodKind.CERTIFICATE_SAN;
                     default -> throw new ConfigException(key + " is not known; write common_name or subject_alt_name");
                 };
-                if (kind == UserClauses.MethodKind.CERTIFICATE_SAN && !name.text().matches("(DNS|URI|EMAIL):.+")) {
+                if (kind == UserClauses.MethodKind.CERTIFICATE_SAN && !LoginMethod.isAlternativeName(name.text())) {
                     throw new ConfigException(
                             key + " is '" + name.text() + "', but must begin with DNS:, URI: or EMAIL:");
                 }

@@ -1,6 +1,7 @@
 /**
- * Who may come in, for every face alike: users with their passwords and networks, checked in one place, and wrong passwords
- * answered slowly. How a user and a password are sent is each face's own matter.
+ * Who may come in, for every face alike. A face reads an {@code Offer} from its own protocol. {@code Authentication} checks it against
+ * the users of the configuration, then those that SQL has made, and gives an identity, whose rights each statement resolves anew.
+ * Passwords take turns, and wrong ones are answered slowly.
  */
 @NullMarked
 package io.millrace.server.login;

@@ -16,6 +16,7 @@ import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.session.ClientFacts;
 import io.millrace.server.login.Verdict;
 import io.millrace.sql.access.Principal;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Objects;
@@ -42,6 +43,11 @@ public record CallRights(Principals principals, AuditTrail audit) {
             caller = principals.admit(user.principal(true));
         } catch (UserException e) {
             return CallerCheck.refuse(call, e);
+        }
+        // Here a user's own profile in the configuration has the last word, also to lift readonly.
+        if (!user.settings().isSet(QuerySettings.READONLY)
+                && caller.rights().profile().values().get(QuerySettings.READONLY) != 0) {
+            caller = caller.readOnly("readonly is set in the user's profile");
         }
         CheckedCall<Q, A> checked = new CheckedCall<>(call, caller, client, audit);
         if (caller.isReadOnly() && checked.rule.effect() != CallNeeds.Effect.LOOKS) {

@@ -59,6 +59,19 @@ record LoginCases(RightsRig rig) {
         }
     }
 
+    void aChangedProfileHoldsAtEveryDoor() throws Exception {
+        String user = rig.newUser("SYSTEM ON *.*");
+        try (WireClient client = connect()) {
+            client.hello("", user, "");
+            assertThat(client.run("SYSTEM RELOAD CONFIG").getLast()).doesNotStartWith("error");
+
+            rig.admin("ALTER USER " + user + " SETTINGS readonly = 1");
+
+            assertThat(client.run("SYSTEM RELOAD CONFIG")).containsExactly("error 164");
+            assertThat(rig.as(user).rpc("pause", "any.t").text()).contains("Code: 164");
+        }
+    }
+
     void rolesAreChosenForASessionOrARequest() throws Exception {
         rig.admin("CREATE DATABASE chosen", "CREATE TABLE chosen.t (a UInt8) ENGINE = Memory",
                 "CREATE ROLE chooser, idler, stranger", "GRANT SELECT ON chosen.t TO chooser");
