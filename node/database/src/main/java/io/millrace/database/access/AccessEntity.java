@@ -1,6 +1,10 @@
 package io.millrace.database.access;
 
 import io.millrace.sql.syntax.AccessKind;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.Locale;
 import java.util.UUID;
 
 /** Something that a {@link Directory} holds. */
@@ -23,5 +27,22 @@ public sealed interface AccessEntity permits Grantee, RowPolicy, SettingsProfile
             case SettingsProfile _ -> AccessKind.SETTINGS_PROFILE;
             case Quota _ -> AccessKind.QUOTA;
         };
+    }
+
+    /** @param key a {@link #fullName} */
+    static UserException missing(AccessKind kind, String key) {
+        return new UserException(switch (kind) {
+            case USER -> ErrorCode.UNKNOWN_USER;
+            case ROLE -> ErrorCode.UNKNOWN_ROLE;
+            case ROW_POLICY -> ErrorCode.UNKNOWN_ROW_POLICY;
+            case SETTINGS_PROFILE -> ErrorCode.THERE_IS_NO_PROFILE;
+            case QUOTA -> ErrorCode.UNKNOWN_QUOTA;
+        }, "There is no " + title(kind, key));
+    }
+
+    /** For messages. */
+    static String title(AccessKind kind, String key) {
+        return kind.words().toLowerCase(Locale.ROOT) + " "
+                + (kind == AccessKind.ROW_POLICY ? key : SqlText.quotedIdentifier(key));
     }
 }

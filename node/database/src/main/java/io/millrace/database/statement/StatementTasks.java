@@ -51,8 +51,7 @@ public final class StatementTasks {
             return task.run(command, call);
         }
         return taking
-                .orElseThrow(() -> new UserException(ErrorCode.NOT_IMPLEMENTED,
-                        statement.getClass().getSimpleName() + " is not supported"))
+                .orElseThrow(() -> new IllegalStateException("no task takes " + statement.getClass().getSimpleName()))
                 .run(statement, call);
     }
 }

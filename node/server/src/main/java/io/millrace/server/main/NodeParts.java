@@ -187,7 +187,7 @@ final class NodeParts {
         NodeStatements kinds = new NodeStatements(catalog, tables, ticker);
         kinds.addOnCluster(changes);
         kinds.tasks().add(RestoreReplica.ACTIONS, rebuild.statement());
-        kinds.addQueries(parts.activity);
+        kinds.addQueries(parts.activity, parts.listing);
         kinds.addChanges(changes, new TemporaryTableDdl(catalog, tables, parts.lifecycle, inserts, storage.memory()),
                 parts.orders);
         kinds.addTableCommands(storage.merges(), parts.retention, opened.asyncInserts(), parts.refreshes.commands());

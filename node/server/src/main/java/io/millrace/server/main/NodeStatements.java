@@ -7,6 +7,7 @@ import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.refresh.RefreshCommands;
 import io.millrace.database.statement.StatementTasks;
 import io.millrace.database.statement.access.ChangeAccess;
+import io.millrace.database.statement.access.ShowRights;
 import io.millrace.database.statement.alter.AlterIndexes;
 import io.millrace.database.statement.alter.AlterParts;
 import io.millrace.database.statement.alter.AlterRows;
@@ -47,6 +48,7 @@ import io.millrace.database.statement.system.FlushDistributed;
 import io.millrace.database.statement.system.ReloadDictionaries;
 import io.millrace.database.statement.system.ReplayDeadLetters;
 import io.millrace.database.statement.system.SyncReplica;
+import io.millrace.database.system.AccessListing;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.ttl.Retention;
@@ -54,6 +56,7 @@ import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.formatschema.NodeSchemas;
 import io.millrace.sql.syntax.AccessStatement;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.ShowAccess;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SystemAction;
 import io.millrace.storage.background.Merges;
@@ -84,7 +87,7 @@ final class NodeStatements {
         tasks.add(Statement.class, new AllShards(changes));
     }
 
-    void addQueries(Activity activity) {
+    void addQueries(Activity activity, AccessListing access) {
         tasks.add(Statement.SelectStatement.class,
                 new OwnShardNotice(new SelectRows(tables), tables.services().storage().topologies(), catalog::catalog));
         tasks.add(Statement.Explain.class, new ExplainStatement(tables));
@@ -98,6 +101,9 @@ final class NodeStatements {
         tasks.add(Statement.ShowColumns.class, lists::columns);
         tasks.add(Statement.ShowOther.class, lists::other);
         tasks.add(Statement.ShowCreate.class, new ShowDefinition(catalog, tables));
+        ShowRights rights = new ShowRights(access, catalog, tables);
+        tasks.add(ShowAccess.class, rights);
+        tasks.add(Statement.CheckGrant.class, rights::check);
         tasks.add(Statement.Describe.class, new DescribeTable(catalog, tables));
         tasks.add(Statement.Exists.class, new TellExistence(catalog, tables));
     }

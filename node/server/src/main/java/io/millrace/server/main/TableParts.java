@@ -33,6 +33,8 @@ import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.resource.QueryThreads;
 import io.millrace.database.resource.TemporaryDisk;
+import io.millrace.database.system.AccessListing;
+import io.millrace.database.system.AccessTables;
 import io.millrace.database.system.AuditTables;
 import io.millrace.database.system.LimitTables;
 import io.millrace.database.system.ShardWarning;
@@ -97,6 +99,7 @@ final class TableParts {
     final OrderRunner orders;
     final RunningNode running;
     final Activity activity;
+    final AccessListing listing;
     final NodeBackups backups;
     private final Startup start;
     private final NodeConfig config;
@@ -164,12 +167,13 @@ final class TableParts {
         activity = Activity.of(() -> start.inForce().get().database());
         history = new MeterHistory(meters);
         backups = new NodeBackups(start, cluster);
+        listing = new AccessListing(live.principals(), () -> ListedUsers.of(start.inForce().get()));
         live.systemTables(new SystemTables(running, meters,
                 new StorageFacts(start.store(), storage.merges().history(), cluster.inspector,
                         live.services().contexts()),
                 Ticker.SYSTEM, live::collections, activity, history, backups.facts(),
-                Stream.concat(AuditTables.of(config.nodeName(), start.audit()).stream(),
-                        LimitTables.of(live.principals(), activity).stream()).toList()));
+                Stream.of(AuditTables.of(config.nodeName(), start.audit()), AccessTables.of(listing),
+                        LimitTables.of(live.principals(), activity)).flatMap(List::stream).toList()));
         KafkaGauges.showIn(meters, running, InstantSource.system());
         TableGauges.showIn(meters, running, Ticker.SYSTEM);
     }

@@ -113,4 +113,13 @@ final class RightsIT {
     void aViewThatOnlyReadsATableDoesNotVetoItsChanges() throws Exception {
         new DefinerCases(rig).aViewThatOnlyReadsATableDoesNotVetoItsChanges();
     }
+
+    @Test
+    void showTellsWhoHasWhat() throws Exception {
+        ShowAccessCases cases = new ShowAccessCases(rig);
+        cases.definitionsAreShownWithoutTheirSecrets();
+        cases.aUserSeesItsOwnRightsAndNoOthers();
+        cases.policiesAreShownByTable();
+        cases.aTableMayBeCalledUsers();
+    }
 }

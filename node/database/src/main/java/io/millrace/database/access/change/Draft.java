@@ -80,7 +80,7 @@ final class Draft {
             if (old.isPresent()) {
                 alter(old.get(), changed.apply(old.get()));
             } else if (verb == Verb.ALTER) {
-                throw missing(kind, key);
+                throw AccessEntity.missing(kind, key);
             }
         } else if (verb != Verb.CREATE_IF_NOT_EXISTS || (old.isEmpty() && !isConfigured)) {
             old.filter(_ -> verb == Verb.CREATE_OR_REPLACE).ifPresent(this::remove);
@@ -110,7 +110,7 @@ final class Draft {
         } else if (kind == AccessKind.USER && isConfigured(key)) {
             throw readOnly(key);
         } else if (!ifExists) {
-            throw missing(kind, key);
+            throw AccessEntity.missing(kind, key);
         }
     }
 
@@ -151,11 +151,11 @@ final class Draft {
         Optional<? extends AccessEntity> other = entity instanceof Grantee ? directory.grantee(name)
                 : directory.all(entity.kind()).get(entity.fullName());
         if (other.isPresent()) {
-            throw taken(entity, title(other.get().kind(), entity.fullName()) + " already exists");
+            throw taken(entity, AccessEntity.title(other.get().kind(), entity.fullName()) + " already exists");
         }
         if (entity instanceof Grantee) {
             if (isConfigured(name)) {
-                throw taken(entity, title(AccessKind.USER, name) + " already exists in the configuration");
+                throw taken(entity, AccessEntity.title(AccessKind.USER, name) + " already exists in the configuration");
             }
             directory.policies()
                     .unordered()
@@ -181,7 +181,7 @@ final class Draft {
         NameSet set = written(written);
         for (String name : set.names()) {
             if (directory.roles().get(name).isEmpty()) {
-                throw missing(AccessKind.ROLE, name);
+                throw AccessEntity.missing(AccessKind.ROLE, name);
             }
         }
         return set;
@@ -210,14 +210,14 @@ final class Draft {
         if (isConfigured(name) && directory.roles().get(name).isEmpty()) {
             throw readOnly(name);
         }
-        return directory.grantee(name).orElseThrow(() -> missing(AccessKind.ROLE, name));
+        return directory.grantee(name).orElseThrow(() -> AccessEntity.missing(AccessKind.ROLE, name));
     }
 
     StoredUser user(String name) {
         if (isConfigured(name)) {
             throw readOnly(name);
         }
-        return directory.users().get(name).orElseThrow(() -> missing(AccessKind.USER, name));
+        return directory.users().get(name).orElseThrow(() -> AccessEntity.missing(AccessKind.USER, name));
     }
 
     private boolean isConfigured(String name) {
@@ -226,26 +226,13 @@ final class Draft {
 
     private static UserException taken(AccessEntity entity, String why) {
         return new UserException(ErrorCode.ACCESS_ENTITY_ALREADY_EXISTS,
-                "Cannot insert " + title(entity.kind(), entity.fullName()) + " because " + why);
+                "Cannot insert " + AccessEntity.title(entity.kind(), entity.fullName()) + " because " + why);
     }
 
     private static UserException readOnly(String user) {
-        return new UserException(ErrorCode.ACCESS_STORAGE_READONLY, "Cannot change " + title(AccessKind.USER, user)
-                + " because it is defined in the configuration. Change it there");
-    }
-
-    private static UserException missing(AccessKind kind, String key) {
-        return new UserException(switch (kind) {
-            case USER -> ErrorCode.UNKNOWN_USER;
-            case ROLE -> ErrorCode.UNKNOWN_ROLE;
-            case ROW_POLICY -> ErrorCode.UNKNOWN_ROW_POLICY;
-            case SETTINGS_PROFILE -> ErrorCode.THERE_IS_NO_PROFILE;
-            case QUOTA -> ErrorCode.UNKNOWN_QUOTA;
-        }, "There is no " + title(kind, key));
-    }
-
-    private static String title(AccessKind kind, String key) {
-        return word(kind) + " " + (kind == AccessKind.ROW_POLICY ? key : SqlText.quotedIdentifier(key));
+        return new UserException(ErrorCode.ACCESS_STORAGE_READONLY,
+                "Cannot change " + AccessEntity.title(AccessKind.USER, user)
+                        + " because it is defined in the configuration. Change it there");
     }
 
     private static String word(AccessKind kind) {
