@@ -211,6 +211,7 @@ public final class StatementRunner implements QueryService {
         return resources.newContext(principal, settings)
                 .now(Instant.now())
                 .serverZone(zone.isEmpty() ? config.get().zone() : ZoneId.of(zone))
+                .nodeZone(config.get().zone())
                 .currentDatabase(request.session().database())
                 .hostName(config.get().nodeName())
                 .queryId(request.queryId())

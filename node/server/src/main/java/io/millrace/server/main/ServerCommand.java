@@ -81,7 +81,8 @@ public final class ServerCommand {
             List<String> unused = ConfigKeys.withoutEffect(config.atStart());
             if (!unused.isEmpty()) {
                 System.err.println(
-                        "millrace: these keys of ClickHouse have no effect here: " + String.join(", ", unused));
+                        "millrace: these keys of ClickHouse have no effect here: " + String.join(", ", unused)
+                                + (unused.contains("quotas") ? ". To limit users, use CREATE QUOTA" : ""));
             }
             for (String port : SecurePorts.unopened(config.atStart())) {
                 System.err

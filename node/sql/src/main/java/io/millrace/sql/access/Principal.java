@@ -63,7 +63,7 @@ public record Principal(Identity identity, Optional<Set<String>> chosenRoles, Ri
     public Principal alsoReading(String database, String table) {
         return with(new Rights(rights.grants().grant(Privilege.SELECT, GrantTarget.table(database, table), false),
                 rights.rowFilters(), rights.currentRoles(), rights.enabledRoles(), rights.defaultRoles(),
-                rights.adminRoles()));
+                rights.adminRoles(), rights.profile()));
     }
 
     public String user() {

@@ -23,18 +23,12 @@ public record Rights(Grants grants, RowFilters rowFilters, Set<String> currentRo
         adminRoles = Set.copyOf(adminRoles);
     }
 
-    /** Without settings and constraints. */
-    public Rights(Grants grants, RowFilters rowFilters, Set<String> currentRoles, Set<String> enabledRoles,
-            Set<String> defaultRoles, Set<String> adminRoles) {
-        this(grants, rowFilters, currentRoles, enabledRoles, defaultRoles, adminRoles, Profile.NONE);
-    }
-
     public Rights with(Profile other) {
         return new Rights(grants, rowFilters, currentRoles, enabledRoles, defaultRoles, adminRoles, other);
     }
 
     /** Without roles. */
     public static Rights of(Grants grants, RowFilters rowFilters) {
-        return new Rights(grants, rowFilters, Set.of(), Set.of(), Set.of(), Set.of());
+        return new Rights(grants, rowFilters, Set.of(), Set.of(), Set.of(), Set.of(), Profile.NONE);
     }
 }

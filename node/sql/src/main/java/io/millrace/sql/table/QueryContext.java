@@ -56,7 +56,9 @@ public final class QueryContext implements FunctionContext {
 
     /** The surroundings of a subquery with a SETTINGS clause. What it reads counts here too. */
     public QueryContext withSettings(SettingValues changed) {
-        return withNodesSettings(profile().held(changed));
+        // A definer's constraints must not stop ingestion, and a reader's must not change what a definer's view shows.
+        boolean isOwn = principal().identity().equals(made.principal.identity());
+        return withNodesSettings(isOwn ? profile().held(changed) : changed);
     }
 
     /** The same for what the node sets to get a right answer. The user's constraints do not change that. */

@@ -18,7 +18,6 @@ import io.millrace.database.table.remote.FragmentReply.Progress;
 import io.millrace.database.table.remote.FragmentRequest.Work;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.Fragments;
-import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.ProfileLimits;
 import io.millrace.sql.table.QueryContext;
@@ -175,9 +174,8 @@ public final class FragmentService {
         DatabaseConfig node = config.get();
         // The call has waited for the asker's DDL index, so these rights are no older than those there.
         Principal principal = principals.resolve(work.principal());
-        Profile profile = principal.rights().profile();
-        ProfileLimits limits = ProfileLimits.of(profile);
-        QueryContext context = resources.newContext(principal, limits.held(profile.held(work.settings())))
+        ProfileLimits limits = ProfileLimits.of(principal.rights().profile());
+        QueryContext context = resources.newContext(principal, limits.held(work.settings()))
                 .now(work.now())
                 .serverZone(work.zone())
                 .nodeZone(work.settings().text(FormatSetting.SESSION_TIMEZONE).isEmpty() ? work.zone() : node.zone())

@@ -1,0 +1,44 @@
+package io.millrace.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.api.configfile.ConfigFiles;
+import io.millrace.database.access.Directory;
+import io.millrace.database.access.Profiles;
+import io.millrace.sql.settings.Profile;
+import io.millrace.sql.syntax.SettingsChange.Writability;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class ProfilesSectionTest extends ConfigFixture {
+    private NodeConfig yaml(String text) {
+        return NodeConfigParser.parse(ConfigFiles.load(write("config.yaml", text)));
+    }
+
+    @Test
+    void constraintsAndCustomSettingsAreInheritedButNotTheNodes() {
+        NodeConfig config = yaml("""
+                custom_settings_prefixes: my_, SQL_
+                profiles:
+                  default: {my_tenant: "'a'", constraints: {max_execution_time: {max: 60}, my_tenant: {const: 1}}}
+                  child: {profile: default, my_number: UInt64_7}
+                """);
+        Profile child = new Profiles(config.profiles(), Directory.EMPTY).named("child");
+
+        assertThat(child.values().texts())
+                .isEqualTo(Map.of("max_execution_time", "60", "my_tenant", "'a'", "my_number", "UInt64_7"));
+        assertThat(child.is("my_tenant", Writability.CONST)).isTrue();
+        assertThat(config.profile().texts()).isEmpty();
+    }
+
+    @Test
+    void aWrongConstraintIsNamed() {
+        Map.of("limit: {most: 1}", "limit must have min, max", "limit: {const: 0}",
+                "limit.const cannot be switched off",
+                "limits: {max: 1}", "limits: Unknown setting")
+                .forEach((constraint, message) -> assertThatThrownBy(
+                        () -> yaml("profiles: {p: {constraints: {" + constraint + "}}}"))
+                        .hasMessageContaining("profiles.p.constraints." + message));
+    }
+}

@@ -1,0 +1,137 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.server.tcp.WireClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+
+/** Settings profiles, limits per user and quotas, for {@link RightsIT}. */
+record LimitCases(RightsRig rig) {
+    private static final String ROWS = "SELECT getSetting('max_rows_to_read')";
+
+    void constraintsHoldOnEveryWay() throws Exception {
+        String user = rig.newUser("SELECT ON bounded.*");
+        rig.admin("CREATE DATABASE bounded",
+                "CREATE VIEW bounded.v AS SELECT sum(number) AS s FROM numbers(50000) SETTINGS max_rows_to_read = 0",
+                "CREATE SETTINGS PROFILE bounded SETTINGS max_rows_to_read = 5000 MAX 9000, SQL_tenant = '007' CONST TO "
+                        + user,
+                "CREATE SETTINGS PROFILE boundless SETTINGS max_rows_to_read = 0");
+        RightsRig.Caller caller = rig.as(user);
+
+        assertThat(caller.http(ROWS + ", getSetting('SQL_tenant'), currentProfiles()"))
+                .isEqualTo("5000\t007\t['default','bounded']");
+        for (String way : List.of("SET max_rows_to_read = 9001", "SET profile = 'boundless'", "SET SQL_tenant = 7",
+                ROWS + " SETTINGS max_rows_to_read = DEFAULT", "SELECT (SELECT 1 SETTINGS max_rows_to_read = 9001)")) {
+            assertThat(caller.tcp(way)).as(way).contains("Code: 452");
+        }
+        assertThat(ask(user, "SQL_tenant=other", "SELECT 1")).contains("SQL_tenant should not be changed");
+        assertThat(ask(user, "profile=none", "SELECT 1")).contains("Code: 180");
+        assertThat(caller.http("SELECT s FROM bounded.v")).contains("Code: 158");
+        assertThat(caller.http("SELECT value, max, readonly FROM system.settings WHERE name = 'max_rows_to_read'"))
+                .isEqualTo("5000\t9000\t0");
+        assertThat(rig.as("default").http("ALTER USER " + user + " SETTINGS max_rows_to_red = 1"))
+                .contains("Code: 115");
+        assertThat(rig.as("default")
+                .http("SELECT setting_name, value, max, writability FROM system.settings_profile_elements"
+                        + " WHERE profile_name = 'bounded' ORDER BY index FORMAT Values"))
+                .isEqualTo("('max_rows_to_read','5000','9000',NULL),('SQL_tenant','\\'007\\'',NULL,'CONST')");
+    }
+
+    void aChangeHoldsForAnOpenConnection() throws Exception {
+        String user = rig.newUser("CREATE DATABASE ON *.*");
+        try (WireClient client = connect()) {
+            assertThat(client.hello("", user, "")).startsWith("hello");
+            client.run("SET max_rows_to_read = 90");
+            rig.admin("ALTER USER " + user + " SETTINGS max_rows_to_read MAX 10, allow_ddl = 0");
+            assertThat(String.join("", client.run(ROWS))).contains("(10)");
+            assertThat(client.run("CREATE DATABASE never").getLast()).isEqualTo("error 392");
+            assertThat(client.run("SET allow_ddl = 1").getLast()).isEqualTo("error 392");
+            rig.admin("ALTER USER " + user + " SETTINGS readonly = 1");
+            assertThat(client.run("CREATE DATABASE never").getLast()).isEqualTo("error 164");
+        }
+        rig.admin("GRANT SYSTEM STREAMING ENGINES ON *.* TO " + user);
+        assertThat(rig.as(user).rpc("pause", "no.table").text()).contains("Code: 164");
+    }
+
+    void aTenantIsFixedOnAllShards() throws Exception {
+        String user = rig.newUser("SELECT ON tenancy.*");
+        rig.admin("CREATE DATABASE tenancy",
+                "CREATE TABLE tenancy.t (tenant String) ENGINE = MergeTree ORDER BY tenant",
+                "CREATE TABLE tenancy.d AS tenancy.t ENGINE = Distributed(default, tenancy, t)",
+                "CREATE ROW POLICY p ON tenancy.t USING tenant = getSetting('SQL_tenant') TO " + user,
+                "ALTER USER " + user + " SETTINGS SQL_tenant = 'a' CONST, max_concurrent_queries_for_user = 1",
+                "CREATE QUOTA tenancy FOR INTERVAL 10 YEAR TRACKING ONLY TO " + user,
+                "INSERT INTO tenancy.t VALUES ('a'), ('b')");
+        rig.cluster().node("s2r1").run("INSERT INTO tenancy.t VALUES ('a'), ('c')");
+
+        assertThat(rig.as(user).http("SELECT groupArray(tenant) FROM tenancy.d")).isEqualTo("['a','a']");
+        assertThat(rig.as(user).http("SELECT queries, read_rows FROM system.quota_usage")).isEqualTo("1\t4");
+        assertThat(rig.as(user, "s2r1").http("SELECT queries, read_rows FROM system.quota_usage")).isEqualTo("0\t0");
+    }
+
+    void placesAreLimitedAndGivenBack() throws Exception {
+        String user = rig.newUser();
+        RightsRig.Caller caller = rig.as(user);
+        rig.admin("ALTER USER " + user + " SETTINGS max_sessions_for_user = 1");
+        try (WireClient first = connect(); WireClient second = connect()) {
+            assertThat(first.hello("", user, "")).startsWith("hello");
+            assertThat(second.hello("", user, "")).isEqualTo("error 700");
+            assertThat(ask(user, "max_sessions_for_user=9", "SELECT 1")).contains("Code: 700");
+        }
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofMinutes(1));
+        while (!caller.http("SELECT 1").equals("1")) {
+            assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(10))).as("a free session").isTrue();
+        }
+
+        rig.admin("ALTER USER " + user + " SETTINGS max_concurrent_queries_for_user = 1 CONST");
+        FutureTask<String> slow = new FutureTask<>(() -> ask(user, "query_id=in_the_way&max_block_size=1",
+                "SELECT sum(sleepEachRow(0.01)) FROM numbers(10000)"));
+        Thread.startVirtualThread(slow);
+        caller.node().await("SELECT count() FROM system.processes WHERE query_id = 'in_the_way'", "1");
+        assertThat(caller.http("SELECT 1")).contains("Code: 202", "for user " + user);
+        assertThat(caller.http("SHOW PROCESSLIST")).contains("in_the_way");
+        assertThat(caller.http("KILL QUERY WHERE query_id = 'in_the_way' SYNC")).contains("finished");
+        assertThat(slow.get()).contains("Code: 394");
+        assertThat(caller.http("SELECT 1")).isEqualTo("1");
+    }
+
+    void aQuotaStopsQueriesUntilItIsAltered() throws Exception {
+        String user = rig.newUser("ALTER QUOTA ON *.*");
+        rig.admin("CREATE QUOTA metered KEYED BY client_key FOR INTERVAL 10 YEAR MAX read_rows = 1000 TO " + user);
+        String small = "SELECT sum(number) FROM numbers(10)";
+
+        assertThat(rig.as(user).http(small)).contains("Code: 199");
+        assertThat(ask(user, "quota_key=a", "SELECT sum(number) FROM numbers(1000000000000)")).contains("Code: 201",
+                "Quota for user `" + user + "`", "has been exceeded: read_rows = ", "/1000. Interval will end at 20");
+        assertThat(ask(user, "quota_key=a", small)).contains("Code: 201");
+        assertThat(ask(user, "quota_key=b", small)).isEqualTo("45");
+        assertThat(ask(user, "quota_key=b", "SELECT * FROM system.quota_usage")).startsWith("metered\tb\t");
+        RightsRig.denied(rig.as(user).http("SELECT * FROM system.quotas_usage"), "SHOW QUOTAS ON *.*");
+        assertThat(rig.as("default")
+                .http("SELECT quota_key, queries, max_read_rows FROM system.quotas_usage WHERE quota_name = 'metered'"))
+                .isEqualTo("a\t2\t1000\nb\t1\t1000");
+        assertThat(ask(user, "quota_key=a", "ALTER QUOTA metered FOR INTERVAL 10 YEAR MAX query_selects = 3"))
+                .isEmpty();
+        assertThat(ask(user, "quota_key=a", small)).isEqualTo("45");
+        assertThat(ask(user, "quota_key=a", small)).contains("query_selects = 4/3");
+        assertThat(rig.as("default")
+                .http("SELECT keys, max_query_selects FROM system.quotas JOIN system.quota_limits ON name = quota_name"
+                        + " WHERE name = 'metered'"))
+                .isEqualTo("['client_key']\t3");
+    }
+
+    private String ask(String user, String parameters, String statement) throws IOException, InterruptedException {
+        return rig.as(user).node().ask("user=" + user + "&" + parameters, statement);
+    }
+
+    private WireClient connect() throws IOException {
+        return new WireClient(new Socket(InetAddress.getLoopbackAddress(), rig.cluster().node("s1r1").tcpPort()));
+    }
+}
