@@ -65,6 +65,7 @@ final class RightsIT {
         cases.aPasswordIsChangedWithoutDowntime();
         cases.aNamesakeGetsNeitherSessionNorConnection();
         cases.rolesAreChosenForASessionOrARequest();
+        cases.aChangedProfileHoldsAtEveryDoor();
     }
 
     @Test
