@@ -36,6 +36,9 @@ public final class DdlLog {
     private static final String PREFIX = "log-";
     /** A longer log is not listed but read by number: ZooKeeper numbers by how many there were, and only the oldest are deleted. */
     private static final int MAX_LISTED = 10_000;
+    /** Between the two, the end of the log is tried by number first. Else each statement of a long script would list all before it. */
+    private static final int ALWAYS_LISTED = 100;
+    private static final int NEAR_END = 10;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
 
@@ -163,8 +166,7 @@ public final class DdlLog {
 
     private List<IndexedStatement> readPresent(long fromIndexExclusive, int maxStatements) {
         ChildCounts counts = counts();
-        boolean isLong = counts.present() > MAX_LISTED;
-        List<Long> indexes = isLong
+        List<Long> indexes = counts.present() > MAX_LISTED || endsWithoutGap(counts, fromIndexExclusive)
                 ? LongStream.range(fromIndexExclusive + 1, counts.createdEver()).limit(maxStatements).boxed().toList()
                 : znodes.children(LOG)
                         .stream()
@@ -195,6 +197,13 @@ public final class DdlLog {
         return out;
     }
 
+    /** Whether a log that is worth not listing has only a few numbers above this one, and a statement at each. */
+    private boolean endsWithoutGap(ChildCounts counts, long fromIndexExclusive) {
+        return counts.present() > ALWAYS_LISTED && counts.createdEver() - fromIndexExclusive <= NEAR_END
+                && LongStream.range(fromIndexExclusive + 1, counts.createdEver())
+                        .allMatch(index -> znodes.exists(path(index)));
+    }
+
     ChildCounts counts() {
         return znodes.read(LOG).map(Znode::children).orElse(ChildCounts.NONE);
     }
@@ -202,7 +211,7 @@ public final class DdlLog {
     /** The index of the latest statement. */
     public OptionalLong lastIndex() {
         ChildCounts counts = counts();
-        if (counts.present() > MAX_LISTED) {
+        if (counts.present() > MAX_LISTED || endsWithoutGap(counts, counts.createdEver() - 2L)) {
             return OptionalLong.of(counts.createdEver() - 1);
         }
         return znodes.children(LOG).stream().mapToLong(DdlLog::parse).max();

@@ -170,6 +170,7 @@ final class Cluster implements Ticker {
         });
         final FakeTables tables = new FakeTables();
         final List<Throwable> faults = new ArrayList<>();
+        final WriterFence fence;
         final DdlLog log;
         final CatalogHolder holder;
         final DdlApplier applier;
@@ -180,7 +181,7 @@ final class Cluster implements Ticker {
         private Node(String name, String instance, Disk disk) {
             this.name = name;
             this.disk = disk;
-            WriterFence fence = WriterFence.open(znodes, Cluster.this, name, disk.installation, instance,
+            fence = WriterFence.open(znodes, Cluster.this, name, disk.installation, instance,
                     Duration.ofSeconds(5));
             znodes.ensurePath("/nodes");
             znodes.multi(List.of(new ZnodeOp.Create("/nodes/" + name,

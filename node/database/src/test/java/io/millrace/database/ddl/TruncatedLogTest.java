@@ -11,6 +11,8 @@ import io.millrace.coordination.ddl.DdlTruncatedException;
 import io.millrace.coordination.ddl.LoggedStatement;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.memory.MultiFault;
+import io.millrace.coordination.memory.Transit;
+import io.millrace.coordination.memory.ZnodeCall;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.ZnodeOp.CreateMode;
 import io.millrace.coordination.znode.Znodes;
@@ -87,6 +89,26 @@ final class TruncatedLogTest {
                 .allSatisfy(catalog -> assertThat(catalog).isEqualTo(a.catalog()));
         assertThat(a.catalog().ddlIndex()).isEqualTo(last + 30);
         assertThat(cluster.restarted(c, "c-2").catalog()).isEqualTo(a.catalog());
+    }
+
+    @Test
+    void theEndOfALongLogIsFoundWithoutListingItAndAlsoBehindAGap() {
+        Node a = cluster.node("a");
+        log(a, 300);
+        List<ZnodeCall.Kind> calls = new ArrayList<>();
+        DdlLog watched = new DdlLog(cluster.zooKeeper.connect(new Transit() {
+            @Override
+            public void request(ZnodeCall call) {
+                calls.add(call.kind());
+            }
+        }), a.fence);
+        assertThat(watched.lastIndex()).hasValue(299);
+        assertThat(watched.read(297, BATCH)).hasSize(2);
+        assertThat(calls).isNotEmpty().doesNotContain(ZnodeCall.Kind.CHILDREN);
+
+        a.znodes.multi(List.of(new ZnodeOp.Delete("/ddl/log/log-0000000299", Znodes.ANY_VERSION)));
+        assertThat(watched.lastIndex()).hasValue(298);
+        assertThat(watched.read(297, BATCH)).hasSize(1);
     }
 
     @Test
