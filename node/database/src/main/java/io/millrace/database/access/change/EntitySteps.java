@@ -17,8 +17,12 @@ import io.millrace.sql.syntax.AccessStatement.DropEntities;
 import io.millrace.sql.syntax.AccessStatement.DropPolicies;
 import io.millrace.sql.syntax.AccessStatement.PolicyName;
 import io.millrace.sql.syntax.AccessStatement.Verb;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.RoleSet;
+import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +48,11 @@ record EntitySteps(Draft draft) {
 
     void define(DefinePolicy s) {
         s.names().forEach(name -> draft.require(s.verb(), AccessKind.ROW_POLICY, target(name)));
+        if (s.condition() != null
+                && SyntaxTrees.nodes(s.condition()).anyMatch(Expression.QueryParameter.class::isInstance)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "The condition of a row policy cannot have a query parameter. Write its value");
+        }
         NameSet to = names(s.to());
         for (PolicyName name : s.names()) {
             draft.define(s.verb(), AccessKind.ROW_POLICY, key(name), Directory::policies,
