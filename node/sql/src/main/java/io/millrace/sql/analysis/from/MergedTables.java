@@ -94,7 +94,7 @@ final class MergedTables {
         matching(pattern).stream()
                 .filter(name -> !name.equals(self))
                 .forEach(name -> addMember(name, written.isFinal(), written.sample()));
-        return withColumnsOf(table, qualifiers);
+return withColumnsOf(table, _ -> false, qualifiers);
     }
 
     /** A Buffer or Distributed table is a Merge table of its destination, so that the grants and policies of that hold. */
@@ -104,17 +104,19 @@ final class MergedTables {
         if (table.virtualColumns().stream().anyMatch(column -> column.name().equals(TableSpread.SHARD_NUMBER))
                 && table.column(TableSpread.SHARD_NUMBER).isEmpty()) {
             columns.put(TableSpread.SHARD_NUMBER, ClusterFunction.FIRST_SHARD);
-        }
-        return withColumnsOf(table, qualifiers);
+}
+ScopeTable stored = Objects.requireNonNull(members.get(destination)).tables().getFirst();
+return withColumnsOf(table, column -> column.expression() != null && stored.column(column.name()).isEmpty(), qualifiers);
     }
 
-    private FromClause withColumnsOf(TableDefinition table, List<List<String>> qualifiers) {
+    /** @param isMissing whether a stored column reads as its default expression */
+private FromClause withColumnsOf(TableDefinition table, Predicate<ColumnDefinition> isMissing, List<List<String>> qualifiers) {
         for (ColumnDefinition column : table.columns()) {
-            if (column.isStored()) {
+            if (column.isStored() && !isMissing.test(column)) {
                 addColumn(column.name(), column.declaredType(), column.isOrdinary());
-            } else if (column.kind() == ColumnDefinition.Kind.ALIAS) {
+            } else if (column.isStored() || column.kind() == ColumnDefinition.Kind.ALIAS) {
                 columns.put(column.name(),
-                        new NamedColumn(column.name(), column.type(), false, () -> computed(column, table)));
+                        new NamedColumn(column.name(), column.type(), column.isOrdinary(), () -> computed(column, table)));
             }
         }
         addColumnsOfMembers(column -> !column.inStar() && column.name().startsWith("_"));
