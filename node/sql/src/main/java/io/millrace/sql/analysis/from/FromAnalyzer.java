@@ -81,7 +81,14 @@ public final class FromAnalyzer {
     * of the columns the user reads, and which a policy or an ALIAS. Row policies, and the grants of tables behind it, are asked here.
     */
     public FromClause analyzeForAsker(@Nullable FromItem from) {
-        return from instanceof FromItem.Table t ? table(t, true) : analyze(from);
+        if (!(from instanceof FromItem.Table t)) {
+return analyze(from);
+}
+if (analyzer.tables().find(t.name()).filter(table -> !table.destinations().isEmpty()).isEmpty()) {
+// The grant may have been revoked since, and then the policy dropped. Destinations are opened anyway.
+analyzer.tables().open(t.name());
+}
+return table(t, true);
     }
 
     private FromClause call(FromItem.Function f) {
