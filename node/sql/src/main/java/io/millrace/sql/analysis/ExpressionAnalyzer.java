@@ -1,8 +1,6 @@
 package io.millrace.sql.analysis;
 
-import io.millrace.sql.access.RowFilter;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
-import io.millrace.sql.analysis.binding.PolicyCondition;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
@@ -12,7 +10,6 @@ import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
@@ -97,11 +94,6 @@ public final class ExpressionAnalyzer {
                     "arrayJoin makes several rows, which only a query can have: " + QueryLine.of(expression));
         }
         return bound;
-    }
-
-    /** See {@link PolicyCondition#bind}. */
-    public Bound bindPolicy(QualifiedName table, RowFilter filter) {
-        return PolicyCondition.bind(analyzer, table, filter, scope.from().tables().getFirst().columns());
     }
 
     /** By CAST. */

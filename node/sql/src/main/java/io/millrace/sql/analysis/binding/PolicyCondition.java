@@ -9,12 +9,10 @@ import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.plan.ValuesNode;
-import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
@@ -61,7 +59,7 @@ public final class PolicyCondition {
                 user.settings().without(name -> !asksFor(filter.condition(), name)));
         try {
             T result = work.apply(clean);
-            requireWholeSubqueries(filter.condition(), user);
+            requireWholeSubqueries(user);
             return result;
         } catch (UserException e) {
             boolean isShown = OF_TEXT.contains(e.code()) || user.principal().isUnrestricted();
@@ -97,11 +95,9 @@ public final class PolicyCondition {
     }
 
     /** The time limit is the whole statement's, and a subquery that it ends early would let rows through NOT IN. */
-    private static void requireWholeSubqueries(Expression condition, QueryContext user) {
-        if (user.allowance().isTimeUp() || (user.settings().get(QuerySettings.TIMEOUT_OVERFLOW_MODE).equals("break")
-                && SyntaxTrees.any(condition, Query.class::isInstance))) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    QuerySettings.TIMEOUT_OVERFLOW_MODE + " = 'break' could cut it short");
+    private static void requireWholeSubqueries(QueryContext user) {
+        if (user.allowance().isTimeUp()) {
+            throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "the time of the query is up");
         }
     }
 }

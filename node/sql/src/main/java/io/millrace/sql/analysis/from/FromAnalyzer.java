@@ -82,13 +82,13 @@ public final class FromAnalyzer {
     */
     public FromClause analyzeForAsker(@Nullable FromItem from) {
         if (!(from instanceof FromItem.Table t)) {
-return analyze(from);
-}
-if (analyzer.tables().find(t.name()).filter(table -> !table.destinations().isEmpty()).isEmpty()) {
-// The grant may have been revoked since, and then the policy dropped. Destinations are opened anyway.
-analyzer.tables().open(t.name());
-}
-return table(t, true);
+            return analyze(from);
+        }
+        if (analyzer.tables().find(t.name()).filter(table -> !table.destinations().isEmpty()).isEmpty()) {
+            // The grant may have been revoked since, and then the policy dropped. Destinations are opened anyway.
+            analyzer.tables().open(t.name());
+        }
+        return table(t, true);
     }
 
     private FromClause call(FromItem.Function f) {

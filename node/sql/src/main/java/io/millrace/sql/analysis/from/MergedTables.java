@@ -94,7 +94,7 @@ final class MergedTables {
         matching(pattern).stream()
                 .filter(name -> !name.equals(self))
                 .forEach(name -> addMember(name, written.isFinal(), written.sample()));
-return withColumnsOf(table, _ -> false, qualifiers);
+        return withColumnsOf(table, _ -> false, qualifiers);
     }
 
     /** A Buffer or Distributed table is a Merge table of its destination, so that the grants and policies of that hold. */
@@ -104,23 +104,33 @@ return withColumnsOf(table, _ -> false, qualifiers);
         if (table.virtualColumns().stream().anyMatch(column -> column.name().equals(TableSpread.SHARD_NUMBER))
                 && table.column(TableSpread.SHARD_NUMBER).isEmpty()) {
             columns.put(TableSpread.SHARD_NUMBER, ClusterFunction.FIRST_SHARD);
-}
-ScopeTable stored = Objects.requireNonNull(members.get(destination)).tables().getFirst();
-return withColumnsOf(table, column -> column.expression() != null && stored.column(column.name()).isEmpty(), qualifiers);
+        }
+        ScopeTable stored = Objects.requireNonNull(members.get(destination)).tables().getFirst();
+        return withColumnsOf(table, column -> column.expression() != null && stored.column(column.name()).isEmpty(),
+                qualifiers);
     }
 
     /** @param isMissing whether a stored column reads as its default expression */
-private FromClause withColumnsOf(TableDefinition table, Predicate<ColumnDefinition> isMissing, List<List<String>> qualifiers) {
+    private FromClause withColumnsOf(TableDefinition table, Predicate<ColumnDefinition> isMissing,
+            List<List<String>> qualifiers) {
         for (ColumnDefinition column : table.columns()) {
-            if (column.isStored() && !isMissing.test(column)) {
+            if (column.isStored() ? !isMissing.test(column) : isLeftToMembers(column)) {
                 addColumn(column.name(), column.declaredType(), column.isOrdinary());
             } else if (column.isStored() || column.kind() == ColumnDefinition.Kind.ALIAS) {
                 columns.put(column.name(),
-                        new NamedColumn(column.name(), column.type(), column.isOrdinary(), () -> computed(column, table)));
+                        new NamedColumn(column.name(), column.type(), column.isOrdinary(),
+                                () -> computed(column, table)));
             }
         }
         addColumnsOfMembers(column -> !column.inStar() && column.name().startsWith("_"));
         return clause(new ScopeTable("table", qualifiers, table.fullName(), List.copyOf(columns.values())));
+    }
+
+    /** An ALIAS column that all tables have too needs only its own grant there, if they compute it. */
+    private boolean isLeftToMembers(ColumnDefinition column) {
+        return column.kind() == ColumnDefinition.Kind.ALIAS
+                && !members.keySet().stream().allMatch(analyzer.tables()::seesWhole)
+                && members.keySet().stream().allMatch(member -> new TableGuard(analyzer, member).grantsAlike(column));
     }
 
     private List<QualifiedName> matching(TablePattern pattern) {

@@ -59,6 +59,8 @@ final class ScanColumns {
     private final List<NamedColumn> columns = new ArrayList<>();
     /** Of the tables behind a spread table. Their shards cannot tell which columns only a policy reads, so the grants are asked here. */
     private final List<TableGuard> onShards;
+    /** The columns, before those guards. */
+    private final List<NamedColumn> unguarded = new ArrayList<>();
     private @Nullable Bound inSample;
     private double sampleFactor = 1;
 
@@ -79,6 +81,7 @@ final class ScanColumns {
         for (ColumnDefinition c : definition.columns()) {
             if (c.kind() == ColumnDefinition.Kind.ALIAS) {
                 columns.add(new NamedColumn(c.name(), c.type(), false, () -> computed(c)));
+                unguarded.add(columns.getLast());
             } else if (c.isStored()) {
                 columns.add(stored(c.name(), c.declaredType(), c.isOrdinary(), qualifier));
             }
@@ -131,6 +134,7 @@ final class ScanColumns {
     private NamedColumn stored(String name, DataType type, boolean inStar, String qualifier) {
         NamedColumn column = new NamedColumn(name, type.valueType(), inStar,
                 () -> used.computeIfAbsent(name, n -> analyzer.newSlot(type, qualifier + n)));
+        unguarded.add(column);
         for (TableGuard guard : onShards) {
             column = guard.guarded(column, source.definition().column(name).isEmpty());
         }
@@ -142,7 +146,10 @@ final class ScanColumns {
         if (expression == null) {
             throw new UserException(ErrorCode.LOGICAL_ERROR, "ALIAS column " + column.name() + " has no expression");
         }
-        List<NamedColumn> others = columns.stream().filter(c -> !c.name().equals(column.name())).toList();
+        List<NamedColumn> others = (!onShards.isEmpty()
+                && onShards.stream().allMatch(guard -> guard.grantsAlike(column)) ? unguarded : columns).stream()
+                .filter(c -> !c.name().equals(column.name()))
+                .toList();
         return analyzer.cast(binderOver(others).bind(expression), column.type());
     }
 

@@ -22,6 +22,7 @@ import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.Sampling;
 import io.millrace.sql.table.TableSpread;
 import java.util.List;
@@ -92,6 +93,17 @@ record TableGuard(Analyzer analyzer, QualifiedName name) {
             }
             return column.value().get();
         });
+    }
+
+    /** Whether the table has the very same ALIAS column as a table before it, and the reader may read it there. */
+    boolean grantsAlike(ColumnDefinition alias) {
+        return allows(alias.name(), false) && analyzer.tables()
+                .find(name)
+                .filter(table -> table.viewQuery().isEmpty())
+                .flatMap(table -> table.definition().column(alias.name()))
+                .filter(own -> own.kind() == alias.kind() && own.type().equals(alias.type())
+                        && Objects.equals(own.expression(), alias.expression()))
+                .isPresent();
     }
 
     private boolean allows(String column, boolean isVirtual) {
