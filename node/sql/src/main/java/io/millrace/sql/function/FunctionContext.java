@@ -1,5 +1,6 @@
 package io.millrace.sql.function;
 
+import io.millrace.sql.access.Rights;
 import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.SettingValues;
 import java.time.Instant;
@@ -39,6 +40,9 @@ public interface FunctionContext {
     default Profile profile() {
         return Profile.NONE;
     }
+
+    /** Of the user on whose behalf it runs. */
+    Rights rights();
 
     /** A macro of this server, for getMacro. */
     Optional<String> macro(String name);

@@ -1,6 +1,7 @@
 package io.millrace.sql.table;
 
 import io.millrace.sql.access.Principal;
+import io.millrace.sql.access.Rights;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
@@ -270,6 +271,11 @@ public final class QueryContext implements FunctionContext {
     @Override
     public String currentUser() {
         return acting.user();
+    }
+
+    @Override
+    public Rights rights() {
+        return acting.principal().rights();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.millrace.sql.access.RowFilter;
 import io.millrace.sql.explain.Explanation;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.rule.Effects;
+import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,7 +83,8 @@ class RestrictedReadingTest {
         }
         RowFilter filter = new RowFilter(SqlParser.parseExpression(policy), true);
         return QueryContext.builder(Principal.of(new Identity.Stored(new UUID(0, 1), "alice"))
-                .with(Rights.of(grants, (_, table) -> Optional.of(filter).filter(_ -> table.equals("t")))));
+                .with(new Rights(grants, (_, table) -> Optional.of(filter).filter(_ -> table.equals("t")),
+                        Set.of("lead"), Set.of("lead", "bob"), Set.of(), Set.of(), Profile.NONE)));
     }
 
     private List<String> rows(String sql) {
@@ -183,6 +186,12 @@ class RestrictedReadingTest {
         assertThat(
                 Answers.rows("WITH banned AS (SELECT 'alice') SELECT id FROM default.t WHERE id < 6", session, tables))
                 .containsExactly("0", "2", "4");
+    }
+
+    @Test
+    void aPolicyKnowsTheRolesOfItsUser() {
+        policy = "has(enabledRoles(), tenant) AND currentRoles() = ['lead'] AND empty(defaultRoles())";
+        assertThat(rows("SELECT min(id), count() FROM t")).containsExactly("1|10");
     }
 
     @Test

@@ -95,8 +95,11 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     @Override
     public List<QualifiedName> destinations() {
         List<TableSource> chain = chain();
-// The chain ends at a table that is spread, and that has destinations of its own.
-return Stream.concat(Stream.concat(Stream.of(this), chain.stream()).flatMap(table -> behind(table).stream()), chain.getLast().destinations().stream()).toList();
+        // The chain ends at a table that is spread, and that has destinations of its own.
+        return Stream
+                .concat(Stream.concat(Stream.of(this), chain.stream()).flatMap(table -> behind(table).stream()),
+                        chain.getLast().destinations().stream())
+                .toList();
     }
 
     /** The table that has the rows. */

@@ -11,7 +11,6 @@ import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.settings.KnownSettings;
-import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.ServerVersion;
 import io.millrace.sql.settings.Settings;
@@ -78,9 +77,12 @@ final class ServerFunctions implements FunctionFamily {
         r.add("connectionId", List.of("connection_id"), (a, c) -> Kernels.constantLong(NumberType.UINT64, 0),
                 Trait.ANY_CASE);
         r.add("getSetting", (a, c) -> setting(a, c), Trait.PER_QUERY);
-        profiles(r, "currentProfiles", Profile.Names::current);
-        profiles(r, "enabledProfiles", Profile.Names::enabled);
-        profiles(r, "defaultProfiles", Profile.Names::defaults);
+        names(r, "currentProfiles", c -> c.profile().names().current());
+        names(r, "enabledProfiles", c -> c.profile().names().enabled());
+        names(r, "defaultProfiles", c -> c.profile().names().defaults());
+        names(r, "currentRoles", c -> c.rights().currentRoles().stream().sorted().toList());
+        names(r, "enabledRoles", c -> c.rights().enabledRoles().stream().sorted().toList());
+        names(r, "defaultRoles", c -> c.rights().defaultRoles().stream().sorted().toList());
         r.add("getMacro", (a, c) -> {
             String name = Signatures.constantString("getMacro", a, 0);
             return Kernels.constantString(c.macro(name)
@@ -173,10 +175,10 @@ final class ServerFunctions implements FunctionFamily {
         }, traits);
     }
 
-    private static void profiles(FunctionRegistry.Registration r, String name,
-            Function<Profile.Names, List<String>> which) {
+    private static void names(FunctionRegistry.Registration r, String name,
+            Function<FunctionContext, List<String>> which) {
         r.add(name, Takes.takes(), (a, c) -> {
-            List<String> names = which.apply(c.profile().names());
+            List<String> names = which.apply(c);
             return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> Kernels.arrays(StringType.STRING, n,
                     (_, elements) -> names.forEach(((StringColumnBuilder) elements)::append)));
         }, Trait.PER_QUERY);
