@@ -129,8 +129,11 @@ final class EntityReader {
         } else if (!in.take("USING")) {
             return false;
         }
-        dropsCondition = in.take("NONE");
-        condition = dropsCondition ? null : in.expression();
+        // A condition may also begin with a column of that name.
+        boolean beginsWithNone = in.sees(0, "NONE");
+        Expression written = in.expression();
+        dropsCondition = beginsWithNone && written instanceof Expression.Identifier name && name.parts().size() == 1;
+        condition = dropsCondition ? null : written;
         return true;
     }
 

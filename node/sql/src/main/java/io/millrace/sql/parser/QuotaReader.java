@@ -75,7 +75,7 @@ final class QuotaReader {
         BigInteger seconds = count.multiply(BigDecimal.valueOf(unit.seconds())).toBigInteger();
         if (seconds.signum() == 0 || seconds.bitLength() > 32) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "The interval of a quota must be between a second and "
-                    + "136 years, not " + count + " " + unit.name().toLowerCase(Locale.ROOT));
+                    + "50 years, not " + count + " " + unit.name().toLowerCase(Locale.ROOT));
         }
         boolean isDropped = in.take("NO LIMITS");
         return new QuotaInterval(seconds.longValue(), isRandomized, isDropped,

@@ -141,6 +141,8 @@ final class AccessText {
         out.text(policy.dropsCondition() ? " FOR SELECT USING NONE" : "");
         if (policy.condition() instanceof Expression.Identifier name && name.joined().equalsIgnoreCase("NONE")) {
             out.text(" FOR SELECT USING ").text(SqlText.quotedIdentifier(name.joined()));
+        } else if (policy.condition() instanceof Expression.Aliased aliased) {
+            out.text(" FOR SELECT USING (").text(SqlText.format(aliased)).text(")");
         } else if (policy.condition() != null) {
             out.text(" FOR SELECT USING ");
             queries.expressions().element(policy.condition());

@@ -36,6 +36,8 @@ final class AccessTextTest {
             "CREATE ROLE[ IF NOT EXISTS] N[, N][ SETTINGS PROFILE N, N WRITABLE]", "DROP ROLE[ IF EXISTS] N[, N]",
             "ALTER PROFILE N[ RENAME TO N][ DROP ALL PROFILES][ DROP PROFILE N][ TO N, CURRENT_USER]",
             "CREATE POLICY N ON [N.]N[, N ON N.*][ ON CLUSTER N][ AS RESTRICTIVE][ USING N[ IN (SELECT S)]][ TO N]",
+            "CREATE POLICY p ON t USING [NOT ]N[.N][ = 1][ OR N LIKE S][ TO N]",
+            "CREATE POLICY p ON t USING (N AS N)[ TO N]",
             "ALTER POLICY N[, N] ON *[ USING NONE][ TO ALL EXCEPT N]", "DROP POLICY N ON N[, N][ ON CLUSTER N]",
             "CREATE QUOTA N[ KEYED BY client_key, ip_address][ FOR 90 minute MAX errors 1, execution_time 0.25]"
                     + "[ FOR RANDOMIZED INTERVAL 2 year TRACKING ONLY][ TO N]",
@@ -71,6 +73,7 @@ final class AccessTextTest {
             CREATE QUOTA q FOR 1 hour MAX errors -1 | !! 36
             GRANT ALL TO a | !! 62
             GRANT r TO a; DROP USER a | !! 62
+            CREATE VIEW v SQL SECURITY DEFINER AS SELECT 1 | CREATE VIEW v\\nSQL SECURITY DEFINER\\nAS SELECT 1
             SET role = 'x' | SET role = 'x'
             SHOW CREATE users.t | SHOW CREATE users.t
             ALTER TABLE t MODIFY definer String | ALTER TABLE t\\n    (MODIFY COLUMN `definer` String)
