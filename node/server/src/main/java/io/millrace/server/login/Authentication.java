@@ -13,7 +13,7 @@ import io.millrace.database.session.ClientFacts;
 import io.millrace.server.config.User;
 import io.millrace.server.login.Verdict.Known;
 import io.millrace.server.login.Verdict.Refused;
-import io.millrace.server.login.token.Tokens;
+import io.millrace.server.login.token.IssuedTokens;
 import io.millrace.sql.access.Identity;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.UserClauses;
@@ -72,7 +72,8 @@ public final class Authentication {
 
     /** With the users of a configuration alone, and without an audit trail. */
     public Authentication(Supplier<Map<String, User>> configured, Ticker ticker, Meters meters) {
-        this(configured, () -> Directory.EMPTY, Tokens.none()::verify, AuditTrail.NONE, InstantSource.system(), ticker,
+        this(configured, () -> Directory.EMPTY, IssuedTokens.none()::verify, AuditTrail.NONE, InstantSource.system(),
+                ticker,
                 meters);
     }
 

@@ -29,8 +29,8 @@ import io.millrace.server.identity.Installation;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.login.UsersWithoutPassword;
+import io.millrace.server.login.token.IssuedTokens;
 import io.millrace.server.login.token.IssuerPages;
-import io.millrace.server.login.token.Tokens;
 import io.millrace.server.tcp.TcpServer;
 import io.millrace.server.tcp.TcpServices;
 import io.millrace.storage.rocks.RocksMedium;
@@ -108,7 +108,8 @@ final class NodeServer implements AutoCloseable {
             store.showIn(meters);
             Readiness readiness = new Readiness(Ticker.SYSTEM, () -> inForce.get().availability().toleratedParts());
             AwaitedQueries queries = new AwaitedQueries(STATEMENT_PATIENCE, readiness);
-            Tokens tokens = new Tokens(() -> inForce.get().oidc(), IssuerPages.overHttp(config.tls().client()),
+            IssuedTokens tokens = new IssuedTokens(() -> inForce.get().oidc(),
+                    IssuerPages.overHttp(config.tls().client()),
                     InstantSource.system());
             Authentication authentication = new Authentication(inForce::users,
                     () -> currentDirectory(queries.principals()), tokens::verify, audit, InstantSource.system(),

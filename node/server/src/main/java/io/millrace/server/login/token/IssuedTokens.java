@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Says who a bearer token names, by the section {@code oidc} of the moment. Thread-safe. It may wait for the issuer: not for event loops. */
-public final class Tokens {
+public final class IssuedTokens {
     private static final int MAX_CHARS = 64 << 10;
     /** For clocks that differ. */
     private static final Duration LEEWAY = Duration.ofSeconds(5);
@@ -45,15 +45,15 @@ public final class Tokens {
     private final InstantSource clock;
     private final AtomicReference<@Nullable IssuerKeys> keys = new AtomicReference<>();
 
-    public Tokens(Supplier<Optional<OidcSection>> config, IssuerPages pages, InstantSource clock) {
+    public IssuedTokens(Supplier<Optional<OidcSection>> config, IssuerPages pages, InstantSource clock) {
         this.config = config;
         this.pages = pages;
         this.clock = clock;
     }
 
     /** As a node without that section. */
-    public static Tokens none() {
-        return new Tokens(Optional::empty, address -> {
+    public static IssuedTokens none() {
+        return new IssuedTokens(Optional::empty, address -> {
             throw new IOException("no issuer at " + address);
         }, InstantSource.system());
     }

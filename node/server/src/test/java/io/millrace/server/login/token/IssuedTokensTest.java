@@ -24,14 +24,14 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class TokensTest {
+class IssuedTokensTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final Instant EXPIRY = START.plus(Duration.ofDays(1));
 
     private final MockIssuer issuer = new MockIssuer("https://issuer.example");
     private Instant now = START;
     private OidcSection section = section(issuer.address(), "groups");
-    private final Tokens tokens = new Tokens(() -> Optional.of(section), issuer, () -> now);
+    private final IssuedTokens tokens = new IssuedTokens(() -> Optional.of(section), issuer, () -> now);
 
     private static OidcSection section(String address, String groupsClaim) {
         return new OidcSection(address, Set.of(MockIssuer.AUDIENCE), Optional.empty(), "sub", groupsClaim,
