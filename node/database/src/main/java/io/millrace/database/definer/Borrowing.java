@@ -85,17 +85,17 @@ public final class Borrowing {
         if (!standsForOthers(table)) {
             return;
         }
-        List<Mentions> others = catalog.tables()
+        List<ReachedNames> others = catalog.tables()
                 .filter(each -> !each.uuid().equals(table.uuid()) && (each.hasOwnRights() || standsForOthers(each)))
-                .map(Mentions::of)
+                .map(ReachedNames::of)
                 .toList();
         Set<QualifiedName> reached = new HashSet<>(Set.of(table.name()));
         Deque<QualifiedName> open = new ArrayDeque<>(reached);
         while (!open.isEmpty()) {
             QualifiedName name = open.removeFirst();
-            for (Mentions mentions : others) {
-                TableEntry user = mentions.table();
-                if (!mentions.mayInclude(name)) {
+            for (ReachedNames names : others) {
+                TableEntry user = names.table();
+                if (!names.mayInclude(name)) {
                     continue;
                 }
                 if (user.hasOwnRights()) {

@@ -1,7 +1,7 @@
 package io.millrace.database.definer;
 
 import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.Detours;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.sql.access.Need;
@@ -9,11 +9,8 @@ import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 
 /** What the definer of a materialized view needs besides SELECT, which is asked when the query is analyzed. Pure. */
 public final class DefinerNeeds {
@@ -26,7 +23,7 @@ public final class DefinerNeeds {
     public static void require(Principal definer, TableEntry view, Catalog catalog, List<String> columns) {
         ViewSources.of(view).ifPresent(source -> definer.require(toFeed(source)));
         boolean replacesRows = view.refresh().filter(refresh -> !refresh.isAppend()).isPresent();
-        for (QualifiedName target : targets(view, catalog)) {
+        for (QualifiedName target : Detours.of(view.name(), catalog).stream().skip(1).toList()) {
             String database = Objects.requireNonNull(target.database());
             // What the target lacks is not written. The query may give it by SELECT *.
             List<String> written = columns.stream()
@@ -38,22 +35,6 @@ public final class DefinerNeeds {
                 definer.requireUnfiltered(database, target.name());
             }
         }
-    }
-
-    /** The target, and each table that it passes rows on to. The hidden table of a view counts as the view. */
-    private static Set<QualifiedName> targets(TableEntry view, Catalog catalog) {
-        Set<QualifiedName> reached = new LinkedHashSet<>();
-        Optional<QualifiedName> next = behind(view, catalog);
-        while (next.isPresent() && reached.add(next.get())) {
-            next = catalog.entry(next.get()).flatMap(entry -> behind(entry, catalog));
-        }
-        return reached;
-    }
-
-    private static Optional<QualifiedName> behind(TableEntry table, Catalog catalog) {
-        return table.innerTable().isPresent()
-                ? table.innerTable().flatMap(catalog::entry).flatMap(TableArguments::destination)
-                : table.target().or(() -> TableArguments.destination(table));
     }
 
     /** What lets a view stand in the way of a table's inserts and changes. */

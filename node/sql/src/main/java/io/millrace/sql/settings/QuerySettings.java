@@ -438,7 +438,7 @@ public final class QuerySettings {
     public static final SettingKey<String> DEFAULT_NORMAL_VIEW_SQL_SECURITY = word("default_normal_view_sql_security",
             "INVOKER", "SQLSecurityType", "The SQL SECURITY of a new plain view that has no such clause.");
     public static final SettingKey<String> DEFAULT_VIEW_DEFINER = text("default_view_definer", "CURRENT_USER",
-            "The definer of a new view or dictionary that has neither DEFINER nor SQL SECURITY.");
+            "The definer of a new view or dictionary that names none.");
     public static final SettingKey<Boolean> KAFKA_DISABLE_NUM_CONSUMERS_LIMIT = bool(
             "kafka_disable_num_consumers_limit", false, "Allow more consumers than processor cores.");
     public static final SettingKey<Boolean> MATERIALIZED_VIEWS_IGNORE_ERRORS = bool("materialized_views_ignore_errors",

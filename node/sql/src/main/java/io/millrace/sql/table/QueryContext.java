@@ -173,8 +173,9 @@ public final class QueryContext implements FunctionContext {
         return Optional.ofNullable(name.database() == null ? temporaryTables().get(name.name()) : null);
     }
 
+    /** None in a view with a definer: those that it uses were expanded when it was stored, and a later one is not its author's. */
     public UserFunctions userFunctions() {
-        return made.userFunctions;
+        return acting.view() == null || acting.isOfPolicy() ? made.userFunctions : UserFunctions.NONE;
     }
 
     /** Where defaults and constraints find their dictionaries. Empty outside a node. */

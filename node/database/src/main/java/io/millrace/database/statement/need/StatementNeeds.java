@@ -3,6 +3,7 @@ package io.millrace.database.statement.need;
 import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.CopiedStorage;
+import io.millrace.database.catalog.Detours;
 import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;

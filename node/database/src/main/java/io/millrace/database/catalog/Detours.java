@@ -1,8 +1,5 @@
-package io.millrace.database.statement.need;
+package io.millrace.database.catalog;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.sql.syntax.QualifiedName;
 import java.util.LinkedHashSet;
 import java.util.List;

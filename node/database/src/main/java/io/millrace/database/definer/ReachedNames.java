@@ -26,11 +26,11 @@ import java.util.stream.Stream;
  * @param patterns the database of each Merge table or function; empty where it is no plain string
  * @param isOpen   whether a name is computed
  */
-record Mentions(TableEntry table, Set<QualifiedName> names, Set<Optional<String>> patterns, boolean isOpen) {
+record ReachedNames(TableEntry table, Set<QualifiedName> names, Set<Optional<String>> patterns, boolean isOpen) {
     private static final Set<String> MEMBERSHIPS = Set.of("in", "notIn", "globalIn", "globalNotIn", "nullIn",
             "notNullIn", "globalNullIn", "globalNotNullIn");
 
-    static Mentions of(TableEntry table) {
+    static ReachedNames of(TableEntry table) {
         Set<QualifiedName> names = new HashSet<>();
         Set<Optional<String>> patterns = new HashSet<>();
         boolean isOpen = false;
@@ -76,7 +76,7 @@ record Mentions(TableEntry table, Set<QualifiedName> names, Set<Optional<String>
                 }
             }
         }
-        return new Mentions(table, names, patterns, isOpen);
+        return new ReachedNames(table, names, patterns, isOpen);
     }
 
     boolean mayInclude(QualifiedName name) {
