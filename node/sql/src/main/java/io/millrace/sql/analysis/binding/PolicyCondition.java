@@ -44,16 +44,24 @@ public final class PolicyCondition {
                 clean -> analyzer.within(clean, SettingValues.DEFAULTS, () -> bound(analyzer, table, filter, columns)));
     }
 
+    /** @throws UserException ACCESS_DENIED (497) for stored work, which would else lose all rows unnoticed */
+    public static void requireNamedDefiner(QueryContext user, QualifiedName table, RowFilter filter) {
+        if (!filter.isNamed() && user.isWorkOfDefiner()) {
+            throw new UserException(ErrorCode.ACCESS_DENIED,
+                    user.principal().user() + ": Not enough privileges. " + unnamed(user, table));
+        }
+    }
+
+    private static String unnamed(QueryContext user, QualifiedName table) {
+        return "Table " + table + " has row policies, and none of them names " + user.principal().user();
+    }
+
     /** Does something with the condition in the policy's own surroundings, and keeps what it has read out of errors. */
     public static <T> T within(QueryContext user, QualifiedName table, RowFilter filter,
             Function<QueryContext, T> work) {
+        requireNamedDefiner(user, table, filter);
         if (!filter.isNamed()) {
-            String why = "Table " + table + " has row policies, and none of them names " + user.principal().user();
-            if (user.isWorkOfDefiner()) {
-                throw new UserException(ErrorCode.ACCESS_DENIED,
-                        user.principal().user() + ": Not enough privileges. " + why);
-            }
-            user.notice(why + ", who therefore sees no rows");
+            user.notice(unnamed(user, table) + ", who therefore sees no rows");
         }
         QueryContext clean = user.forPolicy(Objects.requireNonNull(table.database()),
                 user.settings().without(name -> !asksFor(filter.condition(), name)));

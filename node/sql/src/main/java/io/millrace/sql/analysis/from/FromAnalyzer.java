@@ -3,6 +3,7 @@ package io.millrace.sql.analysis.from;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.binding.Lookups;
+import io.millrace.sql.analysis.binding.PolicyCondition;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.NamedColumn;
@@ -236,6 +237,11 @@ public final class FromAnalyzer {
         List<QualifiedName> destinations = stored.destinations();
         if (stored.spread().isPresent()) {
             requireShardsCanFilter(destinations);
+            // The shards take a definer for any user.
+            destinations.forEach(table -> analyzer.context()
+                    .reader()
+                    .rowFilter(Objects.requireNonNull(table.database()), table.name())
+                    .ifPresent(filter -> PolicyCondition.requireNamedDefiner(analyzer.context(), table, filter)));
         } else if (!destinations.stream().allMatch(analyzer.tables()::seesWhole)) {
             return once(stored.definition().fullName(),
                     () -> newMerge().ofDestination(t, stored.definition(), destinations.getFirst(), qualifiers));
