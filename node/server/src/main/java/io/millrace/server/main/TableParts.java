@@ -54,6 +54,7 @@ import io.millrace.database.table.move.LiveMoves;
 import io.millrace.database.table.remote.FragmentService;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.server.config.ListedUsers;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.formatschema.NodeSchemas;
 import io.millrace.server.health.ShardWatch;

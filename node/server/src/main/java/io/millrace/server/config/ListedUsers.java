@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.config;
 
 import io.millrace.database.access.Holdings;
 import io.millrace.database.access.NameSet;
@@ -8,8 +8,6 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.system.AccessListing;
 import io.millrace.database.system.ListedUser;
 import io.millrace.database.system.ListedUser.Login;
-import io.millrace.server.config.NodeConfig;
-import io.millrace.server.config.User;
 import io.millrace.sql.access.Identity;
 import io.millrace.sql.syntax.UserClauses.Host;
 import io.millrace.sql.syntax.UserClauses.HostKind;
@@ -24,10 +22,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Describes the users of the configuration as SQL would have made them. Pure. */
-final class ListedUsers {
+public final class ListedUsers {
     private ListedUsers() {}
 
-    static List<ListedUser> of(NodeConfig config) {
+    public static List<ListedUser> of(NodeConfig config) {
         Map<String, String> profiles = config.access().profiles().ofUser();
         return config.users()
                 .entrySet()
