@@ -78,6 +78,15 @@ final class EngineNeeds {
         SharedPlaces.checkMove(table, asking.full(to), asking);
     }
 
+    /** Of the statement's own data or result. The registry of the user's profile is one that an administrator has chosen. */
+    static void useRegistry(Asking asking) {
+        String url = asking.context().settings().text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL);
+        if (!url.isEmpty() && !url.equals(
+                asking.principal().rights().profile().values().text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL))) {
+            asking.principal().require(Need.source(Privilege.READ, Privilege.URL));
+        }
+    }
+
     private static boolean decidesWhatIsRead(String setting) {
         return SecretRoutes.isRoute(setting) || setting.matches("kafka_(topic_list|group_name|sasl_.*)");
     }

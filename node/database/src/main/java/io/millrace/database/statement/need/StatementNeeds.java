@@ -32,6 +32,9 @@ public final class StatementNeeds {
      * @throws UserException ACCESS_DENIED (497)
      */
     public static void check(Statement statement, Asking asking) {
+        if (!(statement instanceof Statement.SetSettings)) { // so that a session can take it back
+            EngineNeeds.useRegistry(asking);
+        }
         switch (statement) {
             // Lists leave out what the principal may not see.
             case Statement.SelectStatement _,Statement.Explain _,Statement.SetSettings _,Statement.ShowTables _,Statement.ShowDatabases _,Statement.ShowColumns _,Statement.ShowOther _ ->
