@@ -45,7 +45,7 @@ public final class QuotaAccount {
     /**
      * Counts the statement, and from now on what it reads.
      *
-     * @throws UserException QUOTA_EXCEEDED (201), QUOTA_REQUIRES_CLIENT_KEY (199)
+     * @throws UserException QUOTA_EXCEEDED (201), QUOTA_REQUIRES_CLIENT_KEY (496)
      */
     public void begin(Statement statement, QueryContext context) {
         if (shares.isEmpty() || Exemptions.isFreeOfQuotas(statement)) {

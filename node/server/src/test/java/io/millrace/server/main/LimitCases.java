@@ -107,7 +107,7 @@ record LimitCases(RightsRig rig) {
         rig.admin("CREATE QUOTA metered KEYED BY client_key FOR INTERVAL 10 YEAR MAX read_rows = 1000 TO " + user);
         String small = "SELECT sum(number) FROM numbers(10)";
 
-        assertThat(rig.as(user).http(small)).contains("Code: 199");
+        assertThat(rig.as(user).http(small)).contains("Code: 496");
         assertThat(ask(user, "quota_key=a", "SELECT sum(number) FROM numbers(1000000000000)")).contains("Code: 201",
                 "Quota for user `" + user + "`", "has been exceeded: read_rows = ", "/1000. Interval will end at 20");
         assertThat(ask(user, "quota_key=a", small)).contains("Code: 201");
