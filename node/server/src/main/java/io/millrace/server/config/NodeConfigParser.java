@@ -111,7 +111,7 @@ public final class NodeConfigParser {
                 RegistryLogin.parse(root),
                 DropLimitKeys.parse(root).under(users.defaultProfile()),
                 users.users(),
-                users.profiles(),
+                users.profiles(DropLimitKeys.parse(root).defaults()),
                 UserGrants.readsWithoutPolicy(root),
                 zone(root),
                 LoggerSection.parse(root),

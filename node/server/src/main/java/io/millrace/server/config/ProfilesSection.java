@@ -46,9 +46,22 @@ final class ProfilesSection {
         return Optional.ofNullable(values.get(name));
     }
 
-    /** @param ofUser the name of each user's profile */
-    ConfiguredProfiles configured(Map<String, String> ofUser) {
-        return new ConfiguredProfiles(elements, ofUser, custom);
+    /**
+     * @param ofUser the name of each user's profile
+     * @param ofNode from keys outside this section; the profile {@code default} takes those that it has no value for
+     */
+    ConfiguredProfiles configured(Map<String, String> ofUser, SettingValues ofNode) {
+        String name = ConfiguredProfiles.DEFAULT;
+        ProfileElements written = elements.getOrDefault(name, ProfileElements.NONE);
+        Stream<Element> added = ofNode.without(values(name).orElse(SettingValues.DEFAULTS).texts()::containsKey)
+                .texts()
+                .entrySet()
+                .stream()
+                .map(each -> new Element(each.getKey(), literal(each.getKey(), each.getValue()), null, null, null));
+        Map<String, ProfileElements> all = new HashMap<>(elements);
+        all.put(name,
+                new ProfileElements(written.profiles(), Stream.concat(added, written.settings().stream()).toList()));
+        return new ConfiguredProfiles(all, ofUser, custom);
     }
 
     /** An element {@code profile} within a profile takes in another one, for what it does not say itself. */

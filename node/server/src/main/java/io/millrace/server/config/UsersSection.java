@@ -62,8 +62,8 @@ final class UsersSection {
         return users;
     }
 
-    ConfiguredProfiles profiles() {
-        return profiles.configured(profileOfUser);
+    ConfiguredProfiles profiles(SettingValues ofNode) {
+        return profiles.configured(profileOfUser, ofNode);
     }
 
     private void user(ConfigNode root, ConfigNode user) {

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.database.access.Directory;
 import io.millrace.database.access.Profiles;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.Profile;
 import io.millrace.sql.syntax.SettingsChange.Writability;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class ProfilesSectionTest extends ConfigFixture {
@@ -30,6 +32,27 @@ final class ProfilesSectionTest extends ConfigFixture {
                 .isEqualTo(Map.of("max_execution_time", "60", "my_tenant", "'a'", "my_number", "UInt64_7"));
         assertThat(child.is("my_tenant", Writability.CONST)).isTrue();
         assertThat(config.profile().texts()).isEmpty();
+    }
+
+    @Test
+    void theNodesLimitsOfDropsHoldForEveryUserWhoseProfilesHaveNone() {
+        NodeConfig config = yaml("""
+                max_table_size_to_drop: 1
+                max_partition_size_to_drop: 2
+                profiles:
+                  base: {max_partition_size_to_drop: 3}
+                  default: {profile: base}
+                  own: {max_table_size_to_drop: 4}
+                users:
+                  ann: {password: a}
+                  bob: {password: b, profile: own}
+                """);
+        Profiles profiles = new Profiles(config.profiles(), Directory.EMPTY);
+
+        Map.of("ann", "1", "bob", "4")
+                .forEach((user,
+                        limit) -> assertThat(profiles.of(Principal.of(user).identity(), Set.of()).values().texts())
+                                .isEqualTo(Map.of("max_table_size_to_drop", limit, "max_partition_size_to_drop", "3")));
     }
 
     @Test
