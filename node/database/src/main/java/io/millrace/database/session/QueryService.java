@@ -29,7 +29,12 @@ public interface QueryService {
         void close();
     }
 
-    /** For a connection that stays with one user. @throws UserException USER_SESSION_LIMIT_EXCEEDED (700) */
+    /**
+     * For a connection that stays with one user. Never waits.
+     *
+     * @return {@link Place#NONE} while the node starts; ask again later
+     * @throws UserException USER_SESSION_LIMIT_EXCEEDED (700)
+     */
     default Place connect(Principal principal) {
         return Place.NONE;
     }

@@ -78,7 +78,8 @@ public final class AwaitedQueries implements QueryService {
 
     @Override
     public Place connect(Principal principal) {
-        return await().connect(principal);
+        QueryService queries = service;
+        return queries == null ? Place.NONE : queries.connect(principal);
     }
 
     @Override

@@ -25,6 +25,7 @@ final class Conversation implements Runnable {
     private final Executor workers;
     /** For queries that bring none. */
     private String quotaKey = "";
+    private QueryService.Place place = QueryService.Place.NONE;
     /** Guarded by this, as is the next. */
     private boolean isBusy;
     private boolean isEnding;
@@ -76,17 +77,25 @@ final class Conversation implements Runnable {
         Verdict.Known user = admit(
                 services.authentication().logIn(hello.offer(socket.certificate()), client, () -> {}));
         Session session = new Session(hello.database().isEmpty() ? user.database() : hello.database());
-        try (QueryService.Place _ = services.queries().connect(user.principal(true))) {
+        try {
+            takePlace(user);
             session.client(client);
-
             if (!hello.database().isEmpty()) {
                 services.queries().requireDatabase(hello.database(), user.principal(true));
             }
             socket.send(new ServerPackets(hello.revision()).hello(config.nodeName(), config.zone()));
             return serve(hello, user, session);
         } finally {
+            place.close();
             session.end();
             services.authentication().logOut(user, client);
+        }
+    }
+
+    /** A node that starts answers Hello at once, and counts the connection with a later query. */
+    private void takePlace(Verdict.Known user) {
+        if (place.equals(QueryService.Place.NONE)) {
+            place = services.queries().connect(user.principal(true));
         }
     }
 
@@ -140,6 +149,7 @@ final class Conversation implements Runnable {
             throws InterruptedException {
         Verdict.Known known = admit(
                 services.authentication().confirm(before, hello.offer(socket.certificate()), session.client()));
+        takePlace(known);
         session.client(session.client().keyed(quotaKey, ""));
         return known;
     }
