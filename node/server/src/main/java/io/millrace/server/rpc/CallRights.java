@@ -50,10 +50,7 @@ public record CallRights(Principals principals, AuditTrail audit) {
             caller = caller.readOnly("readonly is set in the user's profile");
         }
         CheckedCall<Q, A> checked = new CheckedCall<>(call, caller, client, audit);
-        // The configuration may lift the readonly of the profile default, for these calls alone.
-        boolean isReadOnly = caller.isReadOnly() || (!user.settings().isSet(QuerySettings.READONLY)
-                && caller.rights().profile().values().get(QuerySettings.READONLY) != 0);
-        if (isReadOnly && checked.rule.effect() != CallNeeds.Effect.LOOKS) {
+        if (caller.isReadOnly() && checked.rule.effect() != CallNeeds.Effect.LOOKS) {
             return checked.deny("", new UserException(ErrorCode.READONLY, "User " + user.name()
                     + " has a readonly profile, and " + checked.method()
                     + " needs write access. Connect as another user"));
