@@ -50,7 +50,9 @@ class UpgradeIT {
             "CREATE DICTIONARY direct (sequence UInt64, body String) PRIMARY KEY sequence SOURCE(CLICKHOUSE(TABLE 'stored')) LAYOUT(DIRECT())",
             "CREATE TABLE projected (a UInt8, b UInt8, PROJECTION by_b (SELECT * ORDER BY b)) ENGINE = MergeTree ORDER BY a",
             "ALTER TABLE stored ADD PROJECTION counts (SELECT partition, count() GROUP BY partition)",
-            "CREATE VIEW correlated AS SELECT number FROM numbers(3) WHERE EXISTS (SELECT 1 FROM stored WHERE sequence = number)");
+            "CREATE VIEW correlated AS SELECT number FROM numbers(3) WHERE EXISTS (SELECT 1 FROM stored WHERE sequence = number)",
+            "CREATE USER analyst IDENTIFIED BY 'secret'",
+            "CREATE VIEW defined DEFINER = default SQL SECURITY DEFINER AS SELECT sequence FROM stored");
     /** So many that the upgraded node is the executor of some. */
     private static final int OLD_PARTITIONS = 12;
     /** Enough for a merge to be due at once. */
