@@ -112,7 +112,7 @@ record LimitCases(RightsRig rig) {
                 "Quota for user `" + user + "`", "has been exceeded: read_rows = ", "/1000. Interval will end at 20");
         assertThat(ask(user, "quota_key=a", small)).contains("Code: 201");
         assertThat(ask(user, "quota_key=b", small)).isEqualTo("45");
-        assertThat(ask(user, "quota_key=b", "SELECT * FROM system.quota_usage")).startsWith("metered\tb\t");
+        assertThat(ask(user, "quota_key=b", "SHOW QUOTA")).startsWith("metered\tb\t");
         RightsRig.denied(rig.as(user).http("SELECT * FROM system.quotas_usage"), "SHOW QUOTAS ON *.*");
         assertThat(rig.as("default")
                 .http("SELECT quota_key, queries, max_read_rows FROM system.quotas_usage WHERE quota_name = 'metered'"))

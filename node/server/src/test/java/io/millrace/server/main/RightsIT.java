@@ -123,4 +123,14 @@ final class RightsIT {
         cases.policiesAreShownByTable();
         cases.aTableMayBeCalledUsers();
     }
+
+    @Test
+    void profilesAndQuotasLimitUsers() throws Exception {
+        LimitCases cases = new LimitCases(rig);
+        cases.constraintsHoldOnEveryWay();
+        cases.aChangeHoldsForAnOpenConnection();
+        cases.aTenantIsFixedOnAllShards();
+        cases.placesAreLimitedAndGivenBack();
+        cases.aQuotaStopsQueriesUntilItIsAltered();
+    }
 }
