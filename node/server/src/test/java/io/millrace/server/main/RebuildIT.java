@@ -157,7 +157,8 @@ final class RebuildIT {
         stop("b");
         node("a").run(insert(4), "OPTIMIZE TABLE t FINAL", "DROP TABLE small SYNC",
                 "ALTER TABLE t ADD COLUMN v UInt8 DEFAULT 9",
-                "CREATE TABLE late (k UInt8) ORDER BY k", "INSERT INTO late VALUES (5)");
+                "CREATE TABLE late (k UInt8) ORDER BY k", "INSERT INTO late VALUES (5)", "CREATE USER ann",
+                "GRANT SELECT ON t TO ann", "CREATE ROW POLICY few ON t USING k < 3 TO ann");
         zooKeeper.empty();
 
         recover("--apply").expect(1, "node b cannot be reached", "--without b");
@@ -194,6 +195,7 @@ final class RebuildIT {
         assertThat(b.ask("SELECT sum(k) FROM everywhere")).isEqualTo("20");
         assertThat(b.ask("SELECT k, (SELECT max(v) FROM t) FROM late")).isEqualTo("5\t9");
         assertThat(b.ask("EXISTS small")).isEqualTo("0");
+        assertThat(b.ask("user=ann", ROWS)).isEqualTo("[1,2]");
         b.run("DROP TABLE late SYNC", "INSERT INTO map VALUES ('y', 2)",
                 "ALTER TABLE t ON CLUSTER default DELETE WHERE k IN (4, 10) SETTINGS mutations_sync = 2 FORMAT Null");
         assertThat(node("c").ask("SELECT sum(k) FROM everywhere")).isEqualTo("6");

@@ -46,6 +46,14 @@ final class RightsIT {
     }
 
     @Test
+    void changesOfAccessHoldEverywhereAndLeaveNoPassword() throws Exception {
+        DirectoryCases cases = new DirectoryCases(rig);
+        cases.changesReachOpenConnectionsOnOtherShards();
+        cases.aPolicyIsWrittenOnlyByWhoMayReadWhatItReads();
+        cases.aPasswordIsKeptNowhere(dir);
+    }
+
+    @Test
     void aReadOnlyUserChangesNothingAtAnyDoor() throws Exception {
         rig.admin("CREATE DATABASE doors", "CREATE TABLE doors.t (a UInt8) ENGINE = MergeTree ORDER BY a",
                 "INSERT INTO doors.t VALUES (7)");
