@@ -13,6 +13,7 @@ import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.rule.Effects;
 import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.Statement;
@@ -21,6 +22,10 @@ import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TablePattern;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
+import io.millrace.sql.table.UserFunctions;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -219,5 +224,67 @@ class RestrictedReadingTest {
                 .doesNotContain("bob");
         assertThatThrownBy(() -> explain("ESTIMATE SELECT id FROM t")).hasMessageContaining("Not enough privileges");
         assertThatThrownBy(() -> explain("indexes = 1 SELECT id FROM t")).hasMessageContaining("Not enough privileges");
+    }
+
+    @Test
+    void aPolicyCallsNoFunctionThatWasMadeAfterIt() {
+        policy = "later(tenant)";
+        Expression.Lambda body = new Expression.Lambda(List.of("x"), SqlParser.parseExpression("x IN banned"));
+        QueryContext context = alice().userFunctions(UserFunctions.NONE.with("later", body)).build();
+        assertThatThrownBy(() -> Answers.rows("SELECT id FROM t", context, tables)).isInstanceOfSatisfying(
+                UserException.class,
+                e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_FUNCTION));
+    }
+
+    @Test
+    void whoWritesThePoliciesOfAMergeTableReadsNoHiddenColumnByThem() {
+        Grants grants = Grants.NONE.grant(Privilege.SELECT, GrantTarget.table("default", "merged"), false)
+                .grant(Privilege.SELECT, GrantTarget.column("default", "t", "id"), false);
+        assertThat(idsOfMerged(grants)).containsExactly("3");
+        assertThatThrownBy(() -> idsOfMerged(
+                grants.grant(Privilege.CREATE_ROW_POLICY, GrantTarget.table("default", "merged"), false)))
+                .isInstanceOfSatisfying(UserException.class,
+                        e -> assertThat(e.code()).isEqualTo(ErrorCode.ACCESS_DENIED));
+    }
+
+    private List<String> idsOfMerged(Grants grants) {
+        TableSource merged = new TableSource() {
+            @Override
+            public TableDefinition definition() {
+                return TableDefinition.plain("default", "merged", "Merge",
+                        List.of(new Field("id", NumberType.UINT64), new Field("secret", NumberType.UINT8)));
+            }
+
+            @Override
+            public Optional<TablePattern> mergedTables() {
+                return Optional.of(
+                        new TablePattern(SqlParser.parseExpression("'default'"), SqlParser.parseExpression("'^t$'")));
+            }
+
+            @Override
+            public BlockStream scan(ScanRequest request, QueryContext context) {
+                throw new AssertionError("it is read through its tables");
+            }
+        };
+        TableResolver withMerged = new TableResolver() {
+            @Override
+            public Optional<TableSource> table(String database, String name) {
+                return name.equals("merged") ? Optional.of(merged) : tables.table(database, name);
+            }
+
+            @Override
+            public boolean databaseExists(String database) {
+                return true;
+            }
+
+            @Override
+            public List<String> tableNames(String database) {
+                return List.of("t");
+            }
+        };
+        RowFilter filter = new RowFilter(SqlParser.parseExpression("secret = 103"), true);
+        Principal reader = Principal.of(new Identity.Stored(new UUID(0, 1), "alice"))
+                .with(Rights.of(grants, (_, table) -> Optional.of(filter).filter(_ -> table.equals("merged"))));
+        return Answers.rows("SELECT id FROM merged", QueryContext.builder(reader).build(), withMerged);
     }
 }

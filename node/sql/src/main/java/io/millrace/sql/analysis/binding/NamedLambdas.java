@@ -77,7 +77,8 @@ final class NamedLambdas {
     /** A lambda of WITH hides one of CREATE FUNCTION. */
     private @Nullable Bound userFunction(FunctionCall call) {
         UserFunctions functions = scope.analyzer().context().userFunctions();
-        if (!functions.isUsedBy(call)) {
+        // A policy is stored with its functions written out. One that was made later would read as the node, unchecked.
+        if (scope.analyzer().context().isOfPolicy() || !functions.isUsedBy(call)) {
             return null;
         }
         scope.analyzer().context().checkRunning();

@@ -87,12 +87,17 @@ record TableGuard(Analyzer analyzer, QualifiedName name) {
         }
         Principal reader = reader();
         return column.hidden(GrantTarget.table(name), () -> {
-            // The policy of a Merge or Distributed table reads through the tables behind it.
-            if (!analyzer.context().isOfPolicy()) {
+            // The policy of a Merge or Distributed table reads through the tables behind it, unless the reader could have written it.
+            if (!analyzer.context().isOfPolicy() || writesPolicies(reader, analyzer.context().currentDatabase())) {
                 throw reader.denial(needOf(column.name(), isVirtual).text());
             }
             return column.value().get();
         });
+    }
+
+    private static boolean writesPolicies(Principal user, String database) {
+        return Stream.of(Privilege.CREATE_ROW_POLICY, Privilege.ALTER_ROW_POLICY)
+                .anyMatch(privilege -> user.rights().grants().hasAnyIn(privilege, GrantTarget.database(database)));
     }
 
     /** Whether the table has the very same ALIAS column as a table before it, and the reader may read it there. */
