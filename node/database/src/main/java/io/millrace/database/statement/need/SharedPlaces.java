@@ -58,6 +58,15 @@ final class SharedPlaces {
 
     static void check(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, Asking asking) {
         placeOf(name, uuid, storage, asking).ifPresent(place -> check(place, name, asking));
+        // A dropped table gives way to one with its UUID, and is then lost to UNDROP.
+        if (asking.catalog()
+                .dropped()
+                .stream()
+                .map(DroppedTable::table)
+                .anyMatch(gone -> gone.uuid().equals(uuid) && !gone.name().equals(name)
+                        && !asking.may(gone.name(), Privilege.DROP_TABLE))) {
+            throw asking.principal().denial("DROP TABLE ON the dropped table that has the same UUID");
+        }
     }
 
     static void checkMove(TableEntry table, QualifiedName to, Asking asking) {
