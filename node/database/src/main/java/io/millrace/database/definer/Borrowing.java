@@ -9,18 +9,24 @@ import io.millrace.database.catalog.TableKind;
 import io.millrace.sql.access.Identity;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.values.error.UserException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Keeps the author of a statement from making a view or dictionary do, with the rights of another, what the author may not. Pure. */
+/** Keeps the author of a statement from making a view, dictionary or row policy do, with the rights of another, what the author may not. Pure. */
 public final class Borrowing {
+    private static final Need AS_NODE = Need.global(Privilege.ALLOW_SQL_SECURITY_NONE);
+
     private Borrowing() {}
 
     /** @throws UserException ACCESS_DENIED (497) */
@@ -71,7 +77,7 @@ public final class Borrowing {
     private static Optional<Need> lacked(Principal author, Optional<String> definer) {
         boolean isAuthor = definer.equals(Optional.of(author.user())) && !(author.identity() instanceof Identity.Token);
         return Optional.of(definer.map(name -> new Need(Privilege.SET_DEFINER, GrantTarget.named(name)))
-                .orElse(Need.global(Privilege.ALLOW_SQL_SECURITY_NONE)))
+                .orElse(AS_NODE))
                 .filter(need -> !isAuthor && !author.isUnrestricted() && !author.may(need));
     }
 
@@ -80,41 +86,84 @@ public final class Borrowing {
                 table.kind().isView() ? table.columns() : List.of());
     }
 
-    /** A table that stands for others leads whoever uses its name to tables of the author's choice. */
-    private static void checkName(Principal author, TableEntry table, Catalog catalog) {
-        if (!standsForOthers(table)) {
+    /**
+     * A row policy reads as the node, also through the tables that it names. That its author may read those is asked elsewhere.
+     *
+     * @param database the policy's
+     * @throws UserException ACCESS_DENIED (497)
+     */
+    public static void checkPolicy(Principal author, Expression condition, String database, Catalog catalog) {
+        if (lacked(author, Optional.empty()).isEmpty()) {
             return;
         }
-        List<ReachedNames> others = catalog.tables()
-                .filter(each -> !each.uuid().equals(table.uuid()) && (each.hasOwnRights() || standsForOthers(each)))
-                .map(ReachedNames::of)
+        ReachedNames names = ReachedNames.of(condition, database);
+        catalog.tables().filter(table -> names.mayInclude(table.name())).forEach(table -> {
+            Set<QualifiedName> seen = new HashSet<>();
+            Optional<TableEntry> next = Optional.of(table);
+            while (next.filter(each -> standsForOthers(each, catalog) && seen.add(each.name())).isPresent()) {
+                QualifiedName behind = TableArguments.destination(next.get())
+                        .orElseThrow(() -> denial(author, AS_NODE, table, "the row policy"));
+                author.requireWhole(Objects.requireNonNull(behind.database()), behind.name());
+                next = catalog.entry(behind);
+            }
+        });
+    }
+
+    /** A table that stands for others leads whoever uses its name to tables of the author's choice. */
+    private static void checkName(Principal author, TableEntry table, Catalog catalog) {
+        if (!standsForOthers(table, catalog)) {
+            return;
+        }
+        List<Map.Entry<TableEntry, ReachedNames>> others = catalog.tables()
+                .filter(each -> !each.uuid().equals(table.uuid())
+                        && (each.hasOwnRights() || standsForOthers(each, catalog)))
+                .map(each -> Map.entry(each, ReachedNames.of(each)))
                 .toList();
         Set<QualifiedName> reached = new HashSet<>(Set.of(table.name()));
         Deque<QualifiedName> open = new ArrayDeque<>(reached);
         while (!open.isEmpty()) {
             QualifiedName name = open.removeFirst();
-            for (ReachedNames names : others) {
-                TableEntry user = names.table();
-                if (!names.mayInclude(name)) {
+            for (Map.Entry<TableEntry, ReachedNames> other : others) {
+                TableEntry user = other.getKey();
+                if (!other.getValue().mayInclude(name)) {
                     continue;
                 }
                 if (user.hasOwnRights()) {
                     lacked(author, user.definer()).ifPresent(need -> {
-                        throw author.denial(need.text() + ": " + table.name() + " stands for other tables, and "
-                                + (author.maySee(user.database(), user.name().name()) ? user.name()
-                                        : "a view or dictionary")
-                                + " would use it with rights that are not the user's");
+                        throw denial(author, need, table,
+                                author.maySee(user.database(), user.name().name()) ? user.name().toString()
+                                        : "a view or dictionary");
                     });
                 }
-                if (standsForOthers(user) && reached.add(user.name())) {
+                if (standsForOthers(user, catalog) && reached.add(user.name())) {
                     open.add(user.name());
                 }
             }
         }
+        if (!author.may(AS_NODE) && catalog.directory()
+                .policies()
+                .values()
+                .flatMap(policy -> policy.condition()
+                        .map(condition -> ReachedNames.of(condition, policy.database()))
+                        .stream())
+                .anyMatch(names -> reached.stream().anyMatch(names::mayInclude))) {
+            throw denial(author, AS_NODE, table, "a row policy");
+        }
     }
 
-    private static boolean standsForOthers(TableEntry table) {
+    private static UserException denial(Principal author, Need need, TableEntry table, String user) {
+        return author.denial(need.text() + ": " + table.name() + " stands for other tables, and " + user
+                + " would use it with rights that are not the user's");
+    }
+
+    private static boolean standsForOthers(TableEntry table, Catalog catalog) {
+        if (table.innerTable().isPresent()) {
+            return table.innerTable()
+                    .flatMap(catalog::entry)
+                    .filter(inner -> standsForOthers(inner, catalog))
+                    .isPresent();
+        }
         return table.runsAsReader() || table.kind() == TableKind.MERGE || TableArguments.destination(table).isPresent()
-                || (table.target().isPresent() && table.innerTable().isEmpty());
+                || table.target().isPresent();
     }
 }

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  * @param patterns the database of each Merge table or function; empty where it is no plain string
  * @param isOpen   whether a name is computed
  */
-record ReachedNames(TableEntry table, Set<QualifiedName> names, Set<Optional<String>> patterns, boolean isOpen) {
+record ReachedNames(Set<QualifiedName> names, Set<Optional<String>> patterns, boolean isOpen) {
     private static final Set<String> MEMBERSHIPS = Set.of("in", "notIn", "globalIn", "globalNotIn", "nullIn",
             "notNullIn", "globalNullIn", "globalNotNullIn");
 
@@ -53,6 +54,20 @@ record ReachedNames(TableEntry table, Set<QualifiedName> names, Set<Optional<Str
                 isOpen = true; // stored by another release
             }
         }
+        return in(trees, names, patterns, isOpen);
+    }
+
+    /** Of a row policy's condition, whose names are those of the policy's database. */
+    static ReachedNames of(Expression condition, String database) {
+        ReachedNames found = in(List.of(condition), new HashSet<>(), new HashSet<>(), false);
+        return new ReachedNames(found.names.stream().map(name -> name.inDatabase(database)).collect(Collectors.toSet()),
+                found.patterns, found.isOpen);
+    }
+
+    /** Adds to what is known already. */
+    private static ReachedNames in(List<Object> trees, Set<QualifiedName> names, Set<Optional<String>> patterns,
+            boolean wasOpen) {
+        boolean isOpen = wasOpen;
         for (Record node : SyntaxTrees.nodes(trees).toList()) {
             switch (node) {
                 case FromItem.Table from -> names.add(from.name());
@@ -76,7 +91,7 @@ record ReachedNames(TableEntry table, Set<QualifiedName> names, Set<Optional<Str
                 }
             }
         }
-        return new ReachedNames(table, names, patterns, isOpen);
+        return new ReachedNames(names, patterns, isOpen);
     }
 
     boolean mayInclude(QualifiedName name) {

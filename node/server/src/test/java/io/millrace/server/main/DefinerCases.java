@@ -176,6 +176,37 @@ record DefinerCases(RightsRig rig) {
         assertThat(admin("CREATE VIEW mine.y DEFINER = nobody AS SELECT 1")).contains("Code: 192");
     }
 
+    void nobodyTakesThePlaceOfADroppedTable() throws Exception {
+        String table = " UUID '5ca1ab1e-0000-4000-8000-000000000001' (n UInt8) ENGINE = Log";
+        rig.admin("CREATE DATABASE kept", "CREATE DATABASE taker", "CREATE TABLE kept.t" + table,
+                "INSERT INTO kept.t VALUES (55)", "DROP TABLE kept.t");
+        denied(rig.as(rig.newUser("CREATE TABLE ON taker.*")).http("CREATE TABLE taker.t" + table), "DROP TABLE");
+        rig.admin("UNDROP TABLE kept.t");
+        assertThat(admin("SELECT n FROM kept.t")).isEqualTo("55");
+    }
+
+    /** The condition of a policy reads as the node. */
+    void nobodyLeadsTheNodeToAnotherTable() throws Exception {
+        rig.admin("CREATE DATABASE lure", "CREATE DATABASE safe",
+                "CREATE TABLE safe.t (n UInt8, pay UInt8) ENGINE = Memory", "INSERT INTO safe.t VALUES (1, 77)");
+        String user = rig.newUser("SELECT, INSERT, CREATE, DROP, CREATE ROW POLICY, DROP ROW POLICY ON lure.*",
+                "SELECT(n) ON safe.t");
+        RightsRig.Caller caller = rig.as(user);
+        String none = "ALLOW SQL SECURITY NONE";
+        run(user, "CREATE TABLE lure.t (n UInt8) ENGINE = Memory", "INSERT INTO lure.t VALUES (76), (77)",
+                "CREATE TABLE lure.list (pay UInt8) ENGINE = Memory",
+                "CREATE TABLE lure.merged (n UInt8, pay UInt8) ENGINE = Merge('safe', '^t$')",
+                "CREATE TABLE lure.far (pay UInt8) ENGINE = Buffer('safe', 't', 1, 1, 1, 1, 1, 1, 1)",
+                "CREATE TABLE lure.near (pay UInt8) ENGINE = Buffer('lure', 'list', 1, 1, 1, 1, 1, 1, 1)");
+        String policy = "CREATE ROW POLICY OR REPLACE p ON lure.t USING %s TO " + user;
+        denied(caller.http(policy.formatted("n IN (SELECT pay FROM merged)")), none);
+        denied(caller.http(policy.formatted("n IN lure.far")), "SELECT ON safe.t");
+        denied(caller.http(policy.formatted("n IN safe.later")), "SELECT ON safe.later");
+
+        run(user, policy.formatted("n IN near OR n IN later"));
+        denied(caller.http("CREATE TABLE lure.later (pay UInt8) ENGINE = Merge('safe', '^t$')"), none);
+    }
+
     void dictionariesRefreshesAndPopulateReadAsTheirDefiner() throws Exception {
         rig.admin("CREATE DATABASE loads", "CREATE DATABASE loaded",
                 "CREATE TABLE loaded.t (k UInt64, v UInt8) ENGINE = Memory",

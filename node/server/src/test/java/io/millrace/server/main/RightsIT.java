@@ -110,7 +110,10 @@ final class RightsIT {
 
     @Test
     void nobodyBorrowsTheRightsOfAnother() throws Exception {
-        new DefinerCases(rig).nobodyBorrowsTheRightsOfAnother();
+        DefinerCases cases = new DefinerCases(rig);
+        cases.nobodyBorrowsTheRightsOfAnother();
+        cases.nobodyLeadsTheNodeToAnotherTable();
+        cases.nobodyTakesThePlaceOfADroppedTable();
     }
 
     @Test

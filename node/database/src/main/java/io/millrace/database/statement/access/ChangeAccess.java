@@ -3,6 +3,7 @@ package io.millrace.database.statement.access;
 import io.millrace.database.access.Directory;
 import io.millrace.database.access.change.AccessChange;
 import io.millrace.database.catalog.AccessStep;
+import io.millrace.database.definer.Borrowing;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
@@ -56,6 +57,7 @@ public record ChangeAccess(LoggedDdl logged) implements StatementTask<AccessStat
             String database = Objects.requireNonNullElse(name.database(), context.currentDatabase());
             StoredExpressions.requireTables(condition, new Asking(context.forPolicy(database, context.settings()),
                     logged.catalog().catalog(), logged.tables()::collections));
+            Borrowing.checkPolicy(context.principal(), condition, database, logged.catalog().catalog());
         }
     }
 }

@@ -48,12 +48,14 @@ public final class StoredExpressions {
         if (isLookup(call)) {
             Privilege privilege = DictionaryCalls.isOne(call.name()) ? Privilege.DICT_GET : Privilege.SELECT;
             Optional<QualifiedName> name = DictionaryUses.lookedInto(call, asking.context().currentDatabase())
-                    .filter(_ -> !isAlias(call.arguments().getFirst(), tree));
+                    .filter(found -> !usesAlias(call.arguments().getFirst(), found, tree));
             asking.require(name.map(asking::target).orElse(GrantTarget.ALL), privilege);
             name.ifPresent(asking::requireUnfiltered);
         }
+        // A policy would also read a table that is made later.
         setOf(call).map(StoredExpressions::asTable)
-                .filter(name -> asking.entry(name).isPresent() || SystemTables.DATABASE.equals(asking.databaseOf(name)))
+                .filter(name -> (name.database() != null && asking.context().isOfPolicy())
+                        || asking.entry(name).isPresent() || SystemTables.DATABASE.equals(asking.databaseOf(name)))
                 .ifPresent(asking::requireWhole);
     }
 
@@ -77,9 +79,15 @@ public final class StoredExpressions {
         return read.hasAll || !read.columns.isEmpty();
     }
 
-    private static boolean isAlias(Expression argument, Object tree) {
-        return argument instanceof Expression.Identifier name && SyntaxTrees.any(tree,
-                node -> node instanceof Expression.Aliased aliased && aliased.alias().equals(name.joined()));
+    /** Whether an alias could make the argument mean another table. It is stored with its database, and a lambda hides a function. */
+    private static boolean usesAlias(Expression argument, QualifiedName found, Object tree) {
+        return SyntaxTrees.any(tree, node -> node instanceof Expression.Aliased aliased
+                && SyntaxTrees.any(argument, part -> switch (part) {
+                    case Expression.Identifier name -> aliased.alias().equals(name.joined())
+                            || aliased.alias().equals(found.database() + "." + found.name());
+                    case Expression.FunctionCall call -> aliased.alias().equals(call.name());
+                    default -> false;
+                }));
     }
 
     private static boolean isLookup(Expression.FunctionCall call) {
