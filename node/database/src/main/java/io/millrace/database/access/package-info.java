@@ -1,4 +1,7 @@
-/** Users, roles and row policies as values of the catalog. They refer to each other by name. All of it is immutable. */
+/**
+ * The {@code Directory}: users, roles, row policies, profiles and quotas as immutable values of the catalog, which refer to each other by
+ * name. {@code Resolution} works out a principal's rights from it, and {@code Principals} remembers them for the node.
+ */
 @NullMarked
 package io.millrace.database.access;
 
