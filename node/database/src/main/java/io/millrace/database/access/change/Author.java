@@ -47,9 +47,10 @@ final class Author {
         return principal.rights().grants().grantable();
     }
 
+    /** Also what follows from its grants, but not on a prefix: to see one table is not to see all that begin like it. */
     boolean mayGrant(Need need) {
         return principal.rights().grants().hasOption(need.privilege(), need.target())
-                || grantable().allows(need.privilege(), need.target());
+                || (!need.target().isPrefix() && grantable().allows(need.privilege(), need.target()));
     }
 
     UserException lacksOption(Need need) {

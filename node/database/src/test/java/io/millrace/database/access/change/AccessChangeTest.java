@@ -80,6 +80,13 @@ final class AccessChangeTest {
     }
 
     @Test
+    void aGrantorShowsOnlyTheTablesThatItSees() {
+        all.admin("GRANT SELECT ON events TO ann WITH GRANT OPTION").as("ann", "GRANT SHOW TABLES ON events TO bob");
+        assertThat(all.refusal("ann", "GRANT SHOW TABLES ON d.e* TO ann")).startsWith("497");
+        assertThat(all.refusal("ann", "GRANT SHOW DATABASES ON d*.* TO ann")).startsWith("497");
+    }
+
+    @Test
     void revokingAllNeedsTheOptionOnlyOnWhatIsLost() {
         all.admin("GRANT SELECT ON d.* TO ann WITH GRANT OPTION", "GRANT SELECT ON t TO bob");
         all.as("ann", "REVOKE ALL ON *.* FROM bob");
