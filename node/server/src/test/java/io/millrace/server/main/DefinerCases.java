@@ -128,6 +128,9 @@ record DefinerCases(RightsRig rig) {
         denied(caller.http("SELECT * FROM lent.v_plain"), "SELECT ON lent.t");
         assertThat(caller.http(rows + " SETTINGS read_overflow_mode = 'break'")).contains("Code: 48");
         assertThat(caller.http("EXPLAIN " + rows)).contains("View").doesNotContain("who");
+        rig.admin("CREATE MATERIALIZED VIEW lent.r REFRESH EVERY 1 YEAR ENGINE = Memory EMPTY DEFINER = " + owner
+                + " AS SELECT n FROM lent.everywhere");
+        assertThat(admin("ALTER ROW POLICY p ON lent.t TO " + reader)).contains("Code: 630", "lent.r");
         rig.admin("REVOKE SELECT ON lent.everywhere FROM " + owner);
         denied(caller.http(rows), "SELECT ON lent.everywhere");
     }
