@@ -144,4 +144,9 @@ final class RightsIT {
         cases.placesAreLimitedAndGivenBack();
         cases.aQuotaStopsQueriesUntilItIsAltered();
     }
+
+    @Test
+    void aRowPolicyAndAColumnGrantHoldThroughEveryWayOfReading() throws Exception {
+        new ReadingCases(rig).run();
+    }
 }
