@@ -86,6 +86,9 @@ final class NeedCases implements AutoCloseable {
             for (String act : row.acts()) {
                 if (NeedRow.methodOf(act).isPresent()) {
                     check(row, act, "RPC", this::call);
+                    // A call only starts a backup or a restore.
+                    node.await("SELECT count() FROM system.backups WHERE status IN ('CREATING_BACKUP', 'RESTORING')",
+                            "0");
                 } else {
                     check(row, act, "HTTP", (user, text) -> rig.as(user).http(text));
                     check(row, act, "TCP", (user, text) -> rig.as(user).tcp(text));

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may do what. All tests share one cluster, so each makes databases and users of its own. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RightsIT {
     @TempDir
     private static Path dir;
@@ -148,5 +152,24 @@ final class RightsIT {
     @Test
     void aRowPolicyAndAColumnGrantHoldThroughEveryWayOfReading() throws Exception {
         new ReadingCases(rig).run();
+    }
+
+    @Test
+    void changesAreNoWayAroundGrantsAndPolicies() throws Exception {
+        ChangeCases cases = new ChangeCases(rig);
+        cases.aMutationTouchesOnlyTheRowsOfItsAuthor();
+        cases.aHiddenColumnIsNotCopiedIntoAnother();
+        cases.aTableGetsNoPathOfAnother();
+        cases.theQueryOfAnotherIsKilledOnlyWithTheGrant();
+        cases.callsAreInTheAuditTrail();
+    }
+
+    /** Last, since it stops all views and drains a node. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void everyStatementAndCallNeedsItsGrants() throws Exception {
+        try (NeedCases cases = new NeedCases(rig)) {
+            cases.eachRowNeedsItsGrantsAndNoOthers();
+        }
     }
 }
