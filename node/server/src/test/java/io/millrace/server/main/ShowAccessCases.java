@@ -67,6 +67,8 @@ record ShowAccessCases(RightsRig rig) {
         assertThat(user.http("SELECT granted_role_name FROM system.role_grants")).isEqualTo("own_r\nown_inner");
         assertThat(user.http("SHOW CURRENT ROLES")).isEqualTo("own_r\t0\t1");
         assertThat(user.http("SHOW ENABLED ROLES")).isEqualTo("own_inner\t0\t0\t0\nown_r\t0\t1\t1");
+        assertThat(user.http("SELECT currentRoles(), enabledRoles(), defaultRoles()"))
+                .isEqualTo("['own_r']\t['own_inner','own_r']\t['own_r']");
         assertThat(user.http("SHOW CREATE USER")).isEqualTo("CREATE USER " + name + " IDENTIFIED WITH no_password");
         assertThat(user.http("SHOW QUOTA")).doesNotContain("Code:");
         assertThat(user.http("CHECK GRANT SELECT(a), INSERT, SHOW TABLES ON own.t")).isEqualTo("1");
