@@ -33,7 +33,7 @@ public final class RightsCost {
     @Command(name = "./jmh/rights", description = """
             Compares the time of a short query on a node without users, and on one with many users and
             ten grants for each. The exit status is 1 if it is more than 10 %% slower there.
-            It takes two minutes.
+            It takes ten minutes.
             """)
     private static final class Options {
         @Option(names = "--users", paramLabel = "N", description = "how many")
