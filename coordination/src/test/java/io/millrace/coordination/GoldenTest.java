@@ -23,6 +23,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerPosition;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.CommitScope;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.LogEntry;
@@ -95,6 +96,9 @@ class GoldenTest {
                         PLAIN.with(new CommitScope(2, List.of(), Optional.of(new TablePath("/tables/t/01"))))),
                 entry("parts-replaced",
                         new LogEntry.PartsReplaced("tok-3", "r2", List.of(new PartId(1, 2), new PartId(3, 4)), MERGED)),
+                entry("parts-replaced-cold",
+                        new LogEntry.PartsReplaced("tok-3", "r2", List.of(new PartId(1, 2)),
+                                MERGED.placed(Optional.of(new ColdPlace("s3", "c0ffee/t/"))))),
                 entry("parts-overwritten",
                         new LogEntry.PartsReplaced("tok-3", "r2", List.of(new PartId(1, 2), new PartId(3, 4)), MERGED,
                                 true)),

@@ -10,6 +10,8 @@ import java.util.List;
 /** The text form of {@link LogEntry}: type {@code log-entry}, told apart by the field {@code fact}. */
 public final class LogEntryCodec {
     private static final ValueFormat FORMAT = new ValueFormat("log-entry", 1);
+    /** Only for entries with a cold part: format level 6 would overlook its place, and refuses this version. */
+    private static final ValueFormat COLD_FORMAT = new ValueFormat("log-entry", 2);
 
     private LogEntryCodec() {}
 
@@ -35,12 +37,17 @@ public final class LogEntryCodec {
             case LogEntry.PartLost e -> start("part-lost", e).with("part", e.part().toString())
                     .with("reason", e.reason());
         };
-        return FORMAT.encode(fields);
+        return (hasColdPart(entry) ? COLD_FORMAT : FORMAT).encode(fields);
+    }
+
+    private static boolean hasColdPart(LogEntry entry) {
+        return entry instanceof LogEntry.PartsReplaced replaced && replaced.result().isCold()
+                || entry instanceof LogEntry.PartsAdded added && added.parts().stream().anyMatch(PartFact::isCold);
     }
 
     /** Reads a znode's text. */
     public static LogEntry decode(String text, String where) {
-        Fields f = FORMAT.decode(text, where);
+        Fields f = COLD_FORMAT.decode(text, where);
         try {
             String token = f.string("token");
             String replica = f.string("replica");
@@ -113,6 +120,7 @@ public final class LogEntryCodec {
         if (part.dataVersion() != 0) {
             f.with("dataVersion", part.dataVersion());
         }
+        part.cold().ifPresent(place -> f.with("disk", place.disk()).with("folder", place.folder()));
         return f.withObjects("sources",
                 part.sourceRanges()
                         .stream()
@@ -134,6 +142,7 @@ public final class LogEntryCodec {
                         .map(range -> new SourceRange(range.string("topicId"), range.string("topic"),
                                 range.intValue("topicPartition"), range.longValue("first"), range.longValue("end")))
                         .toList(),
-                f.longValue("dataVersion", 0));
+                f.longValue("dataVersion", 0),
+                f.optionalString("disk").map(disk -> new ColdPlace(disk, f.string("folder"))));
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.coordination.log;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What the log says of one part.
@@ -14,10 +15,11 @@ import java.util.Objects;
  * @param maxBlock       highest block number; likewise
  * @param sourceRanges   the messages it was made of; empty when it does not come from Kafka
  * @param dataVersion    the id of the last mutation that it has had, or 0; see {@link #mutatedUpTo}
+ * @param cold           where its file lies; empty when each replica has the file on its own disk
  */
 public record PartFact(PartId partId, String tablePartition, long rowCount, long sizeBytes,
         ContentChecksum contentChecksum, String fileChecksum, int level, long minBlock, long maxBlock,
-        int schemaVersion, List<SourceRange> sourceRanges, long dataVersion) {
+        int schemaVersion, List<SourceRange> sourceRanges, long dataVersion, Optional<ColdPlace> cold) {
     /** Stands for the log index of the entry that adds the part, which nobody knows before it is written. */
     public static final long OWN_LOG_INDEX = -1;
 
@@ -26,6 +28,7 @@ public record PartFact(PartId partId, String tablePartition, long rowCount, long
         tablePartition = Objects.requireNonNull(tablePartition, "tablePartition").intern();
         Objects.requireNonNull(contentChecksum, "contentChecksum");
         Objects.requireNonNull(fileChecksum, "fileChecksum");
+        Objects.requireNonNull(cold, "cold");
         sourceRanges = List.copyOf(sourceRanges);
         boolean blocksFit = minBlock == OWN_LOG_INDEX ? maxBlock == OWN_LOG_INDEX
                 : minBlock >= 0 && minBlock <= maxBlock;
@@ -36,7 +39,15 @@ public record PartFact(PartId partId, String tablePartition, long rowCount, long
         }
     }
 
-    /** Of a part that has had no mutation. */
+    /** Of a part that is not cold. */
+    public PartFact(PartId partId, String tablePartition, long rowCount, long sizeBytes,
+            ContentChecksum contentChecksum, String fileChecksum, int level, long minBlock, long maxBlock,
+            int schemaVersion, List<SourceRange> sourceRanges, long dataVersion) {
+        this(partId, tablePartition, rowCount, sizeBytes, contentChecksum, fileChecksum, level, minBlock, maxBlock,
+                schemaVersion, sourceRanges, dataVersion, Optional.empty());
+    }
+
+    /** Of a part that is not cold and has had no mutation. */
     public PartFact(PartId partId, String tablePartition, long rowCount, long sizeBytes,
             ContentChecksum contentChecksum, String fileChecksum, int level, long minBlock, long maxBlock,
             int schemaVersion, List<SourceRange> sourceRanges) {
@@ -55,7 +66,17 @@ public record PartFact(PartId partId, String tablePartition, long rowCount, long
     public PartFact at(long logIndex) {
         return minBlock != OWN_LOG_INDEX ? this
                 : new PartFact(partId, tablePartition, rowCount, sizeBytes, contentChecksum, fileChecksum, level,
-                        logIndex, logIndex, schemaVersion, sourceRanges, dataVersion);
+                        logIndex, logIndex, schemaVersion, sourceRanges, dataVersion, cold);
+    }
+
+    /** This fact, with another place. Only for a part that no log names yet, or to describe a copy of its file. */
+    public PartFact placed(Optional<ColdPlace> place) {
+        return new PartFact(partId, tablePartition, rowCount, sizeBytes, contentChecksum, fileChecksum, level, minBlock,
+                maxBlock, schemaVersion, sourceRanges, dataVersion, place);
+    }
+
+    public boolean isCold() {
+        return cold.isPresent();
     }
 
     /** The part's name as ClickHouse writes it: {@code <partition>_<min>_<max>_<level>}. */
@@ -72,6 +93,6 @@ public record PartFact(PartId partId, String tablePartition, long rowCount, long
     public PartFact advancedTo(long version) {
         return version <= mutatedUpTo() ? this
                 : new PartFact(partId, tablePartition, rowCount, sizeBytes, contentChecksum, fileChecksum, level,
-                        minBlock, maxBlock, schemaVersion, sourceRanges, version);
+                        minBlock, maxBlock, schemaVersion, sourceRanges, version, cold);
     }
 }

@@ -8,7 +8,7 @@
  * <h2>Layout</h2>
  * <pre>
  * &lt;table&gt;/log                                 log-head/1: current generation; "dropped" when the table is being dropped
- * &lt;table&gt;/log/&lt;generation&gt;/log-&lt;ten digits&gt;   log-entry/1: one fact
+ * &lt;table&gt;/log/&lt;generation&gt;/log-&lt;ten digits&gt;   log-entry/1: one fact; log-entry/2 if it has a cold part
  * &lt;table&gt;/truncated                           truncation/1: everything below this log index has been, or is being, deleted
  * &lt;table&gt;/structure/&lt;table partition&gt;         its version is what merges, drops and mutations check and bump
  * </pre>

@@ -1,12 +1,14 @@
 package io.millrace.storage.store;
 
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.part.ByteReader;
 import io.millrace.storage.part.ByteWriter;
 import io.millrace.storage.part.ManifestCodec;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
@@ -26,7 +28,9 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
     /** Adds the lineage and the state STAND_IN. */
     private static final int SECOND_VERSION = 2;
     /** Adds the data version. Written only for a part that has one. */
-    private static final int VERSION = 3;
+    private static final int THIRD_VERSION = 3;
+    /** Adds the place. Written only for a cold part. */
+    private static final int VERSION = 4;
 
     /** Of a part that was not made of others. */
     public PartRecord(UUID tableId, PartFact fact, PartState state, String token, String origin, long changedAtMs) {
@@ -63,7 +67,8 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         ByteWriter out = new ByteWriter(256);
         out.i32(MAGIC);
         boolean isFirstVersion = state != PartState.STAND_IN && lineage == lineageOf(partId());
-        int version = fact.dataVersion() != 0 ? VERSION : isFirstVersion ? FIRST_VERSION : SECOND_VERSION;
+        int version = fact.isCold() ? VERSION
+                : fact.dataVersion() != 0 ? THIRD_VERSION : isFirstVersion ? FIRST_VERSION : SECOND_VERSION;
         out.u16(version);
         out.i64(tableId.getMostSignificantBits());
         out.i64(tableId.getLeastSignificantBits());
@@ -90,6 +95,10 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         if (version > SECOND_VERSION) {
             out.i64(fact.dataVersion());
         }
+        fact.cold().ifPresent(place -> {
+            out.text(place.disk());
+            out.text(place.folder());
+        });
         CRC32C crc = new CRC32C();
         crc.update(out.bytes(), 0, out.length());
         out.i32((int) crc.getValue());
@@ -131,6 +140,9 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         long lineage = version == FIRST_VERSION ? lineageOf(fact.partId()) : in.i64();
         if (version > SECOND_VERSION) {
             fact = fact.advancedTo(in.i64());
+        }
+        if (version > THIRD_VERSION) {
+            fact = fact.placed(Optional.of(new ColdPlace(in.text(), in.text())));
         }
         in.expectEnd();
         return new PartRecord(tableId, fact, state, token, origin, changedAtMs, lineage);

@@ -2,6 +2,7 @@ package io.millrace.storage.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
@@ -28,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -54,6 +56,10 @@ class StoreFormatIT {
         assertThat(PartRecord.decode(GoldenFile.read("part-record-2.bin"))).isEqualTo(standIn);
         GoldenFile.check("part-record-1.bin", record.encode());
         assertThat(PartRecord.decode(GoldenFile.read("part-record-1.bin"))).isEqualTo(record);
+        PartRecord cold = new PartRecord(TABLE, fact.placed(Optional.of(new ColdPlace("s3", "c0ffee/t/"))),
+                PartState.LOCAL, "token", "origin", 14).advancedTo(20);
+        GoldenFile.check("part-record-4.bin", cold.encode());
+        assertThat(PartRecord.decode(GoldenFile.read("part-record-4.bin"))).isEqualTo(cold);
     }
 
     /** The file itself is RocksDB's and has its own times in it; what counts is that it can be taken in and read. */
