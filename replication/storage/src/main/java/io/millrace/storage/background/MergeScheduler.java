@@ -21,14 +21,11 @@ import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -49,13 +46,8 @@ final class MergeScheduler {
     private static final long SMALL_BYTES = 1 << 20;
     /** One thread stays free of larger merges, so that new parts do not pile up behind them. */
     private static final long LARGE_BYTES = 64 << 20;
-    /** An executor that merges less than this in a second counts as stuck. */
-    private static final long SLOWEST_BYTES = 1 << 20;
 
     private record BackOff(int failureCount, Deadline end) {}
-
-    /** A merge that is left to another replica: one of its sources, and since when. */
-    private record Expected(PartId source, long sinceNs) {}
 
     private final MergeContext context;
     private final TableReplica replica;
@@ -63,10 +55,8 @@ final class MergeScheduler {
     private final Supplier<MergeRecipe> recipe;
     private final MergeClaims claims;
     private final MergeRunner runner;
+    private final ExecutorTurn turn;
     private final Map<String, BackOff> backOffs = new ConcurrentHashMap<>();
-    private final Map<String, Expected> expected = new ConcurrentHashMap<>();
-    /** Table partitions that this replica merges in place of a stuck one, until it loses a race. */
-    private final Set<String> takenOver = ConcurrentHashMap.newKeySet();
     /** Sources of failed merges, and until when they are left out. */
     private final Map<PartId, Deadline> setAside = new ConcurrentHashMap<>();
 
@@ -78,6 +68,7 @@ final class MergeScheduler {
         this.recipe = recipe;
         this.claims = claims;
         this.runner = runner;
+        this.turn = new ExecutorTurn(context, replica, "merges");
     }
 
     /** Runs at most one merge. Returns when to visit again; empty if only a change of the parts can bring work. */
@@ -93,8 +84,8 @@ final class MergeScheduler {
         List<PartRecord> parts = index.inPartition(partition);
         if (parts.size() < 2 && parts.stream().noneMatch(this::isCovered)) {
             backOffs.remove(partition);
-            expected.remove(partition);
-            takenOver.remove(partition);
+            turn.expectNothing(partition);
+            turn.giveBack(partition);
             return Optional.empty();
         }
         int failureCount = backOff == null ? 0 : backOff.failureCount();
@@ -143,7 +134,7 @@ final class MergeScheduler {
         }
         List<PartFact> sources = select(parts, Long.MAX_VALUE, failureCount);
         if (sources.isEmpty()) {
-            expected.remove(partition);
+            turn.expectNothing(partition);
             return covered.isEmpty() ? pauseByAge(parts) : SOON;
         }
         long affordableBytes = affordableBytes(parts.size());
@@ -153,7 +144,7 @@ final class MergeScheduler {
         if (sources.isEmpty()) {
             return SOON;
         }
-        return takeTurn(partition, sources) ? mergeOrSetAside(partition, sources, failureCount) : SOON;
+        return turn.take(partition, sources) ? mergeOrSetAside(partition, sources, failureCount) : SOON;
     }
 
     /**
@@ -237,43 +228,9 @@ final class MergeScheduler {
         return sources.stream().map(VisiblePart::fact).toList();
     }
 
-    /** Whether this replica ranks first, or those before it have left the merge undone for too long. */
-    private boolean takeTurn(String partition, List<PartFact> sources) {
-        long rank = rank(partition);
-        if (rank == 0 || takenOver.contains(partition)) {
-            return true;
-        }
-        Expected merge = expected.get(partition);
-        if (merge == null || index.find(merge.source()).isEmpty()) {
-            expected.put(partition, new Expected(sources.getFirst().partId(), context.nowNs()));
-            return false;
-        }
-        Duration patience = context.limits()
-                .takeoverAfter()
-                .plusSeconds(sizeBytes(sources) / SLOWEST_BYTES)
-                .multipliedBy(rank);
-        if (context.nowNs() - merge.sinceNs() < patience.toNanos()) {
-            return false;
-        }
-        LOG.info("Taking over the merges of partition {} of {} after {} s", partition, replica.path(),
-                patience.toSeconds());
-        takenOver.add(partition);
-        return true;
-    }
-
-    /** How many live replicas come before this one, by rendezvous hashing. */
+    /** How many live replicas come before this one. */
     long rank(String partition) {
-        UUID mine = weight(partition, replica.replica());
-        return replica.changes()
-                .livePeers()
-                .stream()
-                .filter(peer -> weight(partition, peer).compareTo(mine) > 0)
-                .count();
-    }
-
-    private UUID weight(String partition, String name) {
-        return UUID.nameUUIDFromBytes(
-                (replica.path().path() + "/" + partition + "/" + name).getBytes(StandardCharsets.UTF_8));
+        return turn.rank(partition);
     }
 
     private Duration run(RunningMerge.Reason reason, List<PartFact> sources) {
@@ -284,7 +241,7 @@ final class MergeScheduler {
         try (Allowance allowance = new Allowance(context.memory(), context.limits().totalBytes(), 0, false)) {
             switch (runner.run(reason, sources.stream().map(PartFact::partId).toList(), extraRule, allowance)) {
                 case COMMITTED -> backOffs.remove(partition);
-                case OVERTAKEN -> takenOver.remove(partition);
+                case OVERTAKEN -> turn.giveBack(partition);
                 case NOT_NOW -> {
                     return SOON;
                 }

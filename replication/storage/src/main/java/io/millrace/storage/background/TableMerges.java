@@ -138,6 +138,15 @@ public final class TableMerges implements AutoCloseable {
         return scheduler.rank(partition) == 0;
     }
 
+    /**
+     * For other background work, which the replicas share as they share merges.
+     *
+     * @param work what the log calls it
+     */
+    public ExecutorTurn newTurn(String work) {
+        return new ExecutorTurn(context, replica, work);
+    }
+
     /** Cancels the running merges and starts no others on this node, until {@link #start}. Other replicas take over. */
     public void stop() {
         claims.setStopped(true);
