@@ -1,0 +1,34 @@
+package io.millrace.database.lake;
+
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Schema;
+import java.util.Optional;
+
+/**
+ * An open Iceberg table. Owned by one thread, and safe beside any number of other writers. Calls block, and read the table's current
+ * state first. Each failure is a {@link UserException} without secrets, after which the call can be repeated.
+ *
+ * <p>If the table is gone, or another one has taken its place, all calls fail with UNKNOWN_TABLE.
+ */
+public interface LakeTable extends AutoCloseable {
+    /** Iceberg's id of the table. One that was dropped and made again has another. */
+    String uuid();
+
+    Optional<LakeProgress> readProgress(String writerId);
+
+    /** Adds those of the columns that the table lacks, as optional ones. */
+    void addColumns(Schema columns);
+
+    /**
+     * Empty if the writer's progress is not the expected one.
+     *
+     * @param columns of the blocks. The table must have each; its other columns become NULL
+     */
+    Optional<LakeAppend> begin(String writerId, Optional<LakeProgress> expected, Schema columns);
+
+    /** Expires snapshots, and removes what this writer's failed commits have left. Call it after opening, and every few minutes. */
+    void keepUp(String writerId);
+
+    @Override
+    void close();
+}
