@@ -1,8 +1,6 @@
 package io.millrace.sql.analysis.from;
 
-import io.millrace.sql.access.Need;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
-import io.millrace.sql.analysis.binding.Lookups;
 import io.millrace.sql.analysis.binding.PolicyCondition;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.FromClause;
@@ -18,20 +16,13 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
-import io.millrace.sql.syntax.GrantTarget;
-import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.BuiltInTables;
-import io.millrace.sql.table.ClusterCall;
-import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.ColumnDefinition;
-import io.millrace.sql.table.FileCall;
-import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TablePattern;
 import io.millrace.sql.table.TableSource;
-import io.millrace.sql.table.TopicCall;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
@@ -50,7 +41,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** FROM: tables, subqueries, table functions, ARRAY JOIN and joins of them. */
+/** FROM: tables, subqueries and ARRAY JOIN. Joins and table functions are passed on. */
 public final class FromAnalyzer {
     private final SelectScope scope;
     private final Analyzer analyzer;
@@ -72,7 +63,7 @@ public final class FromAnalyzer {
         return switch (from) {
             case null -> FromClause.nothing();
             case FromItem.Table t -> table(t, false);
-            case FromItem.Function f -> call(f);
+            case FromItem.Function f -> new TableFunctionCalls(scope, binder, this).analyze(f);
             case FromItem.QuerySource q -> subquery(analyzer.plan(q.query(), scope), q.alias(), List.of());
             case FromItem.ArrayJoin a -> arrayJoin(a);
             case FromItem.Join j -> new JoinAnalyzer(scope, binder, this).analyze(j);
@@ -94,88 +85,8 @@ public final class FromAnalyzer {
         return table(t, true);
     }
 
-    private FromClause call(FromItem.Function f) {
-        if (f.database() != null) {
-            return view(f);
-        }
-        Optional<TopicCall.Kind> ofTopics = TopicCall.Kind.of(f);
-        if (ofTopics.isPresent()) {
-            return topic(f, ofTopics.get());
-        }
-        String name = f.call().name();
-        return switch (name) {
-            case "cluster", "clusterAllReplicas" -> cluster(f);
-            case "remote", "remoteSecure" -> isView(f) ? function(f) : cluster(f);
-            case "dictionary" -> dictionary(new Lookups(binder).behindDictionary(f));
-            case FileCall.FUNCTION -> f.hasNamedArguments() ? function(f) : file(f);
-            case "merge" -> newMerge().ofFunction(f);
-            default -> function(f);
-        };
-    }
-
-    private FromClause topic(FromItem.Function f, TopicCall.Kind kind) {
-        TopicCall call = new TopicArguments(binder, kind).read(f.call().arguments());
-        return scan(analyzer.resolver().topics(kind.function()).open(call, analyzer.context()), "table_function",
-                f.alias(), f.alias() == null ? List.of() : List.of(List.of(f.alias())), false, null);
-    }
-
-    private FromClause file(FromItem.Function f) {
-        FileCall call = FileCall.of(f.call(), argument -> {
-            if (argument instanceof Expression.Identifier word && scope.aliasOf(word.joined()) == null) {
-                return Optional.of(word.joined());
-            }
-            return ConstantValues.of(binder.bind(argument), f.call()) instanceof String text ? Optional.of(text)
-                    : Optional.empty();
-        });
-        TableSource rows = analyzer.resolver()
-                .files()
-                .open(call, analyzer.context().settings().with(analyzer.clauseSettings()), analyzer.context());
-        return scan(rows, "table_function", f.alias(), f.alias() == null ? List.of() : List.of(List.of(f.alias())),
-                false, null);
-    }
-
-    private FromClause dictionary(FromItem.Table t) {
-        return table(t, analyzer.context().principal().may(new Need(Privilege.DICT_GET, GrantTarget.table(t.name()))));
-    }
-
-    private FromClause cluster(FromItem.Function f) {
-        analyzer.context().principal().require(Need.source(Privilege.READ, Privilege.REMOTE));
-        ClusterTables cluster = analyzer.resolver().cluster(f.call().name());
-        ClusterFunction function = new ClusterFunction(f, binder);
-        analyzer.context().usage().addClusterFunction();
-        if (cluster.isLocal(function.call())) {
-            if (function.call().reach() == ClusterCall.Reach.SHARDS && cluster.isOneShard()) {
-                analyzer.context().usage().checkSnapshots(cluster::requireUnmoved);
-            }
-            FromClause local = analyze(function.source());
-            return scope.asksForShard() ? function.asFirstShard(local) : local;
-        }
-        // As the nodes will see it: without the names of this query, and without an effect on it.
-        SelectScope apart = new SelectScope(analyzer, null, null);
-        FromClause here = new FromAnalyzer(apart, new ExpressionBinder(apart)).analyze(function.source());
-        boolean takesFinal = function.isOfMerge() || function.call().table().filter(this::takesFinal).isPresent();
-        List<Expression> sortingKey = function.call()
-                .table()
-                .flatMap(analyzer.tables()::find)
-                .map(this::behindMaterializedViews)
-                .filter(table -> table.viewQuery().isEmpty())
-                .map(TableSource::sortingKey)
-                .orElse(List.of());
-        TableDefinition definition = function.definitionLike(here, sortingKey);
-        return function.withHiddenOf(here,
-                scan(cluster.open(function.call(), definition, takesFinal), "table_function", f.alias(),
-                        qualifiers(f.alias(), definition.database(), definition.name()),
-                        takesFinal && (f.isFinal() || analyzer.setting(QuerySettings.FINAL)), null));
-    }
-
-    /** A view with parameters is called like a function. */
-    private boolean isView(FromItem.Function f) {
-        QualifiedName name = QualifiedName.of(analyzer.context().currentDatabase(), f.call().name());
-        return analyzer.tables().mayOpen(name) && analyzer.tables().open(name).isPresent();
-    }
-
     /** @param isGranted whether the reader may read all its columns, whatever its grants on the table */
-    private FromClause table(FromItem.Table t, boolean isGranted) {
+    FromClause table(FromItem.Table t, boolean isGranted) {
         QualifiedName name = t.name();
 
         Supplier<PlannedQuery> common = name.database() == null ? scope.commonTable(name.name()) : null;
@@ -319,7 +230,7 @@ public final class FromAnalyzer {
         }
     }
 
-    private MergedTables newMerge() {
+    MergedTables newMerge() {
         merges.add(new MergedTables(binder, this));
         return merges.getLast();
     }
@@ -365,7 +276,7 @@ public final class FromAnalyzer {
         }
     }
 
-    private TableSource behindMaterializedViews(TableSource table) {
+    TableSource behindMaterializedViews(TableSource table) {
         Set<QualifiedName> seen = new HashSet<>();
         TableSource last = table;
         while (true) {
@@ -395,7 +306,7 @@ public final class FromAnalyzer {
         });
     }
 
-    private static List<List<String>> qualifiers(@Nullable String alias, String database, String name) {
+    static List<List<String>> qualifiers(@Nullable String alias, String database, String name) {
         List<List<String>> out = new ArrayList<>();
         if (alias != null) {
             out.add(List.of(alias));
@@ -420,42 +331,7 @@ public final class FromAnalyzer {
                         : similar.stream().limit(1).collect(Collectors.joining("", ". Maybe you meant ", "?"))));
     }
 
-    private FromClause function(FromItem.Function f) {
-        if (f.call().name().equalsIgnoreCase("values")) {
-            List<List<String>> alias = f.alias() == null ? List.of() : List.of(List.of(f.alias()));
-            return scan(new InlineValues(analyzer, binder).table(f.call()), "table_function", f.alias(), alias, false,
-                    null);
-        }
-        Optional<TableSource> source = f.hasNamedArguments() ? Optional.empty()
-                : new StructuredTables(binder, f.call()).table().or(() -> ofConstants(f.call()));
-        List<List<String>> qualifiers = f.alias() == null ? List.of() : List.of(List.of(f.alias()));
-        return source.isEmpty() ? view(f) : scan(source.get(), "table_function", f.alias(), qualifiers, false, null);
-    }
-
-    private Optional<TableSource> ofConstants(Expression.FunctionCall call) {
-        List<Object> arguments = call.arguments()
-                .stream()
-                .map(argument -> ConstantValues.of(binder.bind(argument), call))
-                .toList();
-        return BuiltInTables.function(call.name(), arguments);
-    }
-
-    private FromClause view(FromItem.Function f) {
-        String database = Objects.requireNonNullElse(f.database(), analyzer.context().currentDatabase());
-        QualifiedName name = QualifiedName.of(database, f.call().name());
-        // A mistyped table function is no view that the reader lacks a grant for.
-        boolean meansView = f.database() != null || f.hasNamedArguments() || analyzer.tables().mayOpen(name);
-        PlannedQuery planned = (meansView ? new ViewCalls(binder).plan(database, f.call())
-                : Optional.<PlannedQuery> empty()).orElseThrow(
-                        () -> new UserException(ErrorCode.UNKNOWN_FUNCTION,
-                                "Unknown table function " + f.call().name()));
-        TableGuard guard = new TableGuard(analyzer, name);
-        return guard.granted(
-                guard.filtered(subquery(planned, f.alias(), qualifiers(f.alias(), database, f.call().name()))),
-                _ -> false);
-    }
-
-    private FromClause scan(TableSource source, String kind, @Nullable String alias,
+    FromClause scan(TableSource source, String kind, @Nullable String alias,
             List<List<String>> qualifiers, boolean isFinal, FromItem.@Nullable Sample sample) {
         ScanColumns scan = new ScanColumns(analyzer, source, isFinal, alias);
         if (sample != null) {
@@ -474,7 +350,7 @@ public final class FromAnalyzer {
         return FromClause.of(table, scan::build, scan::owns, isFinal || sample != null ? null : source);
     }
 
-    private FromClause subquery(PlannedQuery planned, @Nullable String alias, List<List<String>> known) {
+    FromClause subquery(PlannedQuery planned, @Nullable String alias, List<List<String>> known) {
         List<List<String>> qualifiers = new ArrayList<>(known);
         if (alias != null && known.isEmpty()) {
             qualifiers.add(List.of(alias));

@@ -1,0 +1,157 @@
+package io.millrace.sql.analysis.from;
+
+import io.millrace.sql.access.Need;
+import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.analysis.binding.Lookups;
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.FromClause;
+import io.millrace.sql.analysis.scope.PlannedQuery;
+import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.BuiltInTables;
+import io.millrace.sql.table.ClusterCall;
+import io.millrace.sql.table.ClusterTables;
+import io.millrace.sql.table.FileCall;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.sql.table.TopicCall;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Calls in FROM: finds the table function or the view with parameters that a name means. */
+final class TableFunctionCalls {
+    private final SelectScope scope;
+    private final Analyzer analyzer;
+    private final ExpressionBinder binder;
+    private final FromAnalyzer from;
+
+    TableFunctionCalls(SelectScope scope, ExpressionBinder binder, FromAnalyzer from) {
+        this.scope = scope;
+        this.analyzer = scope.analyzer();
+        this.binder = binder;
+        this.from = from;
+    }
+
+    FromClause analyze(FromItem.Function f) {
+        if (f.database() != null) {
+            return view(f);
+        }
+        Optional<TopicCall.Kind> ofTopics = TopicCall.Kind.of(f);
+        if (ofTopics.isPresent()) {
+            return topic(f, ofTopics.get());
+        }
+        String name = f.call().name();
+        return switch (name) {
+            case "cluster", "clusterAllReplicas" -> cluster(f);
+            case "remote", "remoteSecure" -> isView(f) ? function(f) : cluster(f);
+            case "dictionary" -> dictionary(new Lookups(binder).behindDictionary(f));
+            case FileCall.FUNCTION -> f.hasNamedArguments() ? function(f) : file(f);
+            case "merge" -> from.newMerge().ofFunction(f);
+            default -> function(f);
+        };
+    }
+
+    private FromClause topic(FromItem.Function f, TopicCall.Kind kind) {
+        TopicCall call = new TopicArguments(binder, kind).read(f.call().arguments());
+        return rowsOf(f, analyzer.resolver().topics(kind.function()).open(call, analyzer.context()));
+    }
+
+    private FromClause file(FromItem.Function f) {
+        FileCall call = FileCall.of(f.call(), argument -> {
+            if (argument instanceof Expression.Identifier word && scope.aliasOf(word.joined()) == null) {
+                return Optional.of(word.joined());
+            }
+            return ConstantValues.of(binder.bind(argument), f.call()) instanceof String text ? Optional.of(text)
+                    : Optional.empty();
+        });
+        TableSource rows = analyzer.resolver()
+                .files()
+                .open(call, analyzer.context().settings().with(analyzer.clauseSettings()), analyzer.context());
+        return rowsOf(f, rows);
+    }
+
+    private FromClause dictionary(FromItem.Table t) {
+        return from.table(t, analyzer.context().principal().may(new Need(Privilege.DICT_GET, GrantTarget.table(t.name()))));
+    }
+
+    private FromClause cluster(FromItem.Function f) {
+        analyzer.context().principal().require(Need.source(Privilege.READ, Privilege.REMOTE));
+        ClusterTables cluster = analyzer.resolver().cluster(f.call().name());
+        ClusterFunction function = new ClusterFunction(f, binder);
+        analyzer.context().usage().addClusterFunction();
+        if (cluster.isLocal(function.call())) {
+            if (function.call().reach() == ClusterCall.Reach.SHARDS && cluster.isOneShard()) {
+                analyzer.context().usage().checkSnapshots(cluster::requireUnmoved);
+            }
+            FromClause local = from.analyze(function.source());
+            return scope.asksForShard() ? function.asFirstShard(local) : local;
+        }
+        // As the nodes will see it: without the names of this query, and without an effect on it.
+        SelectScope apart = new SelectScope(analyzer, null, null);
+        FromClause here = new FromAnalyzer(apart, new ExpressionBinder(apart)).analyze(function.source());
+        boolean takesFinal = function.isOfMerge() || function.call().table().filter(from::takesFinal).isPresent();
+        List<Expression> sortingKey = function.call()
+                .table()
+                .flatMap(analyzer.tables()::find)
+                .map(from::behindMaterializedViews)
+                .filter(table -> table.viewQuery().isEmpty())
+                .map(TableSource::sortingKey)
+                .orElse(List.of());
+        TableDefinition definition = function.definitionLike(here, sortingKey);
+        return function.withHiddenOf(here,
+                from.scan(cluster.open(function.call(), definition, takesFinal), "table_function", f.alias(),
+                        FromAnalyzer.qualifiers(f.alias(), definition.database(), definition.name()),
+                        takesFinal && (f.isFinal() || analyzer.setting(QuerySettings.FINAL)), null));
+    }
+
+    /** A view with parameters is called like a function. */
+    private boolean isView(FromItem.Function f) {
+        QualifiedName name = QualifiedName.of(analyzer.context().currentDatabase(), f.call().name());
+        return analyzer.tables().mayOpen(name) && analyzer.tables().open(name).isPresent();
+    }
+
+    private FromClause function(FromItem.Function f) {
+        if (f.call().name().equalsIgnoreCase("values")) {
+            return rowsOf(f, new InlineValues(analyzer, binder).table(f.call()));
+        }
+        Optional<TableSource> source = f.hasNamedArguments() ? Optional.empty()
+                : new StructuredTables(binder, f.call()).table().or(() -> ofConstants(f.call()));
+        return source.isEmpty() ? view(f) : rowsOf(f, source.get());
+    }
+
+    private Optional<TableSource> ofConstants(Expression.FunctionCall call) {
+        List<Object> arguments = call.arguments()
+                .stream()
+                .map(argument -> ConstantValues.of(binder.bind(argument), call))
+                .toList();
+        return BuiltInTables.function(call.name(), arguments);
+    }
+
+    private FromClause view(FromItem.Function f) {
+        String database = Objects.requireNonNullElse(f.database(), analyzer.context().currentDatabase());
+        QualifiedName name = QualifiedName.of(database, f.call().name());
+        // A mistyped table function is no view that the reader lacks a grant for.
+        boolean meansView = f.database() != null || f.hasNamedArguments() || analyzer.tables().mayOpen(name);
+        PlannedQuery planned = (meansView ? new ViewCalls(binder).plan(database, f.call())
+                : Optional.<PlannedQuery> empty()).orElseThrow(
+                        () -> new UserException(ErrorCode.UNKNOWN_FUNCTION,
+                                "Unknown table function " + f.call().name()));
+        TableGuard guard = new TableGuard(analyzer, name);
+        return guard.granted(
+                guard.filtered(from.subquery(planned, f.alias(), FromAnalyzer.qualifiers(f.alias(), database, f.call().name()))),
+                _ -> false);
+    }
+
+    private FromClause rowsOf(FromItem.Function f, TableSource source) {
+        return from.scan(source, "table_function", f.alias(),
+                f.alias() == null ? List.of() : List.of(List.of(f.alias())), false, null);
+    }
+}
