@@ -40,15 +40,7 @@ public final class CollectionArguments {
         if (engine != null) {
             name(engine).map(collections::get)
                     .ifPresent(collection -> overrides(engine)
-                            .forEach(setting -> requireOverridable(collection, setting.name())));
-        }
-    }
-
-    private static void requireOverridable(NamedCollection collection, String key) {
-        var entry = collection.entries().get(key);
-        if (entry == null || !Boolean.TRUE.equals(entry.overridable())) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Named collection " + collection.name() + ": the key "
-                    + key + " is not marked OVERRIDABLE, and allow_named_collection_override_by_default is 0");
+                            .forEach(setting -> collection.requireOverridable(setting.name(), false)));
         }
     }
 

@@ -92,6 +92,15 @@ public record NamedCollection(String name, Source source, Map<String, Collection
         return all;
     }
 
+    /** @param byDefault {@code allow_named_collection_override_by_default} */
+    public void requireOverridable(String key, boolean byDefault) {
+        Optional<Boolean> marked = Optional.ofNullable(entries.get(key)).map(CollectionEntry::overridable);
+        if (!marked.orElse(byDefault)) {
+            throw bad("the key " + key + (byDefault ? " is NOT OVERRIDABLE"
+                    : " is not marked OVERRIDABLE, and allow_named_collection_override_by_default is 0"));
+        }
+    }
+
     /** Its CREATE statement, with the secrets. */
     public String statement() {
         return SqlText.format(new DdlStatement.CreateNamedCollection(false, name, null, List.copyOf(entries.values())));

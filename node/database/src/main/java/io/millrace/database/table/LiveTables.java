@@ -11,6 +11,7 @@ import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.file.FileFunction;
 import io.millrace.database.table.remote.ShardReads;
+import io.millrace.database.table.s3.S3Access;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
@@ -233,5 +234,9 @@ public final class LiveTables implements TableResolver {
     /** From SQL and from the configuration, by name. */
     public Map<String, NamedCollection> collections() {
         return services.kafka().setup().collections();
+    }
+
+    public S3Access s3() {
+        return new S3Access(services.server().s3(), this::collections);
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigNode;
 import io.millrace.database.backup.place.BackupConfig;
+import io.millrace.database.table.definition.S3Endpoint;
 import io.millrace.storage.s3.S3Address;
 import io.millrace.storage.s3.S3Login;
 import io.millrace.values.error.UserException;
@@ -40,10 +41,10 @@ record BackupSection(BackupConfig config, Set<String> keysInForce) {
             disks.put(name, disk(name, child(child(root, "storage_configuration"), "disks").child(name), data));
             Stream.concat(DISK_KEYS.stream(), S3_KEYS.stream()).forEach(key -> inForce.add(DISKS + name + "." + key));
         }
-        List<BackupConfig.S3Disk> buckets = new ArrayList<>();
+        List<S3Endpoint> buckets = new ArrayList<>();
         for (ConfigNode endpoint : child(root, "s3").children()) {
             if (bucket(endpoint) instanceof BackupConfig.S3Disk usable) {
-                buckets.add(usable);
+                buckets.add(usable.at());
                 S3_KEYS.forEach(key -> inForce.add("s3." + endpoint.name() + "." + key));
             }
         }
@@ -89,8 +90,8 @@ record BackupSection(BackupConfig config, Set<String> keysInForce) {
             login = new S3Login.OfEnvironment();
         }
         try {
-            return new BackupConfig.S3Disk(S3Address.parse(value(node, "endpoint").orElse("")), login,
-                    value(node, "region"));
+            return new BackupConfig.S3Disk(
+                    new S3Endpoint(S3Address.parse(value(node, "endpoint").orElse("")), login, value(node, "region")));
         } catch (UserException e) {
             return new BackupConfig.UnusableDisk("its endpoint " + e.getMessage());
         }

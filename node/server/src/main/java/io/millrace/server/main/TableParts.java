@@ -196,7 +196,7 @@ final class TableParts {
         return new TableServices(
                 new ServerDefaults(serverContexts(), config.zone(),
                         FormatSettings.defaults(config.zone()).withSchemas(schemas), files,
-                        () -> start.inForce().get().allowedHosts()),
+                        () -> start.inForce().get().allowedHosts(), () -> start.inForce().get().backups().s3()),
                 new StorageServices(storage.replicas(), new BlockInserter(storage.context(), VISIBLE_TIMEOUT), merging,
                         retention, macros, storage.calls(), topologies),
                 new KafkaServices(new NodeKafkaSetup(start.inForce(), catalog::catalog, storage.ingestMemory()),

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.backup.place.BackupConfig;
 import io.millrace.database.backup.place.BackupPlace;
 import io.millrace.database.backup.place.BackupPlaces;
 import io.millrace.storage.object.ObjectStore;
+import io.millrace.storage.s3.S3Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,11 +91,13 @@ final class BackupSectionTest {
 
     @Test
     void theNodesCredentialsGoOnlyToItsOwnEndpoints() {
-        BackupPlaces places = places("s3.own.endpoint=http://127.0.0.1:1/b/own",
-                "remote_url_allow_hosts.host=127.0.0.1:2");
+        BackupConfig config = BackupSection.parse(root("s3.own.endpoint=http://127.0.0.1:1/b/own",
+                "remote_url_allow_hosts.host=127.0.0.1:2")).config();
+        BackupPlaces places = new BackupPlaces(() -> config);
         assertThat(places.resolve("S3", List.of("http://127.0.0.1:1/b/own/1")).isShared()).isTrue();
         assertThat(
-                Stream.of("1/b/own/1", "2/b", "1/b/other").map(url -> places.isConfigured("http://127.0.0.1:" + url)))
+                Stream.of("1/b/own/1", "2/b", "1/b/other")
+                        .map(url -> config.s3().isConfigured(S3Address.parse("http://127.0.0.1:" + url))))
                 .containsExactly(true, true, false);
         assertThatThrownBy(() -> places.resolve("S3", List.of("http://127.0.0.1:2/b/own")))
                 .hasMessageContaining("own credentials");

@@ -1,8 +1,8 @@
 package io.millrace.database.backup.place;
 
 import io.millrace.database.table.definition.AllowedHosts;
-import io.millrace.storage.s3.S3Address;
-import io.millrace.storage.s3.S3Login;
+import io.millrace.database.table.definition.S3Endpoint;
+import io.millrace.database.table.definition.S3Endpoints;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -18,14 +18,14 @@ import java.util.Optional;
  * @param secretKey    encrypts the passwords in definitions
  * @param keepFreeBytes on the disk of {@code dataPath}
  */
-public record BackupConfig(List<Path> allowedPaths, Map<String, Disk> disks, List<S3Disk> buckets,
+public record BackupConfig(List<Path> allowedPaths, Map<String, Disk> disks, List<S3Endpoint> buckets,
         AllowedHosts allowedHosts,
         Optional<String> secretKey, Path dataPath, long keepFreeBytes) {
     public sealed interface Disk {}
 
     public record LocalDisk(Path path) implements Disk {}
 
-    public record S3Disk(S3Address address, S3Login login, Optional<String> region) implements Disk {}
+    public record S3Disk(S3Endpoint at) implements Disk {}
 
     /** Its configuration is wrong. Earlier releases started with it, so only its use fails. */
     public record UnusableDisk(String why) implements Disk {}
@@ -34,6 +34,10 @@ public record BackupConfig(List<Path> allowedPaths, Map<String, Disk> disks, Lis
         allowedPaths = List.copyOf(allowedPaths);
         disks = Map.copyOf(disks);
         buckets = List.copyOf(buckets);
+    }
+
+    public S3Endpoints s3() {
+        return new S3Endpoints(buckets, allowedHosts);
     }
 
     @Override

@@ -4,13 +4,11 @@ import io.millrace.database.backup.place.BackupConfig.LocalDisk;
 import io.millrace.database.backup.place.BackupConfig.S3Disk;
 import io.millrace.database.backup.place.BackupConfig.UnusableDisk;
 import io.millrace.database.backup.place.BackupPlace.Engine;
-import io.millrace.database.table.definition.AllowedHosts;
+import io.millrace.database.table.definition.S3Endpoint;
 import io.millrace.storage.object.DirectoryStore;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.s3.S3Address;
-import io.millrace.storage.s3.S3Limits;
 import io.millrace.storage.s3.S3Login;
-import io.millrace.storage.s3.S3Store;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
@@ -20,7 +18,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -83,7 +80,7 @@ public final class BackupPlaces {
     public ObjectStore open(BackupPlace place) {
         return switch (target(place)) {
             case LocalDisk(Path path) -> new DirectoryStore(path);
-            case S3Disk s3 -> new S3Store(s3.address(), s3.login(), s3.region(), S3Limits.USUAL);
+            case S3Disk(S3Endpoint at) -> at.open();
             case UnusableDisk(String why) -> throw unusable(place.root(), why);
         };
     }
@@ -124,14 +121,6 @@ public final class BackupPlaces {
         } catch (IOException e) {
             return Optional.ofNullable(path.getParent()).filter(_ -> !Files.exists(path)).flatMap(BackupPlaces::diskOf);
         }
-    }
-
-    /** Whether the configuration names this URL of S3, or its host. */
-    public boolean isConfigured(String url) {
-        S3Address address = S3Address.parse(url);
-        BackupConfig now = config.get();
-        return now.allowedHosts().allows(address.host(), address.port())
-                || now.buckets().stream().anyMatch(each -> each.address().contains(address));
     }
 
     /** {@code backups.secret_key}. */
@@ -180,13 +169,13 @@ public final class BackupPlaces {
     private BackupConfig.Disk target(BackupPlace place) {
         return switch (place.engine()) {
             case FILE -> new LocalDisk(within(config.get().allowedPaths(), place, "backups.allowed_path"));
-            case S3 -> bucket(address(place.root(), place.path()), place.credentials());
+            case S3 -> new S3Disk(config.get().s3().resolve(address(place.root(), place.path()), place.credentials()));
             case DISK -> switch (disk(place.root())) {
                 case LocalDisk(Path path) -> new LocalDisk(within(List.of(path), place, "the disk"));
-                case S3Disk(S3Address at, S3Login login, Optional<String> region) -> new S3Disk(
+                case S3Disk(S3Endpoint(S3Address at, S3Login login, Optional<String> region)) -> new S3Disk(new S3Endpoint(
                         at.withFolder(at.folder() + (at.folder().isEmpty() || place.path().isEmpty() ? "" : "/")
                                 + place.path()),
-                        login, region);
+                        login, region));
                 case UnusableDisk(String why) -> throw unusable(place.root(), why);
             };
         };
@@ -223,38 +212,5 @@ public final class BackupPlaces {
         } catch (IOException e) {
             throw new UserException(ErrorCode.CANNOT_OPEN_FILE, "Cannot follow the path " + path + ": " + e, e);
         }
-    }
-
-    /** The node's own credentials go only to addresses that its configuration names. */
-    private S3Disk bucket(S3Address address, List<String> credentials) {
-        BackupConfig now = config.get();
-        Optional<S3Disk> named = now.buckets()
-                .stream()
-                .filter(each -> each.address().contains(address))
-                .max(Comparator.comparingInt(each -> each.address().folder().length()));
-        if (named.isEmpty() && !now.allowedHosts().equals(AllowedHosts.NONE)
-                && !now.allowedHosts().allows(address.host(), address.port())) {
-            throw new UserException(ErrorCode.UNACCEPTABLE_URL,
-                    "The host " + address.host() + ":" + address.port() + " is not in remote_url_allow_hosts");
-        }
-        S3Login login = !credentials.isEmpty() ? login(credentials)
-                : named.map(S3Disk::login)
-                        .orElseThrow(() -> new UserException(ErrorCode.ACCESS_DENIED,
-                                "The node does not use its own credentials for "
-                                        + address.url()
-                                        + ". Write S3('url', 'key', 'secret'), or name the bucket as an endpoint in the"
-                                        + " section s3 of the configuration"));
-        return new S3Disk(address, login, named.flatMap(S3Disk::region));
-    }
-
-    private static S3Login login(List<String> credentials) {
-        if (credentials.size() == 1 && credentials.getFirst().equalsIgnoreCase("NOSIGN")) {
-            return new S3Login.Anonymous();
-        }
-        if (credentials.size() == 1 || credentials.get(0).isBlank() || credentials.get(1).isBlank()) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "After the URL, S3 takes a key and a secret, or 'NOSIGN'");
-        }
-        return new S3Login.Keys(credentials.get(0), credentials.get(1),
-                credentials.size() > 2 ? credentials.get(2) : "");
     }
 }

@@ -2,14 +2,13 @@ package io.millrace.database.statement.backup;
 
 import io.millrace.database.backup.place.BackupPlace;
 import io.millrace.database.backup.place.BackupPlaces;
-import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.system.TextRows;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.s3.S3Place;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.BackupClause;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.SqlText;
@@ -17,10 +16,11 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.s3.S3Address;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Makes places of what statements say: computes the arguments, and looks up named collections. Any thread. */
@@ -50,15 +50,16 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
     private BackupPlace base(BackupClause.Place written, BackupClause.Place ofBackup, BackupPlace backup,
             QueryContext context) {
         List<String> arguments = arguments(written, Privilege.READ, context);
-        return written.engine().equals("S3") && arguments.size() == 1 && lendsKeys(ofBackup, arguments.getFirst())
+        return written.engine().equals("S3") && arguments.size() == 1 && lendsKeys(ofBackup, arguments.getFirst(), context)
                 ? places.find("S3('" + arguments.getFirst().replaceAll("['\\\\]", "\\\\$0") + "')", backup)
                 : places.resolve(written.engine(), arguments);
     }
 
     /** The keys of a collection are not the user's, and open only what lies below its URL. */
-    private boolean lendsKeys(BackupClause.Place lender, String url) {
+    private boolean lendsKeys(BackupClause.Place lender, String url, QueryContext context) {
         return collectionOf(lender)
-                .map(name -> S3Address.parse(ofCollection(name, List.of("")).getFirst()).contains(S3Address.parse(url)))
+                .map(name -> S3Address.parse(ofCollection(name, List.of(""), Privilege.READ, context).getFirst())
+                        .contains(S3Address.parse(url)))
                 .orElse(true);
     }
 
@@ -86,40 +87,24 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
         }
         Optional<String> collection = collectionOf(written);
         if (collection.isPresent()) {
-            context.principal().require(new Need(Privilege.NAMED_COLLECTION, GrantTarget.named(collection.get())));
-            return ofCollection(collection.get(), texts(arguments.subList(1, arguments.size()), context));
+            return ofCollection(collection.get(), texts(arguments.subList(1, arguments.size()), context), access, context);
         }
         List<String> texts = texts(arguments, context);
-        // As with brokers and registries, only a user who may write chooses the hosts that the node connects to.
-        if (written.engine().equals("S3") && context.principal().isReadOnly() && !texts.isEmpty()
-                && !places.isConfigured(texts.getFirst())) {
-            throw new UserException(ErrorCode.READONLY, "A read-only user can reach S3 only through a disk, a named"
-                    + " collection, an endpoint of the section s3, or a host of remote_url_allow_hosts");
+        if (written.engine().equals("S3") && !texts.isEmpty()) {
+            tables.s3().check(new S3Place(texts.getFirst(), texts.subList(1, texts.size())), access, context.principal());
         }
         return texts;
     }
 
-    private List<String> ofCollection(String name, List<String> rest) {
-        NamedCollection collection = Optional.ofNullable(tables.collections().get(name))
-                .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
-                        "There is no named collection " + name + ". A URL needs single quotes"));
+    private List<String> ofCollection(String name, List<String> rest, Privilege access, QueryContext context) {
+        Map<String, String> keys = new TreeMap<>(tables.s3().keysOf(name, Map.of(), access, context));
         if (rest.size() > 1) {
             throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
                     "Write S3(" + name + ") or S3(" + name + ", 'path')");
         }
-        String url = collection.text("url")
-                .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
-                        "Named collection " + name + " has no key url"));
-        Optional<String> path = rest.stream()
-                .findFirst()
-                .or(() -> collection.text("filename"))
-                .filter(text -> !text.isEmpty());
-        List<String> arguments = new ArrayList<>(
-                List.of(path.map(text -> url + (url.endsWith("/") ? "" : "/") + text).orElse(url)));
-        Stream.of("access_key_id", "secret_access_key", "session_token")
-                .flatMap(key -> collection.text(key).stream())
-                .forEach(arguments::add);
-        return arguments;
+        rest.forEach(path -> keys.put("filename", path));
+        S3Place place = S3Place.of(keys);
+        return Stream.concat(Stream.of(place.url()), place.credentials().stream()).toList();
     }
 
     private List<String> texts(List<Expression> arguments, QueryContext context) {

@@ -17,17 +17,18 @@ import java.util.function.Supplier;
  * @param contexts      gives a new context for each evaluation
  * @param files         the only files that a statement or a definition may reach
  * @param allowedHosts  the only hosts whose URLs a definition may name, as of now
+ * @param s3            what the configuration says about addresses in S3, as of now
  */
 public record ServerDefaults(Supplier<QueryContext> contexts, ZoneId zone, FormatSettings formats,
-        NodeFiles files, Supplier<AllowedHosts> allowedHosts, Definers definers) {
+        NodeFiles files, Supplier<AllowedHosts> allowedHosts, Supplier<S3Endpoints> s3, Definers definers) {
     /** Knows no definer. */
     public ServerDefaults(Supplier<QueryContext> contexts, ZoneId zone, FormatSettings formats, NodeFiles files,
-            Supplier<AllowedHosts> allowedHosts) {
-        this(contexts, zone, formats, files, allowedHosts, Definers.NONE);
+            Supplier<AllowedHosts> allowedHosts, Supplier<S3Endpoints> s3) {
+        this(contexts, zone, formats, files, allowedHosts, s3, Definers.NONE);
     }
 
     public ServerDefaults withDefiners(Definers known) {
-        return new ServerDefaults(contexts, zone, formats, files, allowedHosts, known);
+        return new ServerDefaults(contexts, zone, formats, files, allowedHosts, s3, known);
     }
 
     /** A new context, with the rights that the query of a view or dictionary has. */
@@ -38,7 +39,7 @@ public record ServerDefaults(Supplier<QueryContext> contexts, ZoneId zone, Forma
     /** The same, with contexts that find dictionaries among these tables. */
     public ServerDefaults withDictionaries(TableResolver tables) {
         return new ServerDefaults(() -> contexts.get().useDictionaries(tables), zone, formats, files,
-                allowedHosts, definers);
+                allowedHosts, s3, definers);
     }
 
     /** Allows no host, and keeps the files of tables beside those of users. */
@@ -46,6 +47,6 @@ public record ServerDefaults(Supplier<QueryContext> contexts, ZoneId zone, Forma
         this(contexts, zone, formats,
                 new NodeFiles(userFilesPath, userFilesPath.resolveSibling(NodeFiles.TABLE_FILES),
                         _ -> Optional.empty()),
-                () -> AllowedHosts.NONE);
+                () -> AllowedHosts.NONE, () -> S3Endpoints.NONE);
     }
 }
