@@ -169,16 +169,13 @@ final class JsonEachRowReader extends RowReader {
                 atValue = JsonScan.skipSpace(b, atValue, end);
             }
             previous = key;
-            q = value(b, atValue, end, key);
+            q = key.column < 0 ? ofNoColumn(b, atValue, end, key) : ofColumn(b, atValue, end, key);
         }
     }
 
     /** Short, so that it is compiled into its caller: what is rare stands elsewhere. */
-    private int value(byte[] b, int p, int end, JsonKeys.Key key) {
+    private int ofColumn(byte[] b, int p, int end, JsonKeys.Key key) {
         int column = key.column;
-        if (column < 0) {
-            return ofNoColumn(b, p, end, key);
-        }
         if (seenInRow[column] == rowSerial && !replaces(b, end, key)) {
             return ofFilledColumn(b, p, end, key);
         }
@@ -310,7 +307,9 @@ final class JsonEachRowReader extends RowReader {
             dotted.put(context.json.source, context.json.from, context.json.length);
             JsonKeys.Key key = keys.find(dotted.array(), 0, dotted.length());
             int colon = JsonScan.expect(':', b, JsonScan.skipSpace(b, afterKey, end), end);
-            q = JsonScan.skipSpace(b, value(b, JsonScan.skipSpace(b, colon, end), end, key), end);
+            int atValue = JsonScan.skipSpace(b, colon, end);
+            q = key.column < 0 ? ofNoColumn(b, atValue, end, key) : ofColumn(b, atValue, end, key);
+            q = JsonScan.skipSpace(b, q, end);
             if (q < end && b[q] != '}') {
                 q = JsonScan.expectSpacedComma(b, q, end);
             }

@@ -25,13 +25,17 @@ final class JsonKeys {
         final boolean isExact;
         /**
          * What led from the value before, or from the object's begin, to this key's value last time, such as {@code , "name": }, as
-         * little-endian words, the last one masked.
+         * little-endian words.
          */
         private final long[] lead = new long[MAX_LEAD_WORDS];
         /** So long that it matches nothing until one was learned, and when the last one did not fit. */
         private int leadLength = Integer.MAX_VALUE;
         private int lastWord;
         private long lastMask;
+        /** Copies from {@link #lead}, so that a key of up to 12 letters needs no loop. The first may be the last. */
+        private long firstBytes;
+        private long firstMask;
+        private long lastBytes;
         /** The key that followed this one last time. */
         @Nullable
         Key next;
@@ -53,12 +57,16 @@ final class JsonKeys {
             if (leadLength > end - p || p + last * 8 + 8 > b.length) {
                 return -1;
             }
-            for (int i = 0; i < last; i++) {
+            if (((long) JsonScan.LONGS.get(b, p) & firstMask) != firstBytes
+                    || ((long) JsonScan.LONGS.get(b, p + last * 8) & lastMask) != lastBytes) {
+                return -1;
+            }
+            for (int i = 1; i < last; i++) {
                 if ((long) JsonScan.LONGS.get(b, p + i * 8) != lead[i]) {
                     return -1;
                 }
             }
-            return ((long) JsonScan.LONGS.get(b, p + last * 8) & lastMask) == lead[last] ? p + leadLength : -1;
+            return p + leadLength;
         }
 
         /** Learns what led to the value this time. */
@@ -75,7 +83,9 @@ final class JsonKeys {
             leadLength = length;
             lastWord = last;
             lastMask = -1L >>> 64 - 8 * (length - last * 8);
-            lead[last] &= lastMask;
+            lastBytes = lead[last] & lastMask;
+            firstMask = last == 0 ? lastMask : -1L;
+            firstBytes = lead[0] & firstMask;
         }
 
         String text() {

@@ -107,40 +107,63 @@ public final class JsonScan {
 
     /**
      * As {@link #skipValue}, and short enough to be compiled into a loop that skips most fields of each message: plain strings, words
-     * and whole numbers of up to 15 digits need no call.
+     * and numbers without an exponent need no call.
      */
     public static int skipField(byte[] b, int p, int end, int depthLeft) {
-        if (p + Long.BYTES <= end && depthLeft >= 0) {
-            long word = (long) LONGS.get(b, p);
-            byte c = (byte) word;
-            if (c == '"') {
-                int q = quoteOrBackslash(b, p + 1, end);
-                if (q < end && b[q] == '"') {
-                    return q + 1;
-                }
-            } else if (isDigit(c)) {
-                long others = nonDigits(word);
-                int q = p;
-                if (others == 0 && p + 2 * Long.BYTES <= end) {
-                    q += Long.BYTES;
-                    others = nonDigits((long) LONGS.get(b, q));
-                }
-                q += Long.numberOfTrailingZeros(others) >>> 3;
-                if (others != 0 && b[q] == ',') {
-                    return q;
-                }
-            } else if (c == '-') {
-                return skipNumber(b, p, end, "");
-            } else if ((int) word == NULL || (int) word == TRUE) {
-                return p + 4;
-            } else if ((word & FIVE_BYTES) == FALSE) {
-                return p + 5;
-            }
-        }
-        return skipValue(b, p, end, "", depthLeft);
+        int q = depthLeft < 0 ? -1 : afterPlainValue(b, p, end);
+        return q >= 0 ? q : skipValue(b, p, end, "", depthLeft);
     }
 
-    /** The lowest set high bit marks the first byte of the word that is no digit. */
+    /** The end of a string without escapes, a word, or a number without an exponent. -1 leaves the value to the general way. */
+    private static int afterPlainValue(byte[] b, int p, int end) {
+        if (p > b.length - Long.BYTES) {
+            return -1;
+        }
+        long word = (long) LONGS.get(b, p);
+        byte c = (byte) word;
+        int q;
+        if (c == '"') {
+            q = quoteOrBackslash(b, p + 1, end);
+            return q < end && b[q] == '"' ? q + 1 : -1;
+        } else if (isDigit(c) || c == '-' && isDigit((byte) (word >>> 8))) {
+            q = afterPlainNumber(b, p, word);
+        } else if ((int) word == NULL || (int) word == TRUE) {
+            q = p + 4;
+        } else if ((word & FIVE_BYTES) == FALSE) {
+            q = p + 5;
+        } else {
+            return -1;
+        }
+        return q <= end ? q : -1;
+    }
+
+    /** May look beyond the end of the text. -1 for an exponent or a second point, and near the end of the array. */
+    private static int afterPlainNumber(byte[] b, int p, long firstWord) {
+        int q = p;
+        long word = firstWord;
+        long others = nonDigits(word) & ~0xFFL; // the first byte may be a minus
+        boolean hasPoint = false;
+        while (true) {
+            if (others == 0) {
+                q += Long.BYTES;
+                if (q > b.length - Long.BYTES) {
+                    return -1;
+                }
+                word = (long) LONGS.get(b, q);
+                others = nonDigits(word);
+                continue;
+            }
+            int shift = Long.numberOfTrailingZeros(others) - 7;
+            byte c = (byte) (word >>> shift);
+            if (c != '.' || hasPoint) {
+                return c == '.' || c == 'e' || c == 'E' ? -1 : q + (shift >>> 3);
+            }
+            hasPoint = true;
+            others &= others - 1;
+        }
+    }
+
+    /** High bits mark the bytes that are no digits. Those behind a byte that is not ASCII may lie. */
     private static long nonDigits(long word) {
         long values = word ^ ONES * '0';
         return (values + ONES * (0x80 - 10) | values) & HIGHS;
@@ -169,13 +192,19 @@ public final class JsonScan {
         };
     }
 
+    /** A value of the array or object that has {@code depthLeft}. */
+    private static int skipInner(byte[] b, int p, int end, String key, int depthLeft) {
+        int q = depthLeft <= 0 ? -1 : afterPlainValue(b, p, end);
+        return q >= 0 ? q : skipValue(b, p, end, key, depthLeft - 1);
+    }
+
     private static int skipArray(byte[] b, int p, int end, String key, int depthLeft) {
         int q = skipSpace(b, p + 1, end);
         if (q < end && b[q] == ']') {
             return q + 1;
         }
         while (true) {
-            q = skipSpace(b, skipValue(b, q, end, key, depthLeft - 1), end);
+            q = skipSpace(b, skipInner(b, q, end, key, depthLeft), end);
             if (q < end && b[q] == ',') {
                 q = skipSpace(b, q + 1, end);
             } else if (q < end && b[q] == ']') {
@@ -202,7 +231,7 @@ public final class JsonScan {
             if (q >= end || b[q] != ':') {
                 throw unexpected(key, q);
             }
-            q = skipSpace(b, skipValue(b, skipSpace(b, q + 1, end), end, key, depthLeft - 1), end);
+            q = skipSpace(b, skipInner(b, skipSpace(b, q + 1, end), end, key, depthLeft), end);
             if (q < end && b[q] == ',') {
                 q = skipSpace(b, q + 1, end);
             }
