@@ -218,7 +218,7 @@ final class UnknownFieldsTest {
         Random random = new Random(seed);
         List<String> pieces = List.of("0", "19", "123456", ",", ",", "\"", "\\", "null", "nul", ".", "e", "-", ":", "/",
                 "é", " ", "}", "true", "tru", "false", "fals", "+", "1766000000000", "12345678", "1.5", "[",
-                "E", "-7");
+                "E", "-7", "[]", "]");
         for (int i = 0; i < 20_000; i++) {
             String text = random.ints(16, 0, pieces.size()).mapToObj(pieces::get).collect(Collectors.joining());
             byte[] b = text.getBytes(StandardCharsets.UTF_8);

@@ -17,11 +17,16 @@ public final class JsonScan {
     private static final int NULL = 'n' | 'u' << 8 | 'l' << 16 | 'l' << 24;
     private static final int TRUE = 't' | 'r' << 8 | 'u' << 16 | 'e' << 24;
     private static final long FALSE = 'f' | 'a' << 8 | 'l' << 16 | 's' << 24 | (long) 'e' << 32;
+    private static final short EMPTY_ARRAY = '[' | ']' << 8;
     private static final long FIVE_BYTES = (1L << 40) - 1;
 
     private JsonScan() {}
 
     public static int skipSpace(byte[] b, int p, int end) {
+        return p < end && b[p] > ' ' ? p : afterSpace(b, p, end); // mostly there is none, and a loop is slow to begin
+    }
+
+    private static int afterSpace(byte[] b, int p, int end) {
         int q = p;
         while (q < end && isSpace(b[q])) {
             q++;
@@ -114,7 +119,7 @@ public final class JsonScan {
         return q >= 0 ? q : skipValue(b, p, end, "", depthLeft);
     }
 
-    /** The end of a string without escapes, a word, or a number without an exponent. -1 leaves the value to the general way. */
+    /** The end of a string without escapes, a word, {@code []}, or a number without an exponent; else -1. */
     private static int afterPlainValue(byte[] b, int p, int end) {
         if (p > b.length - Long.BYTES) {
             return -1;
@@ -131,6 +136,8 @@ public final class JsonScan {
             q = p + 4;
         } else if ((word & FIVE_BYTES) == FALSE) {
             q = p + 5;
+        } else if ((short) word == EMPTY_ARRAY) {
+            q = p + 2;
         } else {
             return -1;
         }
