@@ -20,5 +20,5 @@ public sealed interface FileContent permits SurveyedText, TypedContent {
      *
      * @param builders makes empty blocks of {@link #columns}
      */
-    Supplier<@Nullable BlockBuilder> blocks(int mostRows, Supplier<BlockBuilder> builders);
+    Supplier<@Nullable FileBlock> blocks(int mostRows, Supplier<BlockBuilder> builders);
 }

@@ -89,12 +89,12 @@ public final class LenientFile {
     /** The first rows, each a JSON array of strings and nulls. Long values are cut. */
     public List<String> preview(FileContent content, int rowCount) {
         Schema schema = new Schema(content.columns());
-        BlockBuilder first = schema.size() == 0 ? null
+        FileBlock first = schema.size() == 0 ? null
                 : content.blocks(rowCount, () -> new BlockBuilder(schema, rowCount)).get();
         if (first == null) {
             return List.of();
         }
-        Block block = first.build();
+        Block block = first.rows().build();
         List<ValueWriter> writers = schema.fields().stream().map(field -> field.type().newWriter(settings)).toList();
         return IntStream.range(0, Math.min(rowCount, block.rowCount())).mapToObj(row -> {
             ArrayNode cells = JsonNodeFactory.instance.arrayNode();

@@ -87,11 +87,11 @@ final class SurveyedText implements FileContent {
     }
 
     @Override
-    public Supplier<@Nullable BlockBuilder> blocks(int mostRows, Supplier<BlockBuilder> builders) {
+    public Supplier<@Nullable FileBlock> blocks(int mostRows, Supplier<BlockBuilder> builders) {
         return new Pass(readings, mostRows, BLOCK_BYTES, builders); // step 7
     }
 
-    private final class Pass implements Supplier<@Nullable BlockBuilder> {
+    private final class Pass implements Supplier<@Nullable FileBlock> {
         private final NamedRecords rows = passes.get();
         private final int mostRows;
         private final long mostBytes;
@@ -110,12 +110,14 @@ final class SurveyedText implements FileContent {
         }
 
         @Override
-        public @Nullable BlockBuilder get() {
+        public @Nullable FileBlock get() {
             BlockBuilder block = builders.get();
             Stream.of(writers).forEach(writer -> writer.bind(block));
             RecordReader record = rows.record();
             long bytes = 0;
             int count = 0;
+            long firstLine = 0;
+            long lastLine = 0;
             while (count < mostRows && bytes < mostBytes && rows.next()) {
                 for (CellWriter writer : writers) {
                     writer.append(record);
@@ -124,9 +126,11 @@ final class SurveyedText implements FileContent {
                     bytes += record.to[cell] - record.from[cell];
                 }
                 bytes += (long) CELL_BYTES * width;
+                firstLine = count == 0 ? record.line : firstLine;
+                lastLine = record.line;
                 count++;
             }
-            return count == 0 ? null : block;
+            return count == 0 ? null : new FileBlock(block, "lines_" + firstLine + "_" + lastLine + "_" + count);
         }
     }
 }

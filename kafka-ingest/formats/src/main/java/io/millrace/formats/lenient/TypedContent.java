@@ -124,27 +124,34 @@ final class TypedContent implements FileContent {
     }
 
     @Override
-    public Supplier<@Nullable BlockBuilder> blocks(int mostRows, Supplier<BlockBuilder> builders) {
+    public Supplier<@Nullable FileBlock> blocks(int mostRows, Supplier<BlockBuilder> builders) {
         StreamDecoder decoder = new StreamDecoder(format, new Schema(read), settings,
                 new StreamDecoder.Limits(mostRows, BLOCK_BYTES, StreamDecoder.Limits.DEFAULT.rowSizeBytes()), builders,
                 null);
         if (SchemaInference.isColumnar(format)) {
             decoder.finishWith(section());
-            return decoder::next;
+            return () -> placed(decoder.next(), 0);
         }
         Supplier<byte[]> chunks = file.chunks(0);
+        long[] fedBytes = {0};
         return () -> {
             BlockBuilder block = decoder.next();
             while (block == null) {
                 byte[] chunk = chunks.get();
                 if (chunk.length == 0) {
                     decoder.finish();
-                    return decoder.next();
+                    return placed(decoder.next(), fedBytes[0] - decoder.bufferedBytes());
                 }
+                fedBytes[0] += chunk.length;
                 decoder.feed(chunk, 0, chunk.length);
                 block = decoder.next();
             }
-            return block;
+            return placed(block, fedBytes[0] - decoder.bufferedBytes());
         };
+    }
+
+    /** @param endBytes where the block's last row ends, in a format that is read from front to back */
+    private @Nullable FileBlock placed(@Nullable BlockBuilder block, long endBytes) {
+        return block == null ? null : new FileBlock(block, format + "_" + endBytes + "_" + block.rowCount());
     }
 }

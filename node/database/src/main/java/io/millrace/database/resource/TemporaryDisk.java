@@ -68,7 +68,7 @@ public final class TemporaryDisk {
                         settings.get(QuerySettings.MAX_TEMPORARY_DATA_ON_DISK_SIZE_FOR_USER),
                         bytesByUser.computeIfAbsent(user, _ -> new AtomicLong())),
                 node);
-        return () -> new CountedFile(new UnnamedFile(directory, "query", this::refusal), bounds);
+        return () -> new CountedFile(new UnnamedFile(directory, this::refusal), bounds);
     }
 
     private final class CountedFile implements TemporaryFiles.TemporaryFile {

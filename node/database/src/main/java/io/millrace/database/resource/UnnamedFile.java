@@ -19,30 +19,25 @@ import java.util.function.LongFunction;
  * A temporary file. The operating system frees it when it is closed, also by the death of the process, so a start has nothing to clear.
  * Thread-safe.
  */
-public final class UnnamedFile implements TemporaryFiles.TemporaryFile {
+final class UnnamedFile implements TemporaryFiles.TemporaryFile {
     /** The JDK copies each transfer through native memory of its size, and keeps that for the thread. */
     private static final int TRANSFER_BYTES = 256 << 10;
     private static final int CHECKED_BYTES = 1 << 20;
 
     private final Path directory;
-    private final String owner;
     private final LongFunction<Optional<String>> refusal;
     private final FileChannel file;
     private final AtomicLong sizeBytes = new AtomicLong();
     /** Up to this size the disk was seen to have room. */
     private volatile long allowedBytes;
 
-    /**
-     * @param owner for messages
-     * @param refusal why so many more bytes must not be written to the disk; empty if they may
-     */
-    public UnnamedFile(Path directory, String owner, LongFunction<Optional<String>> refusal) {
+    /** @param refusal why so many more bytes must not be written to the disk; empty if they may */
+    UnnamedFile(Path directory, LongFunction<Optional<String>> refusal) {
         this.directory = directory;
-        this.owner = owner;
         this.refusal = refusal;
         try {
             Files.createDirectories(directory);
-            file = FileChannel.open(directory.resolve(owner + "-" + UUID.randomUUID()), StandardOpenOption.CREATE_NEW,
+            file = FileChannel.open(directory.resolve("query-" + UUID.randomUUID()), StandardOpenOption.CREATE_NEW,
                     StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
         } catch (IOException e) {
             requireRoom(0, CHECKED_BYTES);
@@ -71,7 +66,7 @@ public final class UnnamedFile implements TemporaryFiles.TemporaryFile {
 
     private void requireRoom(long writtenBytes, long moreBytes) {
         refusal.apply(moreBytes).ifPresent(why -> {
-            throw new UserException(ErrorCode.NOT_ENOUGH_SPACE, "Cannot keep the data of the " + owner
+            throw new UserException(ErrorCode.NOT_ENOUGH_SPACE, "Cannot keep the data of the query"
                     + " in a temporary file, after " + writtenBytes + " bytes. " + why
                     + ". Free some space, or use less data at once");
         });
@@ -104,6 +99,6 @@ public final class UnnamedFile implements TemporaryFiles.TemporaryFile {
 
     private UserException failure(ErrorCode code, String action, IOException cause) {
         return new UserException(code,
-                "Cannot " + action + " the temporary file of the " + owner + " in " + directory + ": " + cause, cause);
+                "Cannot " + action + " the temporary file of the query in " + directory + ": " + cause, cause);
     }
 }

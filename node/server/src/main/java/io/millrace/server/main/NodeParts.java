@@ -18,7 +18,6 @@ import io.millrace.database.statement.alter.TargetTables;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TemporaryTableDdl;
 import io.millrace.database.statement.insert.Inserts;
-import io.millrace.database.statement.insert.SpilledInput;
 import io.millrace.database.statement.oncluster.AllNodes;
 import io.millrace.database.statement.oncluster.OrderExecution;
 import io.millrace.database.table.LiveTables;
@@ -41,7 +40,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -177,9 +175,7 @@ final class NodeParts {
         CatalogHolder catalog = parts.catalog;
         LiveTables tables = parts.live;
         Supplier<DatabaseConfig> inForce = () -> start.inForce().get().database();
-        Path temporary = config.path().resolve("tmp");
-        Inserts inserts = new Inserts(catalog, tables, schemas, opened.asyncInserts(),
-                () -> new SpilledInput(temporary, bytes -> start.store().room().refusal(bytes, 0)));
+        Inserts inserts = new Inserts(catalog, tables, schemas, opened.asyncInserts());
         TargetTables targets = new TargetTables(tables, storage.merges(), parts.retention.catalog(), ticker);
         ShardChanges changes = new ShardChanges(
                 new AlterParts(targets, tables, parts.retention,

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -112,6 +113,44 @@ final class ClientFilesIT {
         assertThat(sql("", "ALTER TABLE rest DROP CONSTRAINT c; ALTER TABLE rest ADD COLUMN k1 UInt8")).isEmpty();
         assertThat(load(file, "-t", "rest")).endsWith("3 rows loaded into rest; 2,097 rows had been loaded before.");
         assertThat(sql("", "SELECT count(), uniqExact(n) FROM rest")).isEqualTo("2100\t2100");
+    }
+
+    /** Each name in the header counts towards the size of a block, so that the first one ends after 2097 rows. */
+    @Test
+    void refusesToResumeWithOtherRows() {
+        String header = IntStream.range(1, 2000).mapToObj(key -> ",k" + key).collect(joining("", "n", "\n"));
+        String file = header + "0,0\n" + header
+                + IntStream.range(1, 2100).mapToObj(n -> n + ",0\n").collect(joining());
+        Function<String, String> skipping = lines -> load(file, "-t", "resumed", "--separator=,", "--header=yes",
+                "--short-rows=fill", "--last-row=keep", "--skip-lines", lines);
+        assertThat(sql("", "CREATE TABLE resumed (n UInt16, CONSTRAINT c CHECK n < 2099) ENGINE = MergeTree ORDER BY n"))
+                .isEmpty();
+        assertThat(skipping.apply("0")).contains("The first 2097 rows");
+        assertThat(sql("", "ALTER TABLE resumed DROP CONSTRAINT c")).isEmpty();
+        assertThat(skipping.apply("2")).startsWith("failed")
+                .contains("was loaded before with other rows", "has added 0 rows", "--again");
+        assertThat(skipping.apply("0")).contains("3 rows loaded");
+        assertThat(sql("", "SELECT count(), uniqExact(n) FROM resumed")).isEqualTo("2100\t2100");
+    }
+
+    @Test
+    void doesNotTakeOtherRowsOfAFileForARepeat() {
+        String file = "a\nb\nc\n";
+        assertThat(sql("", "CREATE TABLE reread (a String) ENGINE = MergeTree ORDER BY a")).isEmpty();
+        for (List<String> two : List.of(List.of("--header=yes", "--header=no"),
+                List.of("--format=CSVWithNames", "--format=LineAsString"),
+                List.of("--last-row=skip", "--last-row=keep"))) {
+            assertThat(load(file, "-t", "reread", two.getFirst())).contains("loaded into reread");
+            assertThat(load(file, "-t", "reread", two.getLast())).startsWith("failed").contains("with other rows");
+            assertThat(sql("", "TRUNCATE reread")).isEmpty();
+        }
+    }
+
+    @Test
+    void anUploadCountsAsTemporaryData() {
+        assertThat(load("n\n1\n2\n", "-t", "limited", "--max_temporary_data_on_disk_size_for_query=5"))
+                .startsWith("failed")
+                .contains("Code: 396", "max_temporary_data_on_disk_size_for_query");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.time.Ticker;
@@ -147,6 +148,8 @@ final class ShardWritesIT {
         for (int shard = 0; shard <= 2; shard++) {
             assertThat(b().ask(load.formatted(shard))).contains("already_loaded\t2");
         }
+        assertThatThrownBy(() -> b().run(load.formatted(1).replace(" FORMAT", ", load_last_row = 'skip' FORMAT")))
+                .hasMessageContaining("loaded before with other rows");
         assertThat(rows("f")).isEqualTo("/1 2");
     }
 

@@ -16,6 +16,7 @@ import io.millrace.database.table.asyncinsert.AsyncWriter;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.distributed.ShardChoice;
+import io.millrace.database.table.file.SpilledInput;
 import io.millrace.database.table.insert.InsertWriter;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.database.table.mergetree.InsertLimits;
@@ -68,20 +69,17 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     private final LiveTables tables;
     private final ExternalSchemas schemas;
     private final AsyncInserts queues;
-    private final Supplier<SpilledInput> spills;
 
-    public Inserts(CatalogHolder catalog, LiveTables tables, ExternalSchemas schemas, AsyncInserts queues,
-            Supplier<SpilledInput> spills) {
+    public Inserts(CatalogHolder catalog, LiveTables tables, ExternalSchemas schemas, AsyncInserts queues) {
         this.catalog = catalog;
         this.tables = tables;
         this.schemas = schemas;
         this.queues = queues;
-        this.spills = spills;
     }
 
     @Override
     public QueryResult run(Statement.Insert insert, StatementCall call) {
-        try (SpilledInput spill = spills.get()) {
+        try (SpilledInput spill = new SpilledInput(call.context())) {
             return LenientInsert.takes(insert) ? runLenient(insert, call, spill) : run(insert, call, spill);
         }
     }

@@ -7,6 +7,7 @@ import io.millrace.database.table.insert.TableWriter;
 import io.millrace.formats.columnar.SpilledBytes;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.StreamDecoder;
+import io.millrace.formats.lenient.FileBlock;
 import io.millrace.formats.lenient.FileContent;
 import io.millrace.formats.lenient.LenientFile;
 import io.millrace.formats.lenient.OpenQuestion;
@@ -117,6 +118,9 @@ final class LenientInsert {
         } catch (UserException e) {
             throw withOutcome(e, writer, knowsRepeats);
         }
+        if (writer instanceof TableWriter table && table.hasMetOtherRows()) {
+            throw otherRows(table.writtenRows() - table.repeatedRows());
+        }
         if (!knowsRepeats) {
             report.addFirst(ReportRow.of("finding", "repeats", "not recognized",
                     (remembersBlocks ? "Deduplication is off" : "The table's engine may not remember what was loaded")
@@ -138,13 +142,29 @@ final class LenientInsert {
                 .map(field -> writer.definition().column(field.name()).orElseThrow())
                 .toList();
         Schema schema = new Schema(content.columns());
-        Supplier<@Nullable BlockBuilder> blocks = content.blocks(StreamDecoder.Limits.DEFAULT.rowCount(),
+        Supplier<@Nullable FileBlock> blocks = content.blocks(StreamDecoder.Limits.DEFAULT.rowCount(),
                 () -> new BlockBuilder(schema, 1024, Inserts.mask(filled)));
         context.allowance().nextBatch();
-        for (BlockBuilder full = blocks.get(); full != null; full = blocks.get()) {
-            Inserts.write(full.build(), full.omitted(), writer);
+        TableWriter table = writer instanceof TableWriter own ? own : null;
+        for (FileBlock block = blocks.get(); block != null; block = blocks.get()) {
+            if (table != null) {
+                table.setPlace(block.place());
+            }
+            Inserts.write(block.rows().build(), block.rows().omitted(), writer);
+            if (table != null && table.hasMetOtherRows()) {
+                return;
+            }
             context.allowance().nextBatch();
         }
+    }
+
+    private static UserException otherRows(long addedRows) {
+        return new UserException(ErrorCode.BAD_ARGUMENTS, "The file, or a part of it, was loaded before with other rows:"
+                + " an option such as --header, --skip-lines, --last-row or --format was different, or the table's"
+                + " columns were. To go on would lose or double rows, so this load has stopped, and has added "
+                + addedRows + " rows. To complete the earlier load, repeat it as it was. To read the file in the new"
+                + " way, remove its rows from the table and from the targets of its views, and load it with --again"
+                + " (in SQL: load_again = 1)");
     }
 
     private static UserException withOutcome(UserException e, InsertWriter writer, boolean knowsRepeats) {
@@ -156,8 +176,8 @@ final class LenientInsert {
                     : "The first " + rowCount + " rows of the file are in the table"
                             + (isUnknown ? ", and perhaps more" : ""))
                     + (knowsRepeats
-                            ? ". If the same file is loaded again with the same options, the table takes only the rest;"
-                                    + " if you change either, remove these rows first"
+                            ? ". If the same file is loaded again, the table takes only the rest;"
+                                    + " if you change the file, remove these rows first"
                             : ". Remove them before you load it again, or they are doubled");
         }
         return new UserException(e.code(), String.valueOf(e.getMessage()).stripTrailing() + ". " + outcome, e);

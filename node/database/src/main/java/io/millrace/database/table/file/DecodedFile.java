@@ -17,7 +17,7 @@ final class DecodedFile implements AutoCloseable {
     private final OpenedFile bytes;
     private final StreamDecoder decoder;
     private final QueryContext context;
-    private final FileSpill spill;
+    private final SpilledInput spill;
     private final byte[] chunk = new byte[CHUNK_BYTES];
     private final boolean readsInPlace;
     private boolean hasEnded;
@@ -27,7 +27,7 @@ final class DecodedFile implements AutoCloseable {
             QueryContext context) {
         this.bytes = bytes;
         this.context = context;
-        this.spill = new FileSpill(context);
+        this.spill = new SpilledInput(context);
         StreamDecoder.Limits most = StreamDecoder.Limits.DEFAULT;
         this.decoder = new StreamDecoder(encoding.format(), schema, encoding.settings(),
                 new StreamDecoder.Limits(

@@ -50,7 +50,7 @@ record FileShape(String path, Optional<FileCompression> compression, FormatSetti
     }
 
     private void sample(OpenedFile bytes, FileEncoding encoding, SchemaUnion union) {
-        try (FileSpill spill = new FileSpill(context)) {
+        try (SpilledInput spill = new SpilledInput(context)) {
             if (encoding.isColumnar()) {
                 union.add(bytes.section(spill, context.allowance()));
             } else {

@@ -62,6 +62,8 @@ public final class TableWriter implements InsertWriter {
     private final AtomicLong bytes = new AtomicLong();
     private long repeatedRows;
     private boolean wasRepeated;
+    private String tokenEnding = "";
+    private boolean hasMetOtherRows;
     private boolean isKeeperMapStrict;
     private boolean ignoresViewErrors;
     private ShardChoice shardChoice = ShardChoice.BY_KEY;
@@ -209,10 +211,16 @@ public final class TableWriter implements InsertWriter {
     private Optional<StaleBlockException> tryCommit(List<InsertPlan.Routed> routed,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
         boolean isCommitted = false;
-        try (PreparedWrites insert = prepare(UUID.randomUUID().toString(), routed, hashes, optimize)) {
+        try (PreparedWrites insert = prepare(UUID.randomUUID() + tokenEnding, routed, hashes, optimize)) {
             CommitOutcome outcome = commit(insert);
             isCommitted = true;
-            wasRepeated = isRepeat(outcome);
+            hasMetOtherRows = results(outcome).stream()
+                    .anyMatch(result -> result instanceof TargetResult.AlreadyThere there
+                            && !there.existingToken().endsWith(tokenEnding));
+            wasRepeated = isRepeat(outcome, hasMetOtherRows);
+            if (hasMetOtherRows) {
+                return Optional.empty();
+            }
             insert.prepareDropped(outcome).ifPresent(dropped -> {
                 try (dropped) {
                     dropped.awaitSent(commit(dropped));
@@ -238,14 +246,31 @@ public final class TableWriter implements InsertWriter {
         }
     }
 
-    private static boolean isRepeat(CommitOutcome outcome) {
-        List<? extends TargetResult> targets = switch (outcome) {
+    private static List<? extends TargetResult> results(CommitOutcome outcome) {
+        return switch (outcome) {
             case CommitOutcome.Duplicate duplicate -> duplicate.targets();
             case CommitOutcome.Committed committed -> committed.targets();
             case CommitOutcome.Fenced _,CommitOutcome.Overtaken _,CommitOutcome.TableGone _ -> List.of();
         };
+    }
+
+    private static boolean isRepeat(CommitOutcome outcome, boolean staysDropped) {
+        List<? extends TargetResult> targets = results(outcome);
         return !targets.isEmpty() && targets.getFirst() instanceof TargetResult.AlreadyThere first
-                && first.droppedPartitions().isEmpty();
+                && (staysDropped || first.droppedPartitions().isEmpty());
+    }
+
+    /**
+     * Says which rows of its source the next block has. A deduplication token names a block only by its number, so the place is stored
+     * with the block's hash, as the ending of the commit's token.
+     */
+    public void setPlace(String place) {
+        tokenEnding = "_" + place;
+    }
+
+    /** Whether a table has dropped the last block as a repeat of one with another {@linkplain #setPlace place}. */
+    public boolean hasMetOtherRows() {
+        return hasMetOtherRows;
     }
 
     /** Of the written rows, those in blocks that the table has dropped, because it had all of them before. */

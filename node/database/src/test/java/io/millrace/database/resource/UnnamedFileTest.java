@@ -1,4 +1,4 @@
-package io.millrace.database.statement.insert;
+package io.millrace.database.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-final class SpilledInputTest {
+final class UnnamedFileTest {
     private final byte[] bytes = new byte[700_000];
     @TempDir
     private Path data;
@@ -28,9 +28,8 @@ final class SpilledInputTest {
     void readsBackWhatWasAppendedUntilItIsClosed() {
         new Random(1).nextBytes(bytes);
         byte[] read = new byte[600_000];
-        SpilledInput file = new SpilledInput(data.resolve("tmp"), _ -> Optional.empty());
+        UnnamedFile file = new UnnamedFile(data.resolve("tmp"), _ -> Optional.empty());
         try (file) {
-            assertThat(data).isEmptyDirectory();
             file.append(bytes, 0, 10);
             file.append(bytes, 10, bytes.length - 10);
             file.read(7, read);
@@ -43,7 +42,7 @@ final class SpilledInputTest {
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "there the name goes with the last handle")
     void aKilledNodeWouldLeaveNothing() {
-        try (SpilledInput file = new SpilledInput(data, _ -> Optional.empty())) {
+        try (UnnamedFile file = new UnnamedFile(data, _ -> Optional.empty())) {
             file.append(bytes, 0, 10);
             assertThat(data).isEmptyDirectory();
         }
@@ -52,7 +51,7 @@ final class SpilledInputTest {
     @Test
     void stopsWhenOnlyTheReserveOfTheDiskIsLeft() {
         Queue<Optional<String>> answers = new ArrayDeque<>(List.of(Optional.empty(), Optional.of("No space left")));
-        try (SpilledInput file = new SpilledInput(data, _ -> answers.remove())) {
+        try (UnnamedFile file = new UnnamedFile(data, _ -> answers.remove())) {
             file.append(bytes, 0, bytes.length);
             file.append(bytes, 0, bytes.length);
             assertThatThrownBy(() -> file.append(bytes, 0, bytes.length))
@@ -65,9 +64,7 @@ final class SpilledInputTest {
     @Test
     void namesADirectoryThatCannotBeUsed() throws IOException {
         Path notOne = Files.createFile(data.resolve("tmp"));
-        try (SpilledInput file = new SpilledInput(notOne, _ -> Optional.empty())) {
-            assertThatThrownBy(() -> file.append(bytes, 0, 1)).hasMessageContainingAll("Cannot write",
-                    notOne.toString());
-        }
+        assertThatThrownBy(() -> new UnnamedFile(notOne, _ -> Optional.empty()).close())
+                .hasMessageContainingAll("Cannot write", notOne.toString());
     }
 }

@@ -8,12 +8,12 @@ import io.millrace.values.error.UserException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a columnar file after decompression, in a temporary file that is created for its first byte. Owned by one thread. */
-final class FileSpill implements SpilledBytes, AutoCloseable {
+/** Keeps an upload or an unpacked file in one of the statement's temporary files, created for its first byte. Owned by one thread. */
+public final class SpilledInput implements SpilledBytes, AutoCloseable {
     private final QueryContext context;
     private TemporaryFiles.@Nullable TemporaryFile file;
 
-    FileSpill(QueryContext context) {
+    public SpilledInput(QueryContext context) {
         this.context = context;
     }
 
