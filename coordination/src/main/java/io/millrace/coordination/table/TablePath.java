@@ -83,6 +83,11 @@ public record TablePath(String path) implements Comparable<TablePath> {
         return path + "/receipts";
     }
 
+    /** Of an outbox: the log index up to which somebody waits for its parts to leave. */
+    public String urged() {
+        return path + "/urged";
+    }
+
     /** The parent of the replicas. */
     public String replicas() {
         return path + "/replicas";

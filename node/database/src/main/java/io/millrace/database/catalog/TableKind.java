@@ -13,7 +13,7 @@ public enum TableKind {
     /** Keeps nothing; views of it get every block. */
     NULL(Feature.ADD_COLUMN),
     /** A Kafka topic: read by consumers, written by a producer. */
-    KAFKA(Feature.STREAM, Feature.SETTINGS, Feature.ADD_COLUMN),
+    KAFKA(Feature.STREAM, Feature.OUTBOX, Feature.SETTINGS, Feature.ADD_COLUMN),
     /** Rows in the order of insertion. */
     LOG(Feature.REPLICA, Feature.SETTINGS),
     /** Distinct rows, for IN. */
@@ -51,6 +51,8 @@ public enum TableKind {
         PRIMARY_KEY,
         /** Its views see the rows that are consumed, not those that are inserted. Its columns have no defaults. */
         STREAM,
+        /** Its rows leave the cluster through a hidden replicated table, which each shard creates with its first rows. */
+        OUTBOX,
         /** Takes a SETTINGS clause. */
         SETTINGS,
         /** Supports ADD, DROP, RENAME and MODIFY COLUMN. */

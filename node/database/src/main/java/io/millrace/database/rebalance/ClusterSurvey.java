@@ -158,7 +158,7 @@ final class ClusterSurvey {
     }
 
     private static SurveyedTable.Moving movingOfOther(TableEntry table, Optional<Placement> placement) {
-        if (table.kind() == TableKind.KAFKA) {
+        if (table.kind().has(TableKind.Feature.OUTBOX)) {
             return new SurveyedTable.BySending();
         }
         return placement.<SurveyedTable.Moving> map(

@@ -102,7 +102,7 @@ record RebalanceWork(LiveTables tables, Supplier<Catalog> catalog, QueryResource
     }
 
     private TableShare shareOf(TableEntry table) {
-        if (table.kind() == TableKind.KAFKA) {
+        if (table.kind().has(TableKind.Feature.OUTBOX)) {
             UUID outbox = Outbox.idOf(table.uuid());
             return storage().replicas().find(outbox).isPresent() ? shareOf(outbox) : TableShare.NONE;
         }

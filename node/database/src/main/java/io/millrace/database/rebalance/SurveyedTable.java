@@ -53,7 +53,7 @@ record SurveyedTable(UUID uuid, String name, Moving moving, Map<String, TableSha
     /** Only off a leaving shard, and all to the same shard as other such tables. */
     record WhenLeaving() implements Moving {}
 
-    /** An outbox: its rows leave for Kafka by themselves. */
+    /** An outbox: its rows leave by themselves. */
     record BySending() implements Moving {}
 
     /** @param isLasting whether the user has to act before its rows can be counted */

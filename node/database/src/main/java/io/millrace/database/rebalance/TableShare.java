@@ -3,7 +3,7 @@ package io.millrace.database.rebalance;
 import io.millrace.coordination.codec.Fields;
 
 /**
- * What one shard has of one table. Of a Kafka table, that is its outbox.
+ * What one shard has of one table. Of a Kafka or Iceberg table, that is its outbox.
  *
  * @param rowCount   also the rows that a mutation is still to remove
  * @param isMutating whether there is an unfinished mutation, such as the one that follows a move

@@ -3,14 +3,21 @@ package io.millrace.database.system;
 import io.millrace.database.catalog.TableEntry;
 
 /**
- * How views write into one Kafka table, as this node sees it.
+ * The outbox of one table, as this node sees it.
  *
- * @param delivery {@code exactly_once}, {@code at_least_once}, or {@code unknown} before the first rows
- * @param reason   why messages wait, or why delivery is not exactly once
- * @param restampedMessages sent by this node with the present time, because the topic would not take their own
+ * @param delivery       {@code exactly_once}, {@code at_least_once}, or {@code unknown} before the first rows
+ * @param delaySeconds   how long this node has had the oldest unsent row
+ * @param overdueSeconds the same, less the time for which rows are gathered on purpose
+ * @param reason         why rows wait, or why delivery is not exactly once
  */
-public record OutboxStatus(String delivery, boolean isSender, int unsentBlocks, long unsentMessages, long unsentBytes,
-        long delaySeconds, String reason, long restampedMessages, String lastRestamped) {
+public record OutboxStatus(String delivery, boolean isSender, int unsentBlocks, long unsentRows, long unsentBytes,
+        boolean isFull, long delaySeconds, long overdueSeconds, String reason, Details details) {
+    /** What only one kind of destination has. */
+    public sealed interface Details {}
+
+    /** @param restampedMessages sent by this node with the present time, because the topic would not take their own */
+    public record OfTopic(long restampedMessages, String lastRestamped) implements Details {}
+
     static RowTable table(NodeFacts node) {
         return new RowTable("kafka_outboxes", Disclosure.GRANTED.rowsOfTables().quoting("reason last_restamped"), """
                 database String
@@ -25,14 +32,22 @@ public record OutboxStatus(String delivery, boolean isSender, int unsentBlocks, 
                 restamped_messages UInt64
                 last_restamped String
                 """,
-                (sink, scan) -> node.catalog()
-                        .tables()
-                        .forEach(entry -> node.outbox(entry).ifPresent(status -> status.write(entry, sink))));
+                (sink, scan) -> each(node, OfTopic.class, (entry, status, topic) -> sink.row(entry.database(),
+                entry.name().name(), status.delivery, status.isSender ? 1 : 0, status.unsentBlocks, status.unsentRows,
+                status.unsentBytes, status.delaySeconds, status.reason, topic.restampedMessages(),
+                topic.lastRestamped())));
     }
 
-    private void write(TableEntry entry, RowSink sink) {
-        sink.row(entry.database(), entry.name().name(), delivery, isSender ? 1 : 0, unsentBlocks, unsentMessages,
-                unsentBytes,
-                delaySeconds, reason, restampedMessages, lastRestamped);
+    /** Gets the outboxes of one kind. */
+    public interface Visitor<D> {
+        void visit(TableEntry table, OutboxStatus status, D details);
+    }
+
+    public static <D extends Details> void each(NodeFacts node, Class<D> kind, Visitor<D> visitor) {
+        node.catalog()
+                .tables()
+                .forEach(table -> node.outbox(table)
+                        .filter(status -> kind.isInstance(status.details))
+                        .ifPresent(status -> visitor.visit(table, status, kind.cast(status.details))));
     }
 }

@@ -13,7 +13,9 @@ import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.outbox.Outbox;
 import io.millrace.ingest.source.Departure;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
@@ -193,9 +195,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
         try {
             TableEngine table = engineOf(entry);
             table.open(null);
-            if (table instanceof KafkaEngine kafka) {
-                kafka.outbox().resume();
-            }
+            OutboxEngine.outboxOf(table).ifPresent(Outbox::resume);
             engines.put(entry.uuid(), table);
             new StorageNames(entry).warning().ifPresent(LOG::warn);
         } catch (UserException e) {

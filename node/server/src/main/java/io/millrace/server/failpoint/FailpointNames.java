@@ -10,7 +10,7 @@ import io.millrace.database.ddl.DdlFailpoints;
 import io.millrace.database.refresh.RefreshFailpoints;
 import io.millrace.database.table.kafka.ProduceFailpoints;
 import io.millrace.database.table.newfield.NewColumnFailpoints;
-import io.millrace.database.table.outbox.OutboxFailpoints;
+import io.millrace.database.table.outbox.topic.OutboxFailpoints;
 import io.millrace.ingest.consume.ConsumerFailpoints;
 import io.millrace.storage.background.MergeFailpoints;
 import io.millrace.storage.background.MutationFailpoints;

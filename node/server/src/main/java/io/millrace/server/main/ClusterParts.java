@@ -101,7 +101,7 @@ final class ClusterParts {
         if (!rescue.isOn()) {
             String ownShard = new Macros(config.macros()).shard();
             start.keep(new JournalKeeper(journal, znodes, fence, clusterId, Threads.PLATFORM, InstantSource.system(),
-                    JournalLimits.DEFAULT, () -> Outbox.transactionalIdPaths(start.store(), ownShard)))
+                    JournalLimits.DEFAULT, () -> Outbox.senderIdPaths(start.store(), ownShard)))
                     .start(start.end());
         }
     }

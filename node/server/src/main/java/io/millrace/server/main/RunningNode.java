@@ -24,6 +24,7 @@ import io.millrace.database.table.dictionary.DictionaryRows;
 import io.millrace.database.table.distributed.DistributedRules;
 import io.millrace.database.table.distributed.ShardWarnings;
 import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.server.config.ConfigInForce;
@@ -97,7 +98,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
 
     @Override
     public Optional<OutboxStatus> outbox(TableEntry table) {
-        return tables.engine(table.uuid()).flatMap(KafkaEngine::outboxOf).flatMap(Outbox::status);
+        return tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf).flatMap(Outbox::status);
     }
 
     @Override

@@ -100,7 +100,7 @@ public record Adoption(Znodes znodes, PartStore store, ClusterMemory memory, Cat
                 return;
             }
             Optional<Seat> seat = kept.flatMap(entry -> CatalogLogs.seat(entry, macros));
-            if (kept.isEmpty() && table.kind() != TableKind.KAFKA) {
+            if (kept.isEmpty() && !table.kind().has(TableKind.Feature.OUTBOX)) {
                 warn(warnings, "Node " + node + " had table " + table.name() + ", which the recovered cluster has not");
             }
             if (kept.isEmpty() || seat.isPresent()) {

@@ -16,6 +16,7 @@ import io.millrace.database.ddl.CatalogSnapshot;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.distributed.ShardRemains;
 import io.millrace.database.table.distributed.ShardingKey;
+import io.millrace.database.table.outbox.Outbox;
 import io.millrace.server.rebuild.Gathering.Member;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
@@ -84,7 +85,7 @@ record Remedies(Gathering gathering, String clusterId) {
         // Most Kafka tables have no outbox, and their DROP would leave a log behind.
         Set<UUID> used = usedLogs();
         logs.forEach((id, table) -> {
-            if (table.kind() == TableKind.KAFKA && !used.contains(id)) {
+            if (table.kind().has(TableKind.Feature.OUTBOX) && !used.contains(id)) {
                 tables.remove(id);
             }
         });
@@ -240,9 +241,9 @@ record Remedies(Gathering gathering, String clusterId) {
         return byPath;
     }
 
-    /** That of an outbox is its transactional id. The plan has the former one, if a disk remembers it. */
+    /** That of an outbox is its sender id. The plan has the former one, if a disk remembers it. */
     private static TableSchema schema(TableEntry table) {
-        return table.kind() == TableKind.KAFKA ? new TableSchema(0, "millrace-outbox-" + UUID.randomUUID())
+        return table.kind().has(TableKind.Feature.OUTBOX) ? new TableSchema(0, Outbox.newSenderId())
                 : new TableSchema(table.schemaVersion(), SqlText.format(table.create()));
     }
 

@@ -9,6 +9,7 @@ import io.millrace.storage.store.StoredPart;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -30,6 +31,9 @@ public final class PartIndex {
         }
     }
 
+    /** Of the parts of the set, local or known. */
+    public record Totals(int partCount, long rowCount, long sizeBytes) {}
+
     private final Map<PartId, Member> members = new HashMap<>();
     private final NavigableMap<PartPosition, PartRecord> partSet = new TreeMap<>();
     private final NavigableMap<PartPosition, VisiblePart> visible = new TreeMap<>();
@@ -41,6 +45,8 @@ public final class PartIndex {
     private @Nullable PartSet shown;
     private MutationList mutations = MutationList.NONE;
     private long rowCount;
+    private long setRowCount;
+    private long setSizeBytes;
     private long changeCount;
     private boolean isClosed;
 
@@ -75,6 +81,8 @@ public final class PartIndex {
         } else {
             partSet.put(position, record);
             count(position.partition(), 1);
+            setRowCount += record.fact().rowCount();
+            setSizeBytes += record.fact().sizeBytes();
         }
         if (member.visible() != null) {
             visible.put(position, member.visible());
@@ -94,6 +102,8 @@ public final class PartIndex {
         standIns.remove(position);
         if (partSet.remove(position) != null) {
             count(position.partition(), -1);
+            setRowCount -= member.record().fact().rowCount();
+            setSizeBytes -= member.record().fact().sizeBytes();
         }
         if (visible.remove(position) != null) {
             rowCount -= member.record().fact().rowCount();
@@ -181,6 +191,28 @@ public final class PartIndex {
     /** The parts of the set that begin in these blocks, in block order. */
     public synchronized List<PartRecord> between(String partition, long fromBlock, long endBlockExclusive) {
         return List.copyOf(PartPosition.between(partSet, partition, fromBlock, endBlockExclusive));
+    }
+
+    /** The first parts of the set in one table partition, in block order. It costs as much as it returns. */
+    public synchronized List<PartRecord> first(String partition, int most) {
+        List<PartRecord> first = new ArrayList<>();
+        Iterator<PartRecord> parts = PartPosition.between(partSet, partition, 0, Long.MAX_VALUE).iterator();
+        while (first.size() < most && parts.hasNext()) { // a stream would count them all first
+            first.add(parts.next());
+        }
+        return first;
+    }
+
+    /** The last part of the set that begins before this block of the table partition. */
+    public synchronized Optional<PartRecord> lastBefore(String partition, long endBlockExclusive) {
+        return Optional.ofNullable(partSet.lowerEntry(new PartPosition(partition, endBlockExclusive, null)))
+                .filter(entry -> entry.getKey().partition().equals(partition))
+                .map(Map.Entry::getValue);
+    }
+
+    /** Cheap enough to ask before each insert. */
+    public synchronized Totals totals() {
+        return new Totals(partSet.size(), setRowCount, setSizeBytes);
     }
 
     /** The stand-ins of a known part in block order, if they cover it wholly. Empty otherwise. */

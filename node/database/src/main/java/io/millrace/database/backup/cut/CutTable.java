@@ -8,7 +8,7 @@ import java.util.UUID;
 /**
  * The rows of one table in one shard. A Log, Set, Join or EmbeddedRocksDB table has those of its backing table.
  *
- * @param table     the UUID in the catalog; for an outbox, that of its Kafka table
+ * @param table     the UUID in the catalog; for an outbox, that of its table
  * @param shard     {@link #ALL_SHARDS} if the table is one log for all shards
  * @param parts     by table partition, then by block number
  * @param mutations {@link MutationList#pendingFor} tells what a part lacks

@@ -24,7 +24,7 @@ import java.util.UUID;
  */
 record CutTarget(TableEntry table, String shard, WantedLog log) {
     boolean isOutbox() {
-        return table.kind() == TableKind.KAFKA;
+        return table.kind().has(TableKind.Feature.OUTBOX);
     }
 
     CutTable with(List<CutPart> parts, MutationList mutations) {
@@ -37,7 +37,7 @@ record CutTarget(TableEntry table, String shard, WantedLog log) {
      * @throws UserException the table is detached, so that no replica follows its log
      */
     static List<CutTarget> of(TableEntry table, Topology topology) {
-        if (table.kind() == TableKind.KAFKA) {
+        if (table.kind().has(TableKind.Feature.OUTBOX)) {
             return inEachShard(table, Outbox.idOf(table.uuid()), "the outbox of " + table.name(), topology);
         }
         if (!table.kind().has(TableKind.Feature.REPLICA)) {
@@ -67,7 +67,7 @@ record CutTarget(TableEntry table, String shard, WantedLog log) {
     }
 
     private static boolean combinesRows(TableEntry table) {
-        return table.kind() != TableKind.KAFKA
+        return !table.kind().has(TableKind.Feature.OUTBOX)
                 && EngineArguments.of(BackingTable.entryOf(table).engine().orElseThrow())
                         .variant() != MergeVariant.PLAIN;
     }

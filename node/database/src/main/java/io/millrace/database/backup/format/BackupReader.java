@@ -61,7 +61,7 @@ public final class BackupReader implements AutoCloseable {
         return known;
     }
 
-    /** By table partition, then by block number. The outbox of a Kafka table is under that table's UUID. */
+    /** By table partition, then by block number. An outbox is under its table's UUID. */
     public List<BackupPart> parts(UUID table, String shard) {
         return manifest().table(table)
                 .rowsIn(shard)

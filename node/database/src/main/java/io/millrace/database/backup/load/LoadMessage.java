@@ -26,7 +26,7 @@ sealed interface LoadMessage {
     ValueFormat FORMAT = new ValueFormat("load-call", 1);
 
     /**
-     * What goes into one staged table, or into the outbox of a staged Kafka table.
+     * What goes into one staged table, or into its outbox.
      *
      * @param saved      the table's UUID in the backup
      * @param shards     of the backup, in the order in which they are loaded

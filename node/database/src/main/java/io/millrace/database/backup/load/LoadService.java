@@ -12,9 +12,9 @@ import io.millrace.database.backup.load.LoadMessage.Outcome;
 import io.millrace.database.catalog.BackingTable;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.keyvalue.BackedSource;
 import io.millrace.database.table.mergetree.AttachedRows;
@@ -165,9 +165,9 @@ final class LoadService implements LoadReport {
     }
 
     private LoadTarget targetOf(UUID table) {
-        Optional<TableEntry> kafka = catalog.stagedTable(table).filter(entry -> entry.kind() == TableKind.KAFKA);
-        if (kafka.isPresent()) {
-            return Outbox.stage(kafka.get(), storage);
+        Optional<TableEntry> owner = catalog.stagedTable(table);
+        if (owner.isPresent() && TableEngine.of(owner.get(), tables.services(), tables) instanceof OutboxEngine engine) {
+            return Outbox.stage(owner.get(), engine.outboxLayout(), storage);
         }
         PartitionTable open = open(table);
         return new LoadTarget(open.name(), open.replica(), open.recipe());

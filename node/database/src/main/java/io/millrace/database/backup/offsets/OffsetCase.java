@@ -117,9 +117,9 @@ final class OffsetCase {
                 .filter(table -> table.loadsRows() && !isStructureOnly() && StagedRestore.isOpened(table.entry()));
     }
 
-    /** Whether none of the rows that it has now will stay. Those of a topic, of Redis or of a named file always do. */
+    /** Whether none of the rows that it has now will stay. Those of a topic, of a lake, of Redis or of a named file always do. */
     boolean startsAnew(TableEntry table) {
-        return table.kind() != TableKind.KAFKA && table.kind() != TableKind.REDIS
+        return !table.kind().has(TableKind.Feature.OUTBOX) && table.kind() != TableKind.REDIS
                 && !FileTable.namesPath(table.storage())
                 && staged(table.name()).filter(each -> each.action() != RestoredTable.Action.ADD).isPresent();
     }

@@ -73,7 +73,7 @@ record ExistingTable(TableEntry existing, boolean isSame, boolean loadsRows, Opt
     }
 
     Action replace() {
-        if (!existing.isDetached() && existing.kind() == TableKind.KAFKA) {
+        if (!existing.isDetached() && existing.kind().has(TableKind.Feature.OUTBOX)) {
             rows.problem(existing).ifPresent(problem -> {
                 throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED,
                         "Table " + existing.name() + " cannot be replaced now: " + problem);

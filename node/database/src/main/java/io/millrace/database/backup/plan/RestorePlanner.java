@@ -126,7 +126,7 @@ public final class RestorePlanner {
                         .flatMap(
                                 old -> Stream.concat(Stream.of(old), old.innerTable().flatMap(present::entry).stream()))
                         .filter(old -> StagedRestore.isOpened(old)
-                                || (old.kind() == TableKind.KAFKA && settings.replacesExistingTables()
+                                || (old.kind().has(TableKind.Feature.OUTBOX) && settings.replacesExistingTables()
                                         && !candidate.isSame())))
                 .filter(old -> !old.isDetached())
                 .distinct()
@@ -224,9 +224,9 @@ public final class RestorePlanner {
             return new RestoredTable(chosen.saved(), candidate.existing().orElseThrow(), action, candidate.existing(),
                     false, Optional.empty(), candidate.isSame());
         }
-        // The rows of a Kafka table are the messages in its outbox.
+        // The rows of a table with an outbox are those that wait in it.
         return new RestoredTable(chosen.saved(), candidate.entry(), action, candidate.existing(),
-                loadsRows || (hasRows && chosen.saved().kind() == TableKind.KAFKA),
+                loadsRows || (hasRows && chosen.saved().kind().has(TableKind.Feature.OUTBOX)),
                 inner(chosen).isPresent() ? Optional.empty() : chosen.partitions(), candidate.isSame());
     }
 

@@ -14,7 +14,7 @@ import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
-import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.storage.call.PeerCall;
@@ -159,7 +159,7 @@ final class RowSurvey {
             return Map.of(ALL_PARTITIONS, new RowAmount(new ZnodeMap(storage.context().znodes(),
                     storage.context().fence(), KeeperMapDefinition.of(table).mapId()).keys().size(), 0));
         }
-        KafkaEngine.outboxOf(engine).ifPresent(Outbox::requireSent);
+        OutboxEngine.outboxOf(engine).ifPresent(Outbox::requireSent);
         if (question.isWhole()) {
             ReplicaCatchUp.await(engine.rows(), storage);
         } else {

@@ -4,7 +4,7 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.LiveTables;
-import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.sql.settings.QuerySettings;
@@ -29,7 +29,7 @@ public record DropLimits(LiveTables tables, SettingValues settings) {
         boolean hasLimit = settings.get(QuerySettings.MAX_TABLE_SIZE_TO_DROP) > 0;
         return dropped(statement, catalog, database)
                 .anyMatch(table -> (hasLimit && table.kind().has(TableKind.Feature.PARTS))
-                        || tables.engine(table.uuid()).flatMap(KafkaEngine::outboxOf).isPresent());
+                        || tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf).isPresent());
     }
 
     private static Stream<TableEntry> dropped(DdlStatement statement, Catalog catalog, String database) {
@@ -48,7 +48,7 @@ public record DropLimits(LiveTables tables, SettingValues settings) {
     }
 
     public void checkTable(TableEntry table) {
-        tables.engine(table.uuid()).flatMap(KafkaEngine::outboxOf).ifPresent(Outbox::requireSent);
+        tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf).ifPresent(Outbox::requireSent);
         checkSize(table, Optional.empty(), QuerySettings.MAX_TABLE_SIZE_TO_DROP);
     }
 

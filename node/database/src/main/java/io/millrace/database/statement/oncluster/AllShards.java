@@ -63,7 +63,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         Catalog catalog = catalog(statement, context);
         Set<Boolean> ofShard = tablesOf(statement, catalog, context).stream()
                 .map(table -> RowOrigin.isOfShard(table)
-                        || (table.kind() == TableKind.KAFKA && statement instanceof DdlStatement.Truncate)) // it has an outbox
+                        || (table.kind().has(TableKind.Feature.OUTBOX) && statement instanceof DdlStatement.Truncate)) // it has an outbox
                 .collect(Collectors.toSet());
         if (ofShard.size() > 1) {
             throw OrderedStatement.refused("Passing parts between a table of each shard and one that all shards share",

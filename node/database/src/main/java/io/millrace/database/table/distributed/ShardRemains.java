@@ -50,7 +50,7 @@ public final class ShardRemains {
         this.catalog = catalog;
         this.shard = shard;
         ShardPaths paths = new ShardPaths(znodes, macros);
-        this.logs = tablesOf(catalog).flatMap(table -> table.kind() == TableKind.KAFKA
+        this.logs = tablesOf(catalog).flatMap(table -> table.kind().has(TableKind.Feature.OUTBOX)
                 ? Stream.of(new Log(table, logId(table), TablePath.of(logId(table), shard)))
                 : paths.of(table)
                         .stream()
@@ -65,9 +65,9 @@ public final class ShardRemains {
         return catalog.storedTables();
     }
 
-    /** The id under which a node stores a table's parts. A Kafka table has those of its outbox. */
+    /** The id under which a node stores a table's parts. One with an outbox has those of the outbox. */
     public static UUID logId(TableEntry table) {
-        return table.kind() == TableKind.KAFKA ? Outbox.idOf(table.uuid()) : table.uuid();
+        return table.kind().has(TableKind.Feature.OUTBOX) ? Outbox.idOf(table.uuid()) : table.uuid();
     }
 
     public boolean hasLogs() {

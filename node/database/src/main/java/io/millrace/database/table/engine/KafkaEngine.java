@@ -12,6 +12,8 @@ import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.kafka.KafkaDefinition;
 import io.millrace.database.table.kafka.KafkaSettingNames;
 import io.millrace.database.table.outbox.Outbox;
+import io.millrace.database.table.outbox.OutboxDestination;
+import io.millrace.database.table.outbox.topic.TopicSender;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
@@ -29,6 +31,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
+import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -48,7 +51,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A Kafka topic as a table. Its consumers are owned elsewhere, since they come and go with the views. */
-public final class KafkaEngine implements TableEngine {
+public final class KafkaEngine implements OutboxEngine {
     private final TableEntry entry;
     private final TableServices services;
     private volatile @Nullable KafkaAccess access;
@@ -177,6 +180,17 @@ public final class KafkaEngine implements TableEngine {
         KafkaTableProducer.checkWritable(settings(), messageColumns());
     }
 
+    @Override
+    public OutboxDestination destination() {
+        return access();
+    }
+
+    @Override
+    public TableLayout outboxLayout() {
+        return TopicSender.LAYOUT;
+    }
+
+    @Override
     public Outbox outbox() {
         return Objects.requireNonNull(outbox, "not open");
     }
@@ -193,11 +207,6 @@ public final class KafkaEngine implements TableEngine {
                         kafka.outbox().start();
                     }
                 });
-    }
-
-    /** Empty for other engines. */
-    public static Optional<Outbox> outboxOf(TableEngine open) {
-        return open instanceof KafkaEngine kafka ? Optional.of(kafka.outbox()) : Optional.empty();
     }
 
     /** Call it before the other engine is closed. */
@@ -236,7 +245,7 @@ public final class KafkaEngine implements TableEngine {
     @Override
     public void clear() {
         if (!outbox().truncate()) {
-            TableEngine.super.clear();
+            OutboxEngine.super.clear();
         }
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The thread {@code ddl} opens, closes and drops. Any thread may read and write an open engine.
  */
-public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullEngine, KafkaEngine, ViewEngine,
+public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullEngine, OutboxEngine, ViewEngine,
         MaterializedViewEngine, MergeEngine, FileEngine, SmallEngine, UnreadableEngine {
     /**
      * Never fails, so that a table with a wrong definition can be dropped.

@@ -5,7 +5,7 @@ import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.distributed.Splitter;
-import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.outbox.Outbox;
@@ -128,8 +128,8 @@ public final class ReplayPlan {
                         && (isHere.test(each.route()) || !ShardPaths.isSharded(each.table().entry())))
                 .toList();
         for (InsertPlan.Routed each : InsertPlan.Routed.joined(here, InsertPlan.Routed::viewPath)) {
-            if (each.table() instanceof KafkaEngine kafka
-                    && taker.test(Outbox.pack(kafka.access(), each.block(), ranges))) {
+            if (each.table() instanceof OutboxEngine engine
+                    && taker.test(Outbox.pack(engine.destination(), each.block(), ranges))) {
                 return true;
             }
             if (each.table().write(each.block(), ranges, 0) instanceof TableWrite.Parts parts

@@ -105,13 +105,13 @@ public final class ShardWrites {
                         .orElseGet(() -> TablePath.of(table.uuid(), shard)); // it takes no rows
     }
 
-    /** The logs of a table, or of a Kafka table's outbox, in all shards. */
+    /** The logs of a table, or of its outbox, in all shards. */
     List<TablePath> logsOf(TableEntry table) {
         return storage.topologies()
                 .current()
                 .shards()
                 .stream()
-                .map(shard -> table.kind() == TableKind.KAFKA ? TablePath.of(Outbox.idOf(table.uuid()), shard.name())
+                .map(shard -> table.kind().has(TableKind.Feature.OUTBOX) ? TablePath.of(Outbox.idOf(table.uuid()), shard.name())
                         : paths().pathIn(table, shard))
                 .distinct()
                 .toList();

@@ -4,14 +4,19 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.SmallRows;
-import io.millrace.database.table.outbox.OutboxTopic;
+import io.millrace.database.table.outbox.OutboxDestination;
+import io.millrace.database.table.outbox.OutboxKind;
+import io.millrace.database.table.outbox.OutboxQueue;
+import io.millrace.database.table.outbox.OutboxRules;
+import io.millrace.database.table.outbox.OutboxSender;
+import io.millrace.database.table.outbox.topic.TopicSender;
 import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.produce.KafkaInsert;
 import io.millrace.ingest.produce.KafkaTableProducer;
 import io.millrace.ingest.produce.Restamped;
-import io.millrace.ingest.produce.TopicTransactions;
 import io.millrace.ingest.seek.SeekOrder;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.ingest.settings.KafkaClientConfig;
@@ -27,6 +32,7 @@ import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
+import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -48,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * What statements do with the topic of one Kafka table: write rows to it, read from it outside the group. The producer's
  * client is made at the first INSERT. Any thread; closed with the table.
  */
-public final class KafkaAccess implements OutboxTopic, AutoCloseable {
+public final class KafkaAccess implements OutboxDestination, AutoCloseable {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
     private final TableEntry entry;
@@ -110,6 +116,21 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     }
 
     @Override
+    public OutboxKind kind() {
+        return OutboxKind.TOPIC;
+    }
+
+    @Override
+    public TableLayout layout() {
+        return TopicSender.LAYOUT;
+    }
+
+    @Override
+    public OutboxRules rules() {
+        return TopicSender.RULES;
+    }
+
+    @Override
     public String table() {
         return table;
     }
@@ -130,13 +151,14 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     }
 
     @Override
-    public Optional<String> probeTransactions(String id) {
-        return producer.probeTransactions(id);
+    public Optional<String> probe(String senderId) {
+        return producer.probeTransactions(senderId);
     }
 
     @Override
-    public TopicTransactions openTransactions(String id, int largestBytes) {
-        return producer.openTransactions(id, largestBytes);
+    public OutboxSender newSender(OutboxQueue queue, String senderId) {
+        return new TopicSender(queue, largestBytes -> producer.openTransactions(senderId, largestBytes),
+                node.failpoints());
     }
 
     /** Returns when the brokers have all rows. @throws io.millrace.values.error.UserException when they do not take them */
@@ -157,8 +179,9 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     }
 
     @Override
-    public Restamped restamped() {
-        return producer.restamped();
+    public OutboxStatus.OfTopic details() {
+        Restamped restamped = producer.restamped();
+        return new OutboxStatus.OfTopic(restamped.messageCount(), restamped.last());
     }
 
     /** The ledgers of the table's group and topics, read from ZooKeeper. */

@@ -3,26 +3,32 @@ package io.millrace.database.table.outbox;
 import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.ephemeral.HoldState;
 import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.znode.Watch;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.storage.replica.ReplicaContext;
+import java.util.Optional;
 
-/** Sends while this node has the outbox's lease. Owned by the outbox's thread; any thread may ask {@link #isSender}. */
+/** Sends what is due while this node has the outbox's lease. Owned by the outbox's thread; any thread may ask {@link #isSender}. */
 final class LeasedSender implements AutoCloseable {
-    private final OutboxTopic topic;
+    private final OutboxTable table;
+    private final OutboxDestination destination;
     private final OutboxSender sender;
     private final Hold lease;
+    private final Optional<Watch> urges;
 
-    LeasedSender(OutboxTable table, OutboxTopic topic, StorageServices storage) {
+    /** @param onUrge must not block */
+    LeasedSender(OutboxTable table, OutboxDestination destination, StorageServices storage, Runnable onUrge) {
         ReplicaContext node = storage.context();
-        String id = table.readTransactionalId();
-        this.topic = topic;
-        this.sender = new OutboxSender(table, largestBytes -> topic.openTransactions(id, largestBytes),
-                node.failpoints());
+        String id = table.readSenderId();
+        this.table = table;
+        this.destination = destination;
+        this.sender = destination.newSender(table, id);
         this.lease = new Leases(node.znodes(), node.ephemerals()).contend(id, storage.nodeName());
+        this.urges = destination.rules().gathers() ? Optional.of(table.urge().watch(onUrge)) : Optional.empty();
     }
 
-    boolean isFor(OutboxTopic current) {
-        return topic.equals(current);
+    boolean isFor(OutboxDestination current) {
+        return destination.equals(current);
     }
 
     boolean isSender() {
@@ -32,14 +38,22 @@ final class LeasedSender implements AutoCloseable {
     /** Returns false if there is nothing to do now. */
     boolean doWork() {
         if (isSender()) {
-            return sender.doWork();
+            return isDue() && sender.doWork();
         }
         sender.close();
         return false;
     }
 
+    private boolean isDue() {
+        return table.head()
+                .filter(first -> destination.rules().isDue(table.totals(), table.ageOf(first))
+                        || first.fact().minBlock() <= table.urge().read())
+                .isPresent();
+    }
+
     @Override
     public void close() {
+        urges.ifPresent(Watch::close);
         try (lease) {
             sender.close();
         }

@@ -9,10 +9,10 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.table.definition.StorageServices;
-import io.millrace.ingest.produce.Restamped;
 import io.millrace.ingest.settings.ViewDelivery;
 import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.load.LoadTarget;
+import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.MetaSpace;
@@ -20,6 +20,7 @@ import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.table.InsertRows;
+import io.millrace.storage.table.PartIndex;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -39,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way from views into one Kafka table, on this node. It holds nothing until it is started, and lives on through ALTERs. Any thread;
+ * The way of one table's rows to its destination, on this node. It holds nothing until it is started, and lives on through ALTERs. Any thread;
  * the monitor orders only starting and stopping.
  */
 public final class Outbox {
@@ -48,25 +50,29 @@ public final class Outbox {
     private static final Duration INSERT_PATIENCE = Duration.ofMinutes(2);
     /** A consumer offers its block again, and shows the reason meanwhile. */
     private static final Duration CONSUMER_PATIENCE = Duration.ofSeconds(5);
-    private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(5);
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final UUID id;
     private final StorageServices storage;
-    private volatile OutboxTopic topic;
+    private volatile OutboxDestination destination;
     private volatile @Nullable OutboxWorker worker;
     private volatile @Nullable OutboxTable table;
     private volatile boolean isClosed;
 
-    public Outbox(UUID kafkaTable, OutboxTopic topic, StorageServices storage) {
-        this.id = idOf(kafkaTable);
-        this.topic = topic;
+    public Outbox(UUID owner, OutboxDestination destination, StorageServices storage) {
+        this.id = idOf(owner);
+        this.destination = destination;
         this.storage = storage;
     }
 
     /** The id of the hidden table. Statements cannot reach it, because no catalog has it. */
-    public static UUID idOf(UUID kafkaTable) {
-        return UUID.nameUUIDFromBytes(("outbox of " + kafkaTable).getBytes(StandardCharsets.UTF_8));
+    public static UUID idOf(UUID owner) {
+        return UUID.nameUUIDFromBytes(("outbox of " + owner).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** For the schema of a new log. */
+    public static String newSenderId() {
+        return OutboxTable.ID_PREFIX + UUID.randomUUID();
     }
 
     /** Lists the outboxes that this node has a replica of. */
@@ -74,8 +80,8 @@ public final class Outbox {
         return storage.context().store().space(MARKS);
     }
 
-    /** The znodes with the transactional ids of this node's outboxes. A rebuilt ZooKeeper needs them, or messages are sent twice. */
-    public static Set<String> transactionalIdPaths(PartStore store, String shard) {
+    /** The znodes with the sender ids of this node's outboxes. A rebuilt ZooKeeper needs them, or parcels are sent twice. */
+    public static Set<String> senderIdPaths(PartStore store, String shard) {
         return store.space(MARKS)
                 .scan("")
                 .keySet()
@@ -91,15 +97,14 @@ public final class Outbox {
     }
 
     /**
-     * Opens the outbox of a Kafka table that a RESTORE has staged. Nothing is sent until the table is published. The outbox has a
-     * transactional id of its own, so no progress that Kafka has of the original counts for it.
+     * Opens the outbox of a table that a RESTORE has staged. Nothing is sent until the table is published. The outbox has a sender id of
+     * its own, so no progress that the destination has of the original counts for it.
      */
-    public static LoadTarget stage(TableEntry kafkaTable, StorageServices storage) {
-        UUID id = idOf(kafkaTable.uuid());
+    public static LoadTarget stage(TableEntry owner, TableLayout layout, StorageServices storage) {
+        UUID id = idOf(owner.uuid());
         mark(id, storage);
-        return new LoadTarget("the outbox of " + kafkaTable.name(),
-                OutboxTable.openReplica(id, TablePath.of(id, storage.macros().shard()), storage),
-                new OutboxTable.NoMerges());
+        TableReplica replica = OutboxTable.openReplica(id, TablePath.of(id, storage.macros().shard()), layout, storage);
+        return new LoadTarget("the outbox of " + owner.name(), replica, new OutboxTable.NoMerges(replica));
     }
 
     UUID id() {
@@ -110,27 +115,28 @@ public final class Outbox {
         return TablePath.of(id, storage.macros().shard());
     }
 
-    OutboxTopic topic() {
-        return topic;
+    OutboxDestination destination() {
+        return destination;
     }
 
     Optional<OutboxTable> table() {
         return Optional.ofNullable(table);
     }
 
-    /** The Kafka table has a new definition or configuration. */
-    public void use(OutboxTopic next) {
-        topic = next;
+    /** The table has a new definition or configuration. */
+    public synchronized void use(OutboxDestination next) {
+        destination = next;
+        table().ifPresent(open -> open.replica().updateLayout(next.layout()));
     }
 
-    /** Starts if this node had a replica before: it may have messages, even if no view is left. */
+    /** Starts if this node had a replica before: it may have parcels, even if no view is left. */
     public void resume() {
         if (marks(storage).get(id.toString()) != null) {
             open();
         }
     }
 
-    /** Starts looking for the outbox, so that this node copies it and can send it. Does not contact the brokers. */
+    /** Starts looking for the outbox, so that this node copies it and can send it. Does not contact the destination. */
     public void start() {
         var _ = worker();
     }
@@ -151,37 +157,37 @@ public final class Outbox {
         if (table == null) {
             mark(id, storage);
             Bell changes = worker().changes();
-            table = new OutboxTable(id, path(), storage, changes::ring);
+            table = new OutboxTable(id, path(), destination, storage, changes::ring);
             changes.ring();
         }
     }
 
     private void requireOpen() {
         if (isClosed) {
-            throw new UserException(ErrorCode.ABORTED, "Table " + topic.table() + " was detached or dropped");
+            throw new UserException(ErrorCode.ABORTED, "Table " + destination.table() + " was detached or dropped");
         }
     }
 
-    /** Messages that are ready to be committed. */
+    /** A parcel that is ready to be committed. */
     public record Admitted(TableReplica replica, InsertRows rows) {}
 
     /**
-     * Makes the messages of a view's rows. Empty if the caller has to send the rows itself, at least once.
+     * Makes the parcel of some rows. Empty if the caller has to send the rows itself, at least once.
      *
      * @param encoder the definition that the rows were made for
-     * @throws UserException      the rows cannot be encoded or do not fit the topic; or an INSERT is refused
+     * @throws UserException      the rows cannot be encoded or do not fit the destination; or an INSERT is refused
      * @throws RetriableException a block from Kafka is refused
      */
-    public Optional<Admitted> admit(OutboxTopic encoder, Block rows, List<SourceRange> ranges) {
+    public Optional<Admitted> admit(OutboxDestination encoder, Block rows, List<SourceRange> ranges) {
         boolean isFromKafka = !ranges.isEmpty();
         return refusing(isFromKafka, () -> choose(isFromKafka ? CONSUMER_PATIENCE : INSERT_PATIENCE)).map(open -> {
             InsertRows packed = pack(encoder, rows, ranges);
             // Not retriable: a consumer must give this block up, or no seek could pass it.
-            topic.requireSendable(packed.block());
+            destination.requireSendable(packed.block());
             return refusing(isFromKafka, () -> {
                 storage.replicas().diskRoom().refusal(packed.block().sizeBytes(), 0).ifPresent(why -> {
                     throw new UserException(ErrorCode.NOT_ENOUGH_SPACE,
-                            "Cannot write to the outbox of " + topic.table() + ". " + why);
+                            "Cannot write to the outbox of " + destination.table() + ". " + why);
                 });
                 return new Admitted(open.replica(), packed);
             });
@@ -189,8 +195,8 @@ public final class Outbox {
     }
 
     /** The same rows always give the same part, so a lost one can be rebuilt. */
-    public static InsertRows pack(OutboxTopic encoder, Block rows, List<SourceRange> ranges) {
-        return OutboxTable.rowsOf(encoder.pack(rows), ranges);
+    public static InsertRows pack(OutboxDestination encoder, Block rows, List<SourceRange> ranges) {
+        return OutboxTable.rowsOf(encoder.pack(rows), encoder.layout(), ranges);
     }
 
     /** A consumer must not take the state of the outbox for a broken message. */
@@ -204,15 +210,15 @@ public final class Outbox {
 
     private Optional<OutboxTable> choose(Duration patience) {
         requireOpen();
-        if (topic.delivery() == ViewDelivery.AT_LEAST_ONCE) {
+        if (destination.delivery() == ViewDelivery.AT_LEAST_ONCE) {
             return Optional.empty();
         }
         Optional<String> obstacle = table == null ? create(patience) : Optional.empty();
-        if (obstacle.isPresent() && topic.delivery() == ViewDelivery.EXACTLY_ONCE) {
+        if (obstacle.isPresent() && destination.delivery() == ViewDelivery.EXACTLY_ONCE) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    "Table " + topic.table() + " has kafka_view_delivery = 'exactly_once', but " + obstacle.get());
+                    "Table " + destination.table() + " has kafka_view_delivery = 'exactly_once', but " + obstacle.get());
         }
-        if (table().filter(OutboxTable::isFull).isPresent()) {
+        if (table().filter(open -> destination.rules().isFull(open.totals())).isPresent()) {
             throw new UserException(ErrorCode.TOO_MANY_PARTS, "The outbox is full. " + backlog());
         }
         return table();
@@ -222,35 +228,42 @@ public final class Outbox {
         CompletableFuture<Optional<String>> answer = worker().create();
         if (!await(() -> answer.isDone() || isClosed, patience)) {
             throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
-                    "The brokers of " + topic.table() + " have not answered a test transaction yet");
+                    destination.kind().notCreatedYet(destination.table()));
         }
         requireOpen();
         if (answer.isCompletedExceptionally()) {
             Throwable cause = answer.exceptionNow();
             throw new UserException(cause instanceof UserException known ? known.code() : ErrorCode.TABLE_IS_READ_ONLY,
-                    "Cannot write to " + topic.table() + ": " + cause.getMessage(), cause);
+                    "Cannot write to " + destination.table() + ": " + cause.getMessage(), cause);
         }
         return answer.resultNow();
     }
 
     /**
-     * Waits until the messages of a committed INSERT are in the topic.
+     * Waits until the parcel of a committed INSERT has arrived.
      *
-     * @throws UserException UNKNOWN_STATUS_OF_INSERT (319) if they are not yet
+     * @throws UserException UNKNOWN_STATUS_OF_INSERT (319) if it has not yet
      */
     public void awaitSent(TargetResult result) {
         OutboxTable open = table().orElseThrow();
         long index = result instanceof TargetResult.Logged logged ? logged.logIndex() : open.sync();
         if (!awaitPassed(open, index, INSERT_PATIENCE)) {
             throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
-                    "The rows are inserted, but their messages may not be in the topic yet. Do not insert them again. "
+                    "The rows are inserted, but " + destination.kind().notArrivedYet() + ". Do not insert them again. "
                             + backlog());
         }
     }
 
     private boolean awaitPassed(OutboxTable open, long index, Duration patience) {
-        return await(() -> open.hasPassed(index) || open.replica().view().phase() == ReplicaPhase.CLOSED
-                || open.replica().view().phase() == ReplicaPhase.GONE, patience) && open.hasPassed(index);
+        AtomicBoolean isUrged = new AtomicBoolean(!destination.rules().gathers());
+        return await(() -> {
+            ReplicaPhase phase = open.replica().view().phase();
+            if (open.hasPassed(index) || phase == ReplicaPhase.CLOSED || phase == ReplicaPhase.GONE) {
+                return true;
+            }
+            isUrged.set(isUrged.get() || open.urge().tryRaise(index));
+            return false;
+        }, patience) && open.hasPassed(index);
     }
 
     private boolean await(BooleanSupplier condition, Duration patience) {
@@ -270,21 +283,39 @@ public final class Outbox {
         }
     }
 
-    /** Before a DROP: waits briefly for the messages that are committed now, and throws if they stay. */
-    public void requireSent() {
-        OutboxTable open = table;
-        if (open != null && open.replica().view().phase() != ReplicaPhase.GONE
-                && !awaitPassed(open, open.sync(), DRAIN_PATIENCE)) {
-            throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. " + backlog()
-                    + ". Try again later, or discard them with TRUNCATE TABLE " + topic.table());
+    /**
+     * Has what is committed now sent at once, and waits for it.
+     *
+     * @throws UserException TIMEOUT_EXCEEDED (159) if it stays
+     */
+    public void flush() {
+        if (!drains(INSERT_PATIENCE)) {
+            throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "The outbox is not flushed yet. " + backlog());
         }
+    }
+
+    /** Before a DROP: waits briefly for what is committed now, and throws if it stays. */
+    public void requireSent() {
+        if (!drains(destination.kind().dropPatience)) {
+            throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. " + backlog()
+                    + ". Try again later, or discard them with " + destination.kind().howToDiscard(destination.table()));
+        }
+    }
+
+    private boolean drains(Duration patience) {
+        if (table == null && worker != null && storage.context().znodes().exists(path().log())) {
+            open(); // another node has just created it
+        }
+        OutboxTable open = table;
+        return open == null || open.replica().view().phase() == ReplicaPhase.GONE
+                || awaitPassed(open, open.sync(), patience);
     }
 
     /** Discards the unsent messages. Returns false if the table has no outbox. */
     public boolean truncate() {
         OutboxTable open = table;
         if (open != null) {
-            LOG.warn("TRUNCATE discards {} unsent messages of {}", open.messageCount(), topic.table());
+            LOG.warn("TRUNCATE discards {} unsent messages of {}", open.totals().rowCount(), destination.table());
             open.truncate();
         }
         return open != null;
@@ -292,11 +323,12 @@ public final class Outbox {
 
     private String backlog() {
         if (isClosed) {
-            return "Table " + topic.table() + " was detached or dropped";
+            return "Table " + destination.table() + " was detached or dropped";
         }
         OutboxStatus now = status().orElseThrow();
-        return "Table " + topic.table() + " has " + now.unsentMessages() + " unsent messages"
-                + (now.reason().isEmpty() ? "; see system.kafka_outboxes on each node" : ": " + now.reason());
+        OutboxKind kind = destination.kind();
+        return "Table " + destination.table() + " has " + now.unsentRows() + " unsent " + kind.items
+                + (now.reason().isEmpty() ? "; see " + kind.statusTable + " on each node" : ": " + now.reason());
     }
 
     /** Empty if no view writes to the table. */
@@ -306,41 +338,41 @@ public final class Outbox {
         if (running == null) {
             return Optional.empty();
         }
-        Optional<String> obstacle = topic.delivery() == ViewDelivery.AT_LEAST_ONCE
+        Optional<String> obstacle = destination.delivery() == ViewDelivery.AT_LEAST_ONCE
                 ? Optional.of("set by kafka_view_delivery")
                 : running.obstacle().filter(_ -> open == null);
-        String delivery = obstacle.isPresent() && topic.delivery() != ViewDelivery.EXACTLY_ONCE ? "at_least_once"
+        String delivery = obstacle.isPresent() && destination.delivery() != ViewDelivery.EXACTLY_ONCE ? "at_least_once"
                 : open == null ? "unknown" : "exactly_once";
-        Restamped restamped = topic.restamped();
-        List<PartRecord> parts = open == null ? List.of() : open.parts();
-        if (open == null || parts.isEmpty()) {
-            return Optional.of(new OutboxStatus(delivery, running.isSender(), 0, 0, 0, 0,
-                    obstacle.orElse(open == null ? running.lastError() : ""), restamped.messageCount(),
-                    restamped.last()));
+        PartRecord first = open == null ? null : open.head().orElse(null);
+        if (open == null || first == null) {
+            return Optional.of(new OutboxStatus(delivery, running.isSender(), 0, 0, 0, false, 0, 0,
+                    obstacle.orElse(open == null ? running.lastError() : ""), destination.details()));
         }
-        PartRecord first = parts.getFirst();
-        long delayMs = Math.max(0, storage.context().clock().millis() - first.changedAtMs());
-        return Optional
-                .of(new OutboxStatus(delivery, running.isSender(), parts.size(), open.messageCount(), open.sizeBytes(),
-                        delayMs / 1000, first.state().hasBytes() ? running.lastError()
-                                : "the next block is not fetched from " + first.origin() + " yet",
-                        restamped.messageCount(), restamped.last()));
+        OutboxRules rules = destination.rules();
+        PartIndex.Totals waiting = open.totals();
+        Duration delay = open.ageOf(first);
+        return Optional.of(new OutboxStatus(delivery, running.isSender(), waiting.partCount(), waiting.rowCount(),
+                waiting.sizeBytes(), rules.isFull(waiting), Math.max(0, delay.toSeconds()),
+                Math.max(0, delay.minus(rules.gatherTime()).toSeconds()), first.state().hasBytes() ? running.lastError()
+                        : "the next block is not fetched from " + first.origin() + " yet",
+                destination.details()));
     }
 
-    /** Takes no more rows, and sends for a short time what is left. The rest stays for ATTACH or UNDROP. */
+    /** Takes no more rows, and may send for a short time what is left. The rest stays for ATTACH or UNDROP. */
     public void detach() {
         isClosed = true;
         OutboxTable open = table;
-        if (open != null && !open.parts().isEmpty()
-                && !awaitPassed(open, open.replica().view().appliedIndex(), DRAIN_PATIENCE)) {
-            LOG.warn("Table {} stops with {} unsent messages", topic.table(), open.messageCount());
+        OutboxKind kind = destination.kind();
+        if (open != null && open.head().isPresent() && (kind.detachPatience.isZero()
+                || !awaitPassed(open, open.replica().view().appliedIndex(), kind.detachPatience))) {
+            LOG.warn("Table {} stops with {} unsent {}", destination.table(), open.totals().rowCount(), kind.items);
         }
-        release(topic);
+        release(destination);
     }
 
     /** Stops, unless a newer definition has taken the outbox over. */
-    public void release(OutboxTopic user) {
-        if (user.equals(topic)) {
+    public void release(OutboxDestination user) {
+        if (user.equals(destination)) {
             synchronized (this) {
                 isClosed = true;
             }
@@ -349,20 +381,24 @@ public final class Outbox {
         }
     }
 
-    /** Deletes the outbox of a Kafka table that is not open. */
-    public static void drop(TableEntry kafkaTable, StorageServices storage) {
-        UUID id = idOf(kafkaTable.uuid());
+    /** What this node has of the outbox of a table that is not open. Another node may have sent some of it since. */
+    public static long rowsLeftIn(TableEntry owner, StorageServices storage) {
+        return storage.context()
+                .store()
+                .records(idOf(owner.uuid()))
+                .stream()
+                .filter(part -> part.state() == PartState.LOCAL || part.state() == PartState.KNOWN)
+                .mapToLong(part -> part.fact().rowCount())
+                .sum();
+    }
+
+    /** Deletes the outbox of a table that is not open. */
+    public static void drop(TableEntry owner, StorageServices storage) {
+        UUID id = idOf(owner.uuid());
         if (marks(storage).get(id.toString()) != null) {
-            long messageCount = storage.context()
-                    .store()
-                    .records(id)
-                    .stream()
-                    .filter(part -> part.state() == PartState.LOCAL || part.state() == PartState.KNOWN)
-                    .mapToLong(part -> part.fact().rowCount())
-                    .sum();
-            if (messageCount > 0) {
-                LOG.warn("Table {} is deleted with {} messages that may not have been sent", kafkaTable.name(),
-                        messageCount);
+            long rowCount = rowsLeftIn(owner, storage);
+            if (rowCount > 0) {
+                LOG.warn("Table {} is deleted with {} rows that may not have been sent", owner.name(), rowCount);
             }
             storage.merging().merges().find(id).ifPresent(TableMerges::close); // of a staged one
             storage.replicas().drop(id, TablePath.of(id, storage.macros().shard()));

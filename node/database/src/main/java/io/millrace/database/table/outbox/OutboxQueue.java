@@ -1,30 +1,61 @@
 package io.millrace.database.table.outbox;
 
+import io.millrace.storage.part.TableColumn;
 import io.millrace.values.type.Block;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One replica's view of the blocks in an outbox. It may lag. */
-interface OutboxQueue {
+/** One replica's view of the parcels in an outbox. It may lag. */
+public interface OutboxQueue {
     /**
-     * The messages that one view made of one block.
+     * What one view made of one block.
      *
-     * @param index  its log index
-     * @param mark   its lineage, which a rebuilt part has too. Not its checksum: a log that is filled again may get the same messages
-     * @param isHere false until its part is fetched
+     * @param index         its log index
+     * @param mark          its lineage, which a rebuilt part has too. Not its checksum: a log that is filled again may get the same rows
+     * @param schemaVersion of the table when it was made
+     * @param isHere        false until its part is fetched
      */
-    record Parcel(long index, String mark, long sizeBytes, boolean isHere) {}
+    record Parcel(long index, String mark, long sizeBytes, int schemaVersion, boolean isHere) {}
 
     /** In log order. */
-    List<Parcel> parcels();
+    List<Parcel> first(int most);
 
-    int largestMessageBytes(Parcel parcel);
+    /** The last one with this index or a lower one. */
+    Optional<Parcel> lastUpTo(long index);
 
-    void read(Parcel parcel, Consumer<Block> to);
+    /** The blocks have those of the columns that the parcel has. */
+    void read(Parcel parcel, List<TableColumn> columns, Consumer<Block> to);
 
     /** Applies all that was committed before this call. Returns the applied log index. */
     long sync();
 
-    /** Removes the parcels up to and including this index, on all replicas. */
+    /** Removes the parcels up to and including this index, on all replicas, and in log order. */
     void dropUpTo(long index);
+
+    /**
+     * The parcels to send next. It stops at a missing one, because the progress would pass it.
+     *
+     * @param enoughBytes it takes no further parcel once it has this much
+     */
+    default List<Parcel> batch(int most, long enoughBytes) {
+        List<Parcel> parcels = first(most);
+        int count = 0;
+        long sizeBytes = 0;
+        while (count < parcels.size() && parcels.get(count).isHere() && sizeBytes < enoughBytes) {
+            sizeBytes += parcels.get(count++).sizeBytes();
+        }
+        return parcels.subList(0, count);
+    }
+
+    /**
+     * Applies the log to its end, and tells whether a progress that was read before belongs to it. A rebuilt log gives its indexes out
+     * again. Parcels are dropped in order, so the last that was sent is there while any is.
+     *
+     * @param mark empty if the destination has none
+     */
+    default boolean syncAndKnows(long index, String mark) {
+        return index <= sync() && (mark.isEmpty()
+                || lastUpTo(index).map(last -> last.index() == index && last.mark().equals(mark)).orElse(true));
+    }
 }

@@ -31,7 +31,7 @@ final class OutboxWorker {
     private static final int FAILURES_WITH_LEASE = 5;
 
     /** Why there can be no outbox, and when to look again. */
-    private record Obstacle(String reason, OutboxTopic topic, Deadline expiry) {}
+    private record Obstacle(String reason, OutboxDestination destination, Deadline expiry) {}
 
     private final Outbox outbox;
     private final StorageServices storage;
@@ -56,7 +56,7 @@ final class OutboxWorker {
     }
 
     void start() {
-        thread = node.threads().start("outbox-" + outbox.topic().table(), this::run);
+        thread = node.threads().start("outbox-" + outbox.destination().table(), this::run);
     }
 
     /** Rung when there may be work, or parcels have left. */
@@ -67,8 +67,8 @@ final class OutboxWorker {
     /** Has the outbox created. The answer says why that is not possible; a known reason is given at once, and checked again later. */
     CompletableFuture<Optional<String>> create() {
         Obstacle known = obstacle;
-        if (known == null || !known.topic().equals(outbox.topic())
-                || known.topic().delivery() == ViewDelivery.EXACTLY_ONCE) {
+        if (known == null || !known.destination().equals(outbox.destination())
+                || known.destination().delivery() == ViewDelivery.EXACTLY_ONCE) {
             return ask();
         }
         if (known.expiry().isPassed()) {
@@ -105,7 +105,7 @@ final class OutboxWorker {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
-            node.faults().fault("sending the outbox of " + outbox.topic().table(), e);
+            node.faults().fault("sending the outbox of " + outbox.destination().table(), e);
         } finally {
             resign();
         }
@@ -126,7 +126,7 @@ final class OutboxWorker {
             }
         } catch (SupersededException e) {
             throw e;
-        } catch (RuntimeException e) { // any round can be repeated, so even a fault of the Kafka client must not stop the node
+        } catch (RuntimeException e) { // any round can be repeated, so even a fault of a client library must not stop the node
             if (asked != null) {
                 asked.completeExceptionally(e);
             }
@@ -135,22 +135,22 @@ final class OutboxWorker {
     }
 
     private Optional<String> tryToCreate() {
-        OutboxTopic topic = outbox.topic();
-        Optional<String> reason = topic
-                .probeTransactions(OutboxTable.ID_PREFIX + "test-" + outbox.id() + "-" + storage.nodeName());
+        OutboxDestination destination = outbox.destination();
+        Optional<String> reason = destination
+                .probe(OutboxTable.ID_PREFIX + "test-" + outbox.id() + "-" + storage.nodeName());
         if (reason.isEmpty()) {
             outbox.open();
         } else if (obstacle == null) {
-            LOG.warn("Views cannot write to {} exactly once: {}", topic.table(), reason.get());
+            LOG.warn("Views cannot write to {} exactly once: {}", destination.table(), reason.get());
         }
         obstacle = reason.map(
-                text -> new Obstacle(text, topic, Deadline.after(storage.ticker(), PROBE_INTERVAL)))
+                text -> new Obstacle(text, destination, Deadline.after(storage.ticker(), PROBE_INTERVAL)))
                 .orElse(null);
         return reason;
     }
 
     private boolean send(OutboxTable table) {
-        Optional<Long> first = table.parcels().stream().findFirst().map(OutboxQueue.Parcel::index);
+        Optional<Long> first = table.head().map(part -> part.fact().minBlock());
         if (!first.equals(head)) {
             head = first;
             failureCount = 0;
@@ -160,9 +160,9 @@ final class OutboxWorker {
             return false;
         }
         LeasedSender now = sender;
-        if (now == null || !now.isFor(outbox.topic())) {
+        if (now == null || !now.isFor(outbox.destination())) {
             resign();
-            now = new LeasedSender(table, outbox.topic(), storage);
+            now = new LeasedSender(table, outbox.destination(), storage, changes::ring);
             sender = now;
         }
         return now.doWork();
@@ -175,7 +175,7 @@ final class OutboxWorker {
         if (!error.equals(lastError) && stops.rings() == 0) {
             LOG.atWarn()
                     .setCause(isExpected ? null : failure)
-                    .log("The outbox of {} waits: {}", outbox.topic().table(), error);
+                    .log("The outbox of {} waits: {}", outbox.destination().table(), error);
         }
         lastError = error;
         if (outbox.table().isEmpty()) {
@@ -204,7 +204,7 @@ final class OutboxWorker {
         try {
             if (running != null && !running.join(STOP_TIMEOUT)) {
                 LOG.info("The outbox of {} still waits for another server; it will stop in the background",
-                        outbox.topic().table());
+                        outbox.destination().table());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,4 +1,4 @@
-package io.millrace.database.table.outbox;
+package io.millrace.database.table.outbox.topic;
 
 /** The failpoints of an outbox's sender; the numbers are the steps in this package. */
 public final class OutboxFailpoints {

@@ -1,11 +1,15 @@
-package io.millrace.database.table.outbox;
+package io.millrace.database.table.outbox.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.database.table.outbox.OutboxQueue;
+import io.millrace.ingest.produce.PackedMessages;
 import io.millrace.ingest.produce.TopicTransactions;
 import io.millrace.ingest.produce.TopicTransactions.Progress;
+import io.millrace.storage.part.TableColumn;
+import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
@@ -27,9 +31,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three senders without a lease. At each step one may crash, or stand still while the others run. */
-final class OutboxSenderTest {
+final class TopicSenderTest {
     private static final int SEEDS = 300;
     private static final Schema INDEX = new Schema(List.of(new Field("index", NumberType.UINT64)));
+    private static final Schema SIZE = new Schema(List.of(new Field(PackedMessages.SIZE, NumberType.UINT32)));
 
     /** Something that the protocol needs, taken away. */
     enum Flaw {
@@ -101,7 +106,7 @@ final class OutboxSenderTest {
         }
 
         private final class Replica implements OutboxQueue {
-            private final OutboxSender sender = new OutboxSender(this, Client::new, Model.this::reach);
+            private final TopicSender sender = new TopicSender(this, Client::new, Model.this::reach);
             private List<Parcel> seen = List.of();
             private boolean isWorking;
 
@@ -119,25 +124,27 @@ final class OutboxSenderTest {
 
             void follow() {
                 seen = outbox.stream()
-                        .map(index -> new Parcel(index, "m" + index, 3 << 20, isCalm || random.nextInt(5) > 0))
+                        .map(index -> new Parcel(index, "m" + index, 3 << 20, 0, isCalm || random.nextInt(5) > 0))
                         .filter(parcel -> parcel.isHere() || flaw != Flaw.HIDES_MISSING_PARCELS)
                         .toList();
             }
 
             @Override
-            public List<Parcel> parcels() {
-                return seen;
+            public List<Parcel> first(int most) {
+                return seen.stream().limit(most).toList();
             }
 
             @Override
-            public int largestMessageBytes(Parcel parcel) {
-                return (int) (parcel.index() % 7 / 6);
+            public Optional<Parcel> lastUpTo(long index) {
+                return seen.reversed().stream().filter(parcel -> parcel.index() <= index).findFirst();
             }
 
             @Override
-            public void read(Parcel parcel, Consumer<Block> to) {
+            public void read(Parcel parcel, List<TableColumn> columns, Consumer<Block> to) {
                 assertThat(parcel.isHere()).isTrue();
-                to.accept(new Block(INDEX, List.of(new LongColumn(new long[] {parcel.index()}, 0, 1)), 1));
+                to.accept(columns.size() == 1
+                        ? new Block(SIZE, List.of(new IntColumn(new int[] {(int) (parcel.index() % 7 / 6)}, 0, 1)), 1)
+                        : new Block(INDEX, List.of(new LongColumn(new long[] {parcel.index()}, 0, 1)), 1));
             }
 
             @Override

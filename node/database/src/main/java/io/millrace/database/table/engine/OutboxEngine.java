@@ -1,0 +1,23 @@
+package io.millrace.database.table.engine;
+
+import io.millrace.database.table.outbox.Outbox;
+import io.millrace.database.table.outbox.OutboxDestination;
+import io.millrace.storage.part.TableLayout;
+import java.util.Optional;
+
+/** An engine whose rows leave the cluster through an {@link Outbox}. Its kind has {@link TableKind.Feature#OUTBOX}. */
+public sealed interface OutboxEngine extends TableEngine permits KafkaEngine {
+    /** Of an open engine. The engines of the table's later entries take it over. */
+    Outbox outbox();
+
+    /** Of an open engine. */
+    OutboxDestination destination();
+
+    /** The engine need not be open. */
+    TableLayout outboxLayout();
+
+    /** Empty for other engines. */
+    static Optional<Outbox> outboxOf(TableEngine open) {
+        return open instanceof OutboxEngine engine ? Optional.of(engine.outbox()) : Optional.empty();
+    }
+}

@@ -1,0 +1,45 @@
+package io.millrace.database.table.outbox;
+
+import java.time.Duration;
+
+/** How messages speak of an outbox, and how long statements wait for it. */
+public enum OutboxKind {
+    TOPIC("messages", "Kafka", "system.kafka_outboxes", Duration.ofSeconds(5), Duration.ofSeconds(5)),
+    /** A commit takes longer, and the thread {@code ddl} never waits for one. */
+    LAKE("rows", "Iceberg", "system.iceberg_outboxes", Duration.ofSeconds(15), Duration.ZERO);
+
+    final String items;
+    final String receiver;
+    final String statusTable;
+    final Duration dropPatience;
+    final Duration detachPatience;
+
+    OutboxKind(String items, String receiver, String statusTable, Duration dropPatience, Duration detachPatience) {
+        this.items = items;
+        this.receiver = receiver;
+        this.statusTable = statusTable;
+        this.dropPatience = dropPatience;
+        this.detachPatience = detachPatience;
+    }
+
+    String notCreatedYet(String table) {
+        return switch (this) {
+            case TOPIC -> "The brokers of " + table + " have not answered a test transaction yet";
+            case LAKE -> "The outbox of " + table + " is not created yet, since ZooKeeper does not answer";
+        };
+    }
+
+    String notArrivedYet() {
+        return switch (this) {
+            case TOPIC -> "their messages may not be in the topic yet";
+            case LAKE -> "may not be in the Iceberg table yet";
+        };
+    }
+
+    String howToDiscard(String table) {
+        return switch (this) {
+            case TOPIC -> "TRUNCATE TABLE " + table;
+            case LAKE -> "SETTINGS iceberg_discard_unsent_rows = 1";
+        };
+    }
+}

@@ -1,0 +1,26 @@
+package io.millrace.database.table.outbox;
+
+import io.millrace.storage.table.PartIndex;
+import java.time.Duration;
+
+/**
+ * How much an outbox holds, and how long it gathers. Sizes are those of the parts on disk. Pure.
+ *
+ * @param maxParcels  inserts stop when it has so many, or {@code maxBytes}
+ * @param gatherTime  parcels are due when the oldest has waited so long, or when they have {@code gatherBytes}
+ */
+public record OutboxRules(long maxParcels, long maxBytes, Duration gatherTime, long gatherBytes) {
+    boolean isFull(PartIndex.Totals waiting) {
+        return waiting.partCount() >= maxParcels || waiting.sizeBytes() >= maxBytes;
+    }
+
+    boolean gathers() {
+        return gatherTime.isPositive();
+    }
+
+    /** At half of a limit at the latest, so that gathering never stops inserts. A negative age means that the clock was set back. */
+    boolean isDue(PartIndex.Totals waiting, Duration age) {
+        return age.isNegative() || age.compareTo(gatherTime) >= 0 || waiting.partCount() >= maxParcels / 2
+                || waiting.sizeBytes() >= Math.min(gatherBytes, maxBytes / 2);
+    }
+}
