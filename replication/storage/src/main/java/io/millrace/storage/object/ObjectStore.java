@@ -40,6 +40,11 @@ public interface ObjectStore extends AutoCloseable {
     /** The bytes from an offset on, unbuffered; empty if there is no such object. */
     Optional<InputStream> open(String key, long offset);
 
+    /** As {@link #open(String, long)}, but it ends after {@code lengthBytes}. S3 gets one request, and sends no more. */
+    default Optional<InputStream> open(String key, long offset, long lengthBytes) {
+        return open(key, offset).map(rest -> new FirstBytes(rest, lengthBytes));
+    }
+
     /**
      * Visits all objects below a folder, at any depth and in no order, without holding them in memory.
      *

@@ -4,13 +4,17 @@ import io.millrace.values.allowance.Allowance;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
 import java.util.Optional;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /** The bytes of an object. If the connection breaks, it asks for the rest of the same object. For one thread. */
 final class ObjectDownload extends InputStream {
+    private static final int RANGE_AFTER_THE_END = 416;
+
     private final Bucket bucket;
     private final String key;
     private final int tries;
@@ -38,6 +42,28 @@ final class ObjectDownload extends InputStream {
                 .map(body -> new ObjectDownload(bucket, key, tries, offset, body));
     }
 
+    /** Of a range, which may begin or end after the object. */
+    static Optional<InputStream> open(Bucket bucket, String key, long offset, long lengthBytes, int tries) {
+        String range = "bytes=" + offset + "-" + (offset + Math.min(lengthBytes, Long.MAX_VALUE - offset) - 1);
+        return bucket.callUnless(404, "read", key, s3 -> {
+            try {
+                ResponseInputStream<GetObjectResponse> body = s3
+                        .getObject(of -> of.bucket(bucket.name()).key(key).range(range));
+                if (body.response().contentRange() == null
+                        && (offset > 0 || Objects.requireNonNullElse(body.response().contentLength(), 0L) > lengthBytes)) {
+                    body.abort();
+                    throw bucket.failure("read", key, new IOException("the server ignores the range " + range));
+                }
+                return new ObjectDownload(bucket, key, tries, offset, body);
+            } catch (AwsServiceException e) {
+                if (e.statusCode() == RANGE_AFTER_THE_END) {
+                    return InputStream.nullInputStream();
+                }
+                throw e;
+            }
+        });
+    }
+
     @Override
     public int read() {
         byte[] one = new byte[1];
@@ -63,9 +89,9 @@ final class ObjectDownload extends InputStream {
                     throw bucket.failure("read", key, e);
                 }
                 Allowance.checkCurrent();
+                String rest = "bytes=" + position + "-" + (endExclusive - 1);
                 body = bucket.call("read", key,
-                        s3 -> s3.getObject(
-                                of -> of.bucket(bucket.name()).key(key).range("bytes=" + position + "-").ifMatch(tag)));
+                        s3 -> s3.getObject(of -> of.bucket(bucket.name()).key(key).range(rest).ifMatch(tag)));
             }
         }
     }

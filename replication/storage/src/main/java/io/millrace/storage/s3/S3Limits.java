@@ -15,6 +15,9 @@ public record S3Limits(int tries, Duration firstPause, Duration silence, int pie
     /** The pauses add up to about half a minute. */
     public static final S3Limits USUAL = new S3Limits(10, Duration.ofMillis(200), Duration.ofSeconds(30), 8 << 20,
             1000);
+    /** For cold parts. The pauses add up to 13 seconds at most, so that a query learns the cause before its own patience ends. */
+    public static final S3Limits OF_A_DISK = new S3Limits(8, Duration.ofMillis(100), Duration.ofSeconds(30), 8 << 20,
+            1000);
 
     private static final int MAX_PIECES = 10_000;
     private static final int MAX_PIECE_BYTES = 1 << 30;

@@ -89,6 +89,12 @@ public final class S3Store implements ObjectStore {
     }
 
     @Override
+    public Optional<InputStream> open(String key, long offset, long lengthBytes) {
+        return lengthBytes == 0 ? find(key).map(_ -> InputStream.nullInputStream())
+                : ObjectDownload.open(bucket, whole(key), offset, lengthBytes, limits.tries());
+    }
+
+    @Override
     public void list(String folder, Consumer<StoredObject> visitor) {
         pages(folder, null, page -> page.contents()
                 .stream()

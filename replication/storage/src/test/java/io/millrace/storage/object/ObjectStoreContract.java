@@ -76,6 +76,20 @@ public abstract class ObjectStoreContract {
     }
 
     @Test
+    final void aRangeEndsWithItsLengthOrWithTheObject() throws IOException {
+        store.put("a", bytes("0123456789"));
+        assertThat(List.of(range(0, 3), range(4, 1), range(4, 0), range(7, 3), range(7, Long.MAX_VALUE), range(10, 2),
+                range(12, 2))).containsExactly("012", "4", "", "789", "789", "", "");
+        assertThat(store.open("b", 0, 1)).isEmpty();
+    }
+
+    private String range(long offset, long lengthBytes) throws IOException {
+        try (InputStream read = store.open("a", offset, lengthBytes).orElseThrow()) {
+            return new String(read.readAllBytes(), UTF_8);
+        }
+    }
+
+    @Test
     final void aWriterWithoutACommitLeavesTheOldObject() {
         store.put("a", bytes("old"));
         try (ObjectWriter writer = store.create("a", 3)) {
