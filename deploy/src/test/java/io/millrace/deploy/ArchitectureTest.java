@@ -61,7 +61,7 @@ final class ArchitectureTest {
                     "keyvalue lease ledger member", "log", "replica ddl shard", "commit order", "zookeeper embedded"),
             new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",
                     "cast registry sort", "input"),
-            new MavenModule("replication/storage", "coordination values", "part object", "medium call", "rocks s3",
+            new MavenModule("replication/storage", "coordination values", "part object", "medium call sst", "rocks s3 cold",
                     "store",
                     "table",
                     "detached journal merge transfer", "replica", "quorum", "hold background",

@@ -5,6 +5,7 @@ import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.util.Native;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import net.jpountz.lz4.LZ4Factory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,13 @@ public final class BlockCompression {
     /** Undoes {@link #compress} with LZ4, for bytes whose checksum is verified. */
     public static byte[] decompressLz4(byte[] source, int from, int length, int plainLength) {
         return LZ4.safeDecompressor().decompress(source, from, length, plainLength);
+    }
+
+    /** Undoes {@link #compress} with ZSTD, for bytes whose checksum is verified. The result may be shorter than {@code plainLength}. */
+    public static byte[] decompressZstd(byte[] source, int from, int length, int plainLength) {
+        byte[] plain = new byte[plainLength];
+        int count = (int) Zstd.decompressByteArray(plain, 0, plainLength, source, from, length);
+        return count == plainLength ? plain : Arrays.copyOf(plain, count);
     }
 
     /** Whether {@link #startOfZstd} can be used. */

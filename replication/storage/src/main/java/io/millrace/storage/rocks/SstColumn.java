@@ -4,6 +4,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.storage.part.BlockCompression;
 import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.sst.SstTable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;

@@ -3,6 +3,7 @@ package io.millrace.storage.rocks;
 import io.millrace.storage.medium.PartOutput;
 import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.FileHash;
+import io.millrace.storage.sst.SstTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.millrace.storage.store;
 
-import io.millrace.storage.medium.Medium;
+import io.millrace.storage.medium.PartBytes;
 import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartManifest;
 import java.util.Arrays;
@@ -9,17 +9,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the columns of a part take in its file. The medium counts whole blocks; columns that share one divide it by their encoded sizes. */
+/** What the columns of a part take in its file. The file tells whole blocks; columns that share one divide it by their encoded sizes. */
 final class ColumnSizes {
     private ColumnSizes() {}
 
     /** By column id. */
-    static Map<Integer, Long> of(PartManifest manifest, long fileBytes, Medium medium) {
+    static Map<Integer, Long> of(PartManifest manifest, long fileBytes, PartBytes bytes) {
         List<ManifestColumn> columns = manifest.columns()
                 .stream()
                 .sorted(Comparator.comparingInt(ManifestColumn::id))
                 .toList();
-        long[] blockBytes = medium.blockBytes(manifest.partId(), columns.stream().map(ManifestColumn::id).toList());
+        long[] blockBytes = bytes.blockBytes(columns.stream().map(ManifestColumn::id).toList());
         Map<Integer, Long> sizes = new HashMap<>();
         int from = 0;
         for (int last = 0; last < columns.size(); last++) {

@@ -9,8 +9,8 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.Medium;
+import io.millrace.storage.medium.PartBytes;
 import io.millrace.storage.medium.PartDirectory;
-import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.RecordChange;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartSpec;
@@ -179,7 +179,11 @@ public final class PartStore implements AutoCloseable {
     }
 
     StoredPart remember(PartFact fact, PartManifest manifest) {
-        StoredPart part = new StoredPart(this, fact, manifest);
+        return remember(fact, manifest, new LocalBytes(this, fact.partId()));
+    }
+
+    StoredPart remember(PartFact fact, PartManifest manifest, PartBytes bytes) {
+        StoredPart part = new StoredPart(this, fact, manifest, bytes);
         manifests.add(part, manifest);
         stored.put(fact.partId(), part);
         return part;
@@ -262,41 +266,6 @@ public final class PartStore implements AutoCloseable {
     public Optional<StoredPart> retain(PartId part) {
         StoredPart found = stored.get(part);
         return found != null && !found.isDamaged() && found.tryRetain() ? Optional.of(found) : Optional.empty();
-    }
-
-    /** @throws CorruptionException when the chunk is missing or damaged */
-    byte[] chunk(PartId part, int columnId, int granule, int stream) {
-        byte[] value = read(part, columnId, granule, stream);
-        if (value == null) {
-            throw new CorruptionException("part=" + part + " has no chunk column=" + columnId + " granule=" + granule
-                    + " stream=" + stream + "; fetch the part from another replica");
-        }
-        return value;
-    }
-
-    private byte @Nullable [] read(PartId part, int columnId, int granule, int stream) {
-        enter();
-        try {
-            return medium.chunk(part, columnId, granule, stream);
-        } finally {
-            exit();
-        }
-    }
-
-    Optional<Path> path(PartId part) {
-        return medium.path(PartDirectory.PARTS, part);
-    }
-
-    PartFile openFile(PartId part) {
-        enter();
-        try {
-            if (!medium.exists(PartDirectory.PARTS, part)) {
-                medium.relink(part);
-            }
-            return medium.open(PartDirectory.PARTS, part);
-        } finally {
-            exit();
-        }
     }
 
     public Optional<LooseFiles> looseFiles() {

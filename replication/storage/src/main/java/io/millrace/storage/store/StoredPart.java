@@ -4,7 +4,11 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.cold.ColdFile;
+import io.millrace.storage.medium.PartBytes;
+import io.millrace.storage.medium.PartChunks;
 import io.millrace.storage.medium.PartFile;
+import io.millrace.storage.medium.PartInput;
 import io.millrace.storage.part.ChunkDecoder;
 import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.IndexDirectory;
@@ -30,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredPart {
     private final PartStore store;
+    private final PartBytes bytes;
     private volatile PartFact fact;
     private final UUID tableId;
     private final long valueBytes;
@@ -46,13 +51,17 @@ public final class StoredPart {
     /** Of two queries that race, one may be forgotten. */
     private volatile RecentSearches searches = RecentSearches.NONE;
 
-    StoredPart(PartStore store, PartFact fact, PartManifest manifest) {
+    StoredPart(PartStore store, PartFact fact, PartManifest manifest, PartBytes bytes) {
         this.store = store;
+        this.bytes = bytes;
         this.fact = fact;
         this.tableId = manifest.tableId();
         this.valueBytes = manifest.sizeBytes();
         this.markBytes = manifest.marks().stream().mapToLong(Column::sizeBytes).sum();
         this.latest = new WeakReference<>(manifest);
+        if (bytes instanceof ColdFile file) {
+            file.nameAs(() -> "part " + this.fact.name() + " of table " + tableId);
+        }
     }
 
     public PartId partId() {
@@ -85,8 +94,7 @@ public final class StoredPart {
 
     /** About how many bytes of the file each column takes, by column id. Ask only while holding a reference. */
     public Map<Integer, Long> compressedBytes() {
-        PartManifest manifest = manifest();
-        return store.inside(() -> ColumnSizes.of(manifest, sizeBytes(), store.medium()));
+        return ColumnSizes.of(manifest(), sizeBytes(), bytes);
     }
 
     public MergeNotes mergeNotes() {
@@ -111,7 +119,7 @@ public final class StoredPart {
             throw new RetriableException("part " + partId() + " was removed, or its table was closed");
         }
         try {
-            PartManifest manifest = ManifestCodec.decode(chunk(partId(), PartLayout.MANIFEST_COLUMN_ID, 0, 0));
+            PartManifest manifest = ManifestCodec.decode(chunk(bytes, PartLayout.MANIFEST_COLUMN_ID, 0, 0));
             latest = new WeakReference<>(manifest);
             store.manifests().add(this, manifest);
             return manifest;
@@ -128,12 +136,22 @@ public final class StoredPart {
 
     /** The whole part as one file of the file system, where there is one; there while a reference is held. */
     public Optional<Path> file() {
-        return store.path(partId());
+        return bytes.path();
     }
 
     /** The bytes of that file; close it while holding a reference. */
     public PartFile openFile() {
-        return store.openFile(partId());
+        return bytes.openFile();
+    }
+
+    /** The pairs of that file; close it while holding a reference. */
+    public PartInput openPairs() {
+        return bytes.openPairs();
+    }
+
+    /** Its object, if it is a cold part. */
+    public Optional<ColdFile> cold() {
+        return bytes instanceof ColdFile file ? Optional.of(file) : Optional.empty();
     }
 
     public long sizeBytes() {
@@ -152,7 +170,16 @@ public final class StoredPart {
 
     /** The same with a decoder that has its buffers already. */
     public PartReader newReader(ChunkDecoder decoder) {
-        return new PartReader(manifest(), this::chunk, this::damaged, decoder);
+        return new PartReader(manifest(), (_, columnId, granule, stream) -> chunk(bytes, columnId, granule, stream),
+                this::damaged, decoder);
+    }
+
+    /** As {@link #newReader()}, for a merge or another single pass through the part, in the order of the granules. */
+    public PartReader newPassReader() {
+        PartManifest manifest = manifest();
+        PartChunks pass = bytes.pass(manifest.columns().size());
+        return new PartReader(manifest, (_, columnId, granule, stream) -> chunk(pass, columnId, granule, stream),
+                this::damaged, new ChunkDecoder());
     }
 
     /** {@link PartReader#mayContain} by granule, for any thread; use it only while holding a reference. */
@@ -170,7 +197,7 @@ public final class StoredPart {
     /** Whether the first granule of a JSON column has paths that are stored apart; call it while holding a reference. */
     public boolean startsSplit(int columnId) {
         try {
-            return store.inside(() -> store.medium().chunk(partId(), columnId, 0, 1) != null);
+            return bytes.chunk(columnId, 0, 1) != null;
         } catch (CorruptionException e) {
             throw damaged(e);
         }
@@ -178,17 +205,15 @@ public final class StoredPart {
 
     /** Use it only while holding a reference. */
     public ChunkStarts chunkStarts(int columnId) {
-        ChunkStarts starts = store.inside(() -> store.medium().chunkStarts(partId(), columnId));
+        ChunkStarts starts = bytes.chunkStarts(columnId);
         return (granule, sizeBytes) -> isDamaged.get() ? null : starts.read(granule, sizeBytes);
     }
 
     /** Reads which skip indexes the part has; call it while holding a reference. */
     public IndexDirectory readIndexes() {
         try {
-            return store.inside(() -> {
-                byte[] bytes = store.medium().chunk(partId(), IndexDirectory.COLUMN_ID, 0);
-                return bytes == null ? IndexDirectory.EMPTY : IndexDirectory.decode(bytes);
-            });
+            byte[] directory = bytes.chunk(IndexDirectory.COLUMN_ID, 0, 0);
+            return directory == null ? IndexDirectory.EMPTY : IndexDirectory.decode(directory);
         } catch (CorruptionException e) {
             throw damaged(e);
         }
@@ -197,17 +222,22 @@ public final class StoredPart {
     /** Reads one summary of a skip index; call it while holding a reference. */
     public byte[] readSummary(IndexDirectory.Listed index, int number) {
         try {
-            return chunk(partId(), index.columnId(), number, 0);
+            return chunk(bytes, index.columnId(), number, 0);
         } catch (CorruptionException e) {
             throw damaged(e);
         }
     }
 
-    private byte[] chunk(PartId part, int columnId, int granule, int stream) {
+    private byte[] chunk(PartChunks from, int columnId, int granule, int stream) {
         if (isDamaged.get()) {
-            throw new CorruptionException("part=" + part + " was found damaged before");
+            throw new CorruptionException("part=" + partId() + " was found damaged before");
         }
-        return store.chunk(part, columnId, granule, stream);
+        byte[] value = from.chunk(columnId, granule, stream);
+        if (value == null) {
+            throw new CorruptionException("part=" + partId() + " has no chunk column=" + columnId + " granule="
+                    + granule + " stream=" + stream);
+        }
+        return value;
     }
 
     /** Whether it was found damaged, so that it will be replaced. */
@@ -224,7 +254,7 @@ public final class StoredPart {
         if (isDamaged.get()) {
             throw damaged(new CorruptionException("part=" + partId() + " was found damaged before"));
         }
-        try (PartFile file = store.openFile(partId())) {
+        try (PartFile file = bytes.openFile()) {
             long size = file.sizeBytes();
             String checksum = size == sizeBytes() ? file.checksum() : "";
             if (!checksum.equals(fileChecksum())) {
@@ -247,7 +277,11 @@ public final class StoredPart {
         }
     }
 
+    /** @throws io.millrace.values.error.UserException for a cold part, of which no replica has a better copy */
     private CorruptionException damaged(CorruptionException cause) {
+        if (bytes instanceof ColdFile file) {
+            throw file.damaged(cause);
+        }
         report(cause);
         return new CorruptionException("part " + fact.name() + " (" + partId() + ") of table " + tableId
                 + " is damaged on this replica: " + cause.getMessage()

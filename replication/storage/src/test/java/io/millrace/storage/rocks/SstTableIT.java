@@ -9,6 +9,7 @@ import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.FileHash;
 import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.sst.SstTable;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

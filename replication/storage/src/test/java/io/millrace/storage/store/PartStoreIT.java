@@ -11,6 +11,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.part.ContentHash;
 import io.millrace.storage.part.FileHash;
+import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.PartSpec;
@@ -308,7 +309,13 @@ class PartStoreIT {
     @Test
     void aMissingChunkIsCorruption() {
         try (PartStore store = open()) {
-            assertThatThrownBy(() -> store.chunk(new PartId(5, 5), 0, 0, 0)).isInstanceOf(CorruptionException.class)
+            prepare(store, block(10, 1));
+        }
+        try (PartStore store = open()) {
+            StoredPart part = store.openPart(store.records(TABLE).getFirst()).orElseThrow();
+            assertThatThrownBy(() -> part.readSummary(new IndexDirectory.Listed("absent", 0xF000, 0), 0))
+                    .isInstanceOf(CorruptionException.class)
+                    .hasMessageContaining("has no chunk")
                     .hasMessageContaining("fetch");
         }
     }

@@ -1,4 +1,4 @@
-package io.millrace.storage.rocks;
+package io.millrace.storage.sst;
 
 import io.millrace.storage.part.ByteWriter;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.millrace.storage.rocks;
+package io.millrace.storage.sst;
 
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.part.BlockCompression;
@@ -31,10 +31,10 @@ import java.util.zip.CRC32C;
  *
  * Owned by one thread; used again after {@link #reset}, whether it was finished or not.
  */
-final class SstTable {
+public final class SstTable {
     /** Takes the file's bytes, one stretch after another; they are the sink's only during the call. */
     @FunctionalInterface
-    interface Sink {
+    public interface Sink {
         void accept(byte[] bytes, int length);
     }
 
@@ -43,14 +43,14 @@ final class SstTable {
     private static final int SINK_BYTES = 1 << 18;
     /** What a giant block has taken is not kept from file to file, see {@link #trim}. */
     private static final int MAX_KEPT_BYTES = 8 << 20;
-    static final int TRAILER_BYTES = 5;
-    static final int NO_COMPRESSION = 0;
-    static final int LZ4 = 4;
-    static final int ZSTD = 7;
-    static final int FOOTER_BYTES_BEFORE_VERSION = 41;
-    static final int FORMAT_VERSION = 5;
-    private static final long MAGIC = 0x88e241b785f4cff7L;
-    private static final long VALUE_OF_SEQUENCE_0 = 1;
+    public static final int TRAILER_BYTES = 5;
+    public static final int NO_COMPRESSION = 0;
+    public static final int LZ4 = 4;
+    public static final int ZSTD = 7;
+    public static final int FOOTER_BYTES_BEFORE_VERSION = 41;
+    public static final int FORMAT_VERSION = 5;
+    static final long MAGIC = 0x88e241b785f4cff7L;
+    static final long VALUE_OF_SEQUENCE_0 = 1;
     /** Smaller blocks cost nothing to try. */
     private static final int MIN_SKIPPED_BYTES = 4 << 10;
     private static final int MAX_SKIPPED = 8;
@@ -80,7 +80,7 @@ final class SstTable {
     private long valueBytes;
 
     /** Starts a file. */
-    void reset() {
+    public void reset() {
         data.reset();
         index.reset();
         lastKey = new byte[0];
@@ -96,7 +96,7 @@ final class SstTable {
     }
 
     /** By column id, until the next {@link #reset}; other ids get LZ4. */
-    void compressWith(Map<Integer, ColumnCodec> byColumn) {
+    public void compressWith(Map<Integer, ColumnCodec> byColumn) {
         codecs = byColumn;
     }
 
@@ -105,7 +105,7 @@ final class SstTable {
      *
      * @throws IllegalStateException the key is not greater than the one before
      */
-    void put(byte[] userKey, byte[] value, int length, Sink sink) {
+    public void put(byte[] userKey, byte[] value, int length, Sink sink) {
         if (entryCount > 0 && Arrays.compareUnsigned(userKey, lastKey) <= 0) {
             throw new IllegalStateException("keys of a part's file must ascend: " + Arrays.toString(userKey) + " after "
                     + Arrays.toString(lastKey));
@@ -194,7 +194,7 @@ final class SstTable {
         return handle(offset, size);
     }
 
-    static int masked(CRC32C sum) {
+    public static int masked(CRC32C sum) {
         return Integer.rotateRight((int) sum.getValue(), 15) + 0xa282ead8;
     }
 
@@ -239,7 +239,7 @@ final class SstTable {
     }
 
     /** Writes what is left. */
-    void finish(Sink sink) {
+    public void finish(Sink sink) {
         if (!data.isEmpty()) {
             flushData(sink);
         }
@@ -268,7 +268,7 @@ final class SstTable {
     }
 
     /** Gives up what giant blocks have taken, finished or not; {@link #reset} comes next. */
-    void trim() {
+    public void trim() {
         if (data.capacityBytes() > MAX_KEPT_BYTES) {
             data = new SstBlock(DATA_RESTART_INTERVAL);
         }
@@ -281,7 +281,7 @@ final class SstTable {
     }
 
     /** Memory that is held. */
-    long capacityBytes() {
+    public long capacityBytes() {
         return (long) data.capacityBytes() + index.capacityBytes() + pending.length;
     }
 

@@ -1,0 +1,149 @@
+package io.millrace.storage.cold;
+
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.log.PartId;
+import io.millrace.storage.medium.PartBytes;
+import io.millrace.storage.medium.PartChunks;
+import io.millrace.storage.medium.PartFile;
+import io.millrace.storage.medium.PartInput;
+import io.millrace.storage.part.ChunkStarts;
+import io.millrace.storage.sst.SstIndex;
+import io.millrace.storage.sst.SstPairs;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file of a cold part. An object that is missing, damaged or out of reach gives a {@link UserException} with S3_ERROR. Only a damaged
+ * copy of the tail gives a {@link CorruptionException}. For any thread.
+ */
+public final class ColdFile implements PartBytes {
+    private final ColdDisk disk;
+    private final String key;
+    private final PartId part;
+    private final long sizeBytes;
+    private final Supplier<byte[]> keptTail;
+    private volatile Supplier<String> subject;
+
+    ColdFile(ColdDisk disk, String key, PartId part, long sizeBytes, Supplier<byte[]> keptTail) {
+        this.disk = disk;
+        this.key = key;
+        this.part = part;
+        this.sizeBytes = sizeBytes;
+        this.keptTail = keptTail;
+        this.subject = () -> "part " + part;
+    }
+
+    public ColdDisk disk() {
+        return disk;
+    }
+
+    public String key() {
+        return key;
+    }
+
+    PartId part() {
+        return part;
+    }
+
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** How errors name the part, such as {@code part all_1_1_0 of table t}. */
+    public void nameAs(Supplier<String> words) {
+        subject = words;
+    }
+
+    SstIndex index() {
+        SstIndex index = disk.indexes().find(part);
+        if (index == null) {
+            index = SstIndex.read(part, keptTail.get(), sizeBytes);
+            disk.indexes().put(part, index);
+        }
+        return index;
+    }
+
+    @Override
+    public byte @Nullable [] chunk(int columnId, int granule, int stream) {
+        return pass(64).chunk(columnId, granule, stream);
+    }
+
+    SstPairs fromTail(SstIndex index, int block) {
+        byte[] tail = keptTail.get();
+        long from = index.offset(block) - (sizeBytes - tail.length);
+        if (from < 0) {
+            throw new CorruptionException("the tail of part " + part + " lacks its first " + -from + " bytes");
+        }
+        return index.decode(block, tail, (int) from);
+    }
+
+    /** From the store itself. */
+    byte[] read(long offset, int lengthBytes) {
+        try {
+            return disk.line().read(key, offset, lengthBytes);
+        } catch (UserException e) {
+            throw named(e);
+        }
+    }
+
+    UserException named(UserException failure) {
+        return failure.code() == ErrorCode.S3_ERROR ? failure(String.valueOf(failure.getMessage()), failure) : failure;
+    }
+
+    /** The error for bytes that are not what they must be. */
+    public UserException damaged(CorruptionException cause) {
+        return failure("it is damaged: " + cause.getMessage(), cause);
+    }
+
+    private UserException failure(String reason, Exception cause) {
+        return new UserException(ErrorCode.S3_ERROR,
+                "Cannot read " + subject.get() + " from disk '" + disk.name() + "', key " + key + ": " + reason, cause);
+    }
+
+    @Override
+    public PartChunks pass(int columnCount) {
+        return new ColdPass(this, columnCount);
+    }
+
+    /** Chunks are fetched whole. */
+    @Override
+    public ChunkStarts chunkStarts(int columnId) {
+        return ChunkStarts.NONE;
+    }
+
+    @Override
+    public long[] blockBytes(List<Integer> columnIds) {
+        SstIndex index = index();
+        return columnIds.stream()
+                .mapToLong(id -> index.offset(index.blockOf(SstPairs.rank(id + 1, 0, 0)))
+                        - index.offset(index.blockOf(SstPairs.rank(id, 0, 0))))
+                .toArray();
+    }
+
+    /** It reads past the cache. */
+    @Override
+    public PartFile openFile() {
+        return new ColdPartFile(this);
+    }
+
+    /** It reads past the cache. */
+    @Override
+    public PartInput openPairs() {
+        return new ColdPass(this, 1);
+    }
+
+    @Override
+    public Optional<Path> path() {
+        return Optional.empty();
+    }
+
+    /** Says that the part is removed from this node, so that the cache need not keep it. */
+    public void discard() {
+        disk.indexes().remove(part);
+    }
+}
