@@ -102,6 +102,8 @@ public record ConsumerStatus(String database, String table, int index, String co
             Counters counters) {
         public static final Standing UNKNOWN = new Standing(Optional.empty(), -1, -1, OptionalLong.empty(),
                 Counters.ZERO);
+        /** An idle consumer confirms every 5 s that nothing waits. After a longer silence, anything may. */
+        private static final long CONFIRMED_FOR_MS = 15_000;
 
         /** Offsets that wait to be committed. Those that retention has deleted do not count. */
         public Optional<Long> lagMessages() {
@@ -111,7 +113,12 @@ public record ConsumerStatus(String database, String table, int index, String co
         }
 
         public Optional<Double> lagSeconds(long nowMs) {
-            return upToDateMs < 0 ? Optional.empty() : Optional.of(Math.max(0, nowMs - upToDateMs) / 1000.0);
+            if (upToDateMs < 0) {
+                return Optional.empty();
+            }
+            long ageMs = Math.max(0, nowMs - upToDateMs);
+            boolean isIdle = ageMs <= CONFIRMED_FOR_MS && lagMessages().equals(Optional.of(0L));
+            return Optional.of(isIdle ? 0 : ageMs / 1000.0);
         }
 
         /** Negative when the brokers may delete an unread message at any moment. */

@@ -69,6 +69,14 @@ final class LagWatchTest {
     }
 
     @Test
+    void nothingWaitingIsNoLagUntilThatIsOldNews() {
+        f.pauses.give(ConsumerCommand.STOP);
+        ConsumerStatus.Standing idle = tenSecondsLater();
+        assertThat(idle.lagSeconds(nowMs + 5000)).hasValue(0.0);
+        assertThat(idle.lagSeconds(nowMs + 60_000)).as("no broker has answered since").hasValue(60.0);
+    }
+
+    @Test
     void aCommitThatHangsIsNoticed() {
         f.isByHand = true;
         f.produce(P0, 2);
