@@ -2,15 +2,23 @@ package io.millrace.database.table.newfield;
 
 import io.millrace.database.system.NewFieldStatus.State;
 import io.millrace.formats.unknown.UnknownField;
+import io.millrace.values.cast.Supertype;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Decides, field by field, which ones become columns. Pure but for the places that it has given out; used once, by one thread. */
 final class FieldAdmission {
@@ -25,13 +33,14 @@ final class FieldAdmission {
     private final ColumnWay way;
     private final int limit;
     private final Set<String> added = new HashSet<>();
-    private final Map<String, String> types = new HashMap<>();
+    /** Those that the tables of the way have for a name. */
+    private final Map<String, Set<DataType>> types = new HashMap<>();
 
     FieldAdmission(ColumnWay way, int limit) {
         this.way = way;
         this.limit = limit;
         way.columns().forEach(column -> {
-            types.putIfAbsent(column.name(), column.declaredType().text());
+            types.computeIfAbsent(column.name(), _ -> new LinkedHashSet<>()).add(column.declaredType());
             if (COMMENT.equals(column.written().comment())) {
                 added.add(column.name());
             }
@@ -68,7 +77,15 @@ final class FieldAdmission {
             return new Verdict(State.OVER_LIMIT, "The table has reached kafka_max_added_columns = " + limit,
                     field.type());
         }
-        String type = types.getOrDefault(name, field.type());
+        Set<DataType> existing = types.getOrDefault(name, Set.of());
+        Optional<DataType> fitting = existing.stream()
+                .filter(one -> existing.stream().allMatch(other -> canStore(other, one)))
+                .findFirst();
+        if (fitting.isEmpty() && !existing.isEmpty()) {
+            return new Verdict(State.REFUSED, "The targets have this column with types that do not fit together: "
+                    + existing.stream().map(DataType::text).collect(Collectors.joining(", ")), field.type());
+        }
+        String type = fitting.map(DataType::text).orElse(field.type());
         try {
             var _ = DataTypes.parse(type);
         } catch (UserException e) {
@@ -77,6 +94,20 @@ final class FieldAdmission {
         }
         added.add(name);
         return new Verdict(State.ADDING, "", type);
+    }
+
+    /** If not, a view would cut off the value, or fail on it whatever the error mode is. */
+    private static boolean canStore(DataType column, DataType value) {
+        DataType to = TypeTraits.plain(column);
+        DataType from = TypeTraits.plain(value);
+        if (to == StringType.STRING || (to == NumberType.FLOAT64 && NumberRules.isInteger(from))) {
+            return true;
+        }
+        try {
+            return Supertype.of(to, from).equals(to);
+        } catch (UserException _) {
+            return false; // they have no common type
+        }
     }
 
     private static Optional<String> faultOf(String name) {

@@ -14,7 +14,7 @@
  * <ol>
  * <li>Take the lease, and apply the DDL log to its end.</li>
  * <li>Find the first table of the way that lacks a column, and run {@code ADD COLUMN IF NOT EXISTS}. A column that some table of the way
- * has already gives its type to the others. Repeat with the catalog that results.</li>
+ * has already gives its type to the others; of several types, the one that all those tables can store. Repeat with the catalog that results.</li>
  * <li>Do the same for the Kafka table. As after any ALTER, its consumers begin again at the ledgers.</li>
  * </ol>
  *
@@ -22,7 +22,8 @@
  * The commit is not changed, so no message is stored twice. None loses an admitted field: until a node has applied step 3, its consumers
  * do not know the field and commit no block with it, and afterwards it has applied step 2 as well. All nodes take the tables in the same
  * order, so the first statement in the DDL log decides the type, with or without the lease. The lease only keeps two nodes from using the
- * last places below the limit at once.
+ * last places below the limit at once. Two Kafka tables that share targets can give these different types. Each Kafka table comes last, so
+ * it sees them all, and reads no value that one of its targets cannot store.
  *
  * <p>Another shard takes rows only when it has applied as much of the DDL log as their writer, so it has the column too.
  *

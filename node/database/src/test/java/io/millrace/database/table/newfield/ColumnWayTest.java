@@ -108,6 +108,24 @@ final class ColumnWayTest {
                 .isEqualTo(State.REFUSED);
     }
 
+    /** As when another Kafka table has altered one of the targets at the same time. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Nullable(Float64)      | Nullable(Int64)  | Nullable(Int64)
+            Nullable(Int64)        | Nullable(Int32)  | Nullable(Int32)
+            Nullable(String)       | JSON             | JSON
+            LowCardinality(String) | Nullable(Bool)   | Nullable(Bool)
+            Nullable(Int64)        | JSON             |
+            Nullable(Int64)        | Nullable(UInt64) |
+            """)
+    void targetsThatDisagreeGiveTheTypeThatBothCanStore(String one, String other, String expected) {
+        for (List<String> types : List.of(List.of(one, other), List.of(other, one))) {
+            ColumnWay way = way(PASSING, "CREATE MATERIALIZED VIEW w TO u AS SELECT * FROM q",
+                    "ALTER TABLE t ADD COLUMN x " + types.getFirst(), "ALTER TABLE u ADD COLUMN x " + types.getLast());
+            assertThat(new FieldAdmission(way, 9).admit(List.of(field("x", one))).get("x")).isEqualTo(expected);
+        }
+    }
+
     @Test
     void wideRecordsAreAddedInStatementsThatAreNotTooLong() {
         String wide = IntStream.range(0, 190)
