@@ -47,7 +47,7 @@ public final class AvroColumns {
         for (Field field : schema.fields()) {
             int position = slots.size();
             builders[position] = field.type().newBuilder(0);
-            slots.add(new AvroSlot(field.name(),
+            slots.add(new AvroSlot(field.name(), field.name(),
                     new TypedInput(field.name(), field.type(), takingNull, builders[position]),
                     _ -> omit.accept(position)));
         }
@@ -92,7 +92,14 @@ public final class AvroColumns {
                 .filter(position -> position != told.keptColumn())
                 .mapToObj(slots::get)
                 .toList();
-        return AvroUnknowns.around(compiler.byName(record, filled, ""), record, filled, told);
+        return AvroUnknowns.around(compiler.byName(record, filled, ""), record, filled, "", told);
+    }
+
+    /** The step that fills the elements of a named Tuple, which also tells of the record's other fields. */
+    AvroStep watching(AvroStep step, AvroType record, List<AvroSlot> elements, AvroSlot tuple) {
+        UnknownFields told = unknown;
+        return told == null || tuple.path().isEmpty() ? step
+                : AvroUnknowns.around(step, record, elements, tuple.path() + ".", told);
     }
 
     void resetGrowth() {

@@ -163,11 +163,11 @@ final class AvroCompiler {
         }
         TypedInput to = slot.input();
         List<AvroSlot> slots = IntStream.range(0, type.elements().size())
-                .mapToObj(i -> new AvroSlot(type.nameAt(i), to.field(i)))
+                .mapToObj(i -> slot.element(type, i))
                 .toList();
         AvroStep fields;
         if (type.hasNames()) {
-            fields = byName(from, slots, slot.name() + ".");
+            fields = columns.watching(byName(from, slots, slot.name() + "."), from, slots, slot);
         } else if (slots.size() == from.inner.size()) {
             List<AvroSlot> inOrder = isEntry && FieldOrder.isValueFirst(from.names) ? slots.reversed() : slots;
             fields = AvroStep.fields(from.names,

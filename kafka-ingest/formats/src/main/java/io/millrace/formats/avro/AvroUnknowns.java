@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a row, and tells of the fields of its record that no column takes. All rows of a schema have the same fields, so only the first
- * one of a block is read a second time for them, unless they are kept. Owned by one thread.
+ * Reads a row or a Tuple, and tells of the fields of its record that nothing takes. All records of a schema have the same fields, so only
+ * the first one of a block is read a second time for them, unless they are kept. Owned by one thread.
  */
 final class AvroUnknowns implements AvroStep {
     private static final int MAX_KEPT_BYTES = 16 << 20;
@@ -25,6 +25,7 @@ final class AvroUnknowns implements AvroStep {
 
     private final AvroStep row;
     private final AvroType record;
+    private final String prefix;
     private final UnknownFields unknown;
     private final AvroSkips skips = new AvroSkips();
     /** By position in the record: the type for a column, or null if a column has the field. */
@@ -32,9 +33,10 @@ final class AvroUnknowns implements AvroStep {
     private final boolean keeps;
     private @Nullable FieldTally tally;
 
-    private AvroUnknowns(AvroStep row, AvroType record, Set<String> taken, UnknownFields unknown) {
+    private AvroUnknowns(AvroStep row, AvroType record, Set<String> taken, String prefix, UnknownFields unknown) {
         this.row = row;
         this.record = record;
+        this.prefix = prefix;
         this.unknown = unknown;
         this.keeps = unknown.keptColumn() != UnknownFields.NO_COLUMN;
         for (int i = 0; i < record.names.size(); i++) {
@@ -42,12 +44,16 @@ final class AvroUnknowns implements AvroStep {
         }
     }
 
-    /** @param row fills the slots from the record */
-    static AvroStep around(AvroStep row, AvroType record, List<AvroSlot> slots, UnknownFields unknown) {
+    /**
+     * @param row    fills the slots from the record
+     * @param prefix makes paths of the names of its fields
+     */
+    static AvroStep around(AvroStep row, AvroType record, List<AvroSlot> slots, String prefix, UnknownFields unknown) {
         Set<String> taken = slots.stream()
                 .flatMap(slot -> Stream.of(slot.name(), slot.name().replaceFirst("[.].*", "")))
                 .collect(Collectors.toSet());
-        return taken.containsAll(record.names) ? row : new AvroUnknowns(row, record, taken, unknown);
+        return taken.containsAll(record.names) || !unknown.watches(prefix.getBytes(StandardCharsets.UTF_8)) ? row
+                : new AvroUnknowns(row, record, taken, prefix, unknown);
     }
 
     @Override
@@ -78,7 +84,7 @@ final class AvroUnknowns implements AvroStep {
             if (type == null) {
                 continue;
             }
-            byte[] name = record.names.get(i).getBytes(StandardCharsets.UTF_8);
+            byte[] name = (prefix + record.names.get(i)).getBytes(StandardCharsets.UTF_8);
             json.clear();
             boolean isWhole = new AvroJson(value, json, keeps ? bytesLeft : UnknownField.MAX_EXAMPLE_BYTES)
                     .write(record.inner.get(i));

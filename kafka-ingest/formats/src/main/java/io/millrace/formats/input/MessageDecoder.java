@@ -1,6 +1,7 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.unknown.UnknownFields;
+import io.millrace.formats.unknown.UnknownMembers;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.type.Schema;
@@ -78,7 +79,14 @@ final class MessageDecoder implements RowDecoder {
 
     @Override
     public boolean tellUnknownFields(UnknownFields to) {
-        return reader.tellUnknownFields(to);
+        if (!reader.tellUnknownFields(to)) {
+            return false;
+        }
+        FieldReaders columns = reader.fields;
+        for (int i = 0; i < columns.size(); i++) {
+            columns.get(i).tellSkippedKeys(new UnknownMembers(to, columns.schema.field(i).name()));
+        }
+        return true;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.millrace.values.text.TextEscapes;
 import io.millrace.values.text.ValueReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,25 +28,43 @@ public final class UnknownFields {
 
     private final boolean addsColumns;
     private final int keptColumn;
+    /** What the paths of the watched fields begin with. */
+    private final byte[] watched;
+    /** Counts for all other fields, and is never read. */
+    private final FieldTally unwatched = new FieldTally("", List.of(), -1);
     private final Map<String, FieldTally> byName = new LinkedHashMap<>();
     private final List<FieldTally> groups = new ArrayList<>();
     private final List<FieldTally> unplaced = new ArrayList<>();
     /** The members of the present row's object, each behind a comma. */
     private final ByteSink kept = new ByteSink(0);
     private long message;
+    private long row;
 
     /** Only counts. */
     public UnknownFields() {
         this(false, NO_COLUMN);
     }
 
+    /** Watches all fields. */
+    public UnknownFields(boolean addsColumns, int keptColumn) {
+        this(addsColumns, keptColumn, "");
+    }
+
     /**
      * @param addsColumns the fields are to become columns. Then their types fit all values, and not only the first
      * @param keptColumn  the position of the column that gets them as a JSON object, or {@link #NO_COLUMN}
+     * @param within      the path of the Tuple whose members alone are counted and kept, or empty
      */
-    public UnknownFields(boolean addsColumns, int keptColumn) {
+    public UnknownFields(boolean addsColumns, int keptColumn, String within) {
         this.addsColumns = addsColumns;
         this.keptColumn = keptColumn;
+        this.watched = (within.isEmpty() ? "" : within + ".").getBytes(StandardCharsets.UTF_8);
+        this.unwatched.interest = Interest.NONE;
+    }
+
+    /** Whether a field with this path is counted and kept. */
+    public boolean watches(byte[] name) {
+        return name.length >= watched.length && Arrays.equals(name, 0, watched.length, watched, 0, watched.length);
     }
 
     public int keptColumn() {
@@ -73,6 +92,9 @@ public final class UnknownFields {
      * @param b     has its JSON value
      */
     public FieldTally note(@Nullable FieldTally known, byte[] name, byte[] b, int from, int end) {
+        if (!watches(name)) {
+            return unwatched;
+        }
         boolean isKnown = known != null && !known.isRetired();
         long shapes = known != null && isKnown && !wantsShapes(known) ? 0 : JsonShapes.of(b, from, end);
         FieldTally tally = known != null && isKnown && !(addsColumns && isOthers(known)) ? known
@@ -156,12 +178,18 @@ public final class UnknownFields {
     /** Only where there is a {@link #keptColumn}. */
     public void beginRow() {
         kept.clear();
+        row++;
     }
 
-    /** Adds a member to the object of the present row. */
+    /** The serial number of the row that was begun last. */
+    long row() {
+        return row;
+    }
+
+    /** Adds a watched field to the object of the present row, under its path from the watched Tuple on. */
     public void keep(byte[] name, byte[] b, int from, int end) {
         kept.put(',');
-        TextEscapes.json(name, 0, name.length, false, false, kept);
+        TextEscapes.json(name, watched.length, name.length - watched.length, false, false, kept);
         kept.put(':');
         kept.put(b, from, end - from);
     }

@@ -1,6 +1,7 @@
 package io.millrace.ingest.settings;
 
 import io.millrace.formats.input.RowDecoder;
+import io.millrace.formats.unknown.MemberPaths;
 import io.millrace.formats.unknown.UnknownFields;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -18,13 +19,14 @@ import java.util.List;
  *
  * @param addsColumns     {@code kafka_new_fields = 'add'}
  * @param keptIn          {@code kafka_new_fields_column}, or empty
+ * @param within          {@code kafka_new_fields_in}, or empty
  * @param maxAddedColumns {@code kafka_max_added_columns}
  */
-public record NewFieldSettings(boolean addsColumns, String keptIn, int maxAddedColumns) {
+public record NewFieldSettings(boolean addsColumns, String keptIn, String within, int maxAddedColumns) {
     static final int DEFAULT_MAX_ADDED = 100;
-    public static final NewFieldSettings DEFAULT = new NewFieldSettings(false, "", DEFAULT_MAX_ADDED);
+    public static final NewFieldSettings DEFAULT = new NewFieldSettings(false, "", "", DEFAULT_MAX_ADDED);
 
-    static NewFieldSettings parse(String mode, String column, long maxAdded) {
+    static NewFieldSettings parse(String mode, String column, String within, long maxAdded) {
         if (!List.of("", "count", "keep", "add").contains(mode)) {
             throw bad("Unknown kafka_new_fields '" + mode + "'. Must be one of ['count', 'keep', 'add']");
         }
@@ -35,10 +37,13 @@ public record NewFieldSettings(boolean addsColumns, String keptIn, int maxAddedC
         if (!mode.equals("keep") && !mode.equals("add") && !column.isEmpty()) {
             throw bad("kafka_new_fields_column needs kafka_new_fields = 'keep' or 'add'");
         }
+        if (mode.equals("add") && !within.isEmpty()) {
+            throw bad("kafka_new_fields_in needs kafka_new_fields = 'count' or 'keep': members of a Tuple are not added");
+        }
         if (maxAdded < 0 || maxAdded > UnknownFields.MAX_NAMES) {
             throw bad("kafka_max_added_columns must be from 0 to " + UnknownFields.MAX_NAMES + ", but is " + maxAdded);
         }
-        return new NewFieldSettings(mode.equals("add"), column, (int) maxAdded);
+        return new NewFieldSettings(mode.equals("add"), column, within, (int) maxAdded);
     }
 
     public boolean onlyCounts() {
@@ -59,8 +64,12 @@ public record NewFieldSettings(boolean addsColumns, String keptIn, int maxAddedC
      * @throws UserException BAD_ARGUMENTS (36) if the format or the columns do not allow what is set
      */
     public UnknownFields watch(RowDecoder decoder, String format, Schema columns) {
+        if (!within.isEmpty()
+                && MemberPaths.typeAt(columns.fields(), within).map(MemberPaths::membersOf).orElse(List.of()).isEmpty()) {
+            throw bad("kafka_new_fields_in is '" + within + "', but the table has no named Tuple with this path");
+        }
         UnknownFields fields = new UnknownFields(addsColumns,
-                keptIn.isEmpty() ? UnknownFields.NO_COLUMN : keptColumn(columns));
+                keptIn.isEmpty() ? UnknownFields.NO_COLUMN : keptColumn(columns), within);
         if (!decoder.tellUnknownFields(fields) && !onlyCounts()) {
             throw bad("kafka_new_fields = '" + (addsColumns ? "add" : "keep") + "' is not supported for the format "
                     + format

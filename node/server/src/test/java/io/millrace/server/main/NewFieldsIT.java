@@ -3,6 +3,7 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.mock.MockRegistry;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;
@@ -247,6 +248,37 @@ final class NewFieldsIT {
         }
         first().await(everywhere("id, x", "avro.view"), "1\ta\n2\t\\N");
         first().run("DROP DATABASE avro");
+    }
+
+    @Test
+    void aRegistrysNewSchemaAddsColumnsAndAnErrorRowAddsNone() throws Exception {
+        try (MockRegistry registry = new MockRegistry()) {
+            broker.createTopic("framed", 1);
+            first().run("CREATE DATABASE framed", """
+                    CREATE TABLE framed.queue (id Int32, at Tuple(x Int32)) ENGINE = Kafka('%s', 'framed', 'framed', 'AvroConfluent')
+                    SETTINGS format_avro_schema_registry_url = '%s', kafka_handle_error_mode = 'stream', %s"""
+                    .formatted(broker.bootstrap(), registry.url(), ADD + QUICK),
+                    "CREATE MATERIALIZED VIEW framed.view ENGINE = MergeTree ORDER BY id"
+                            + " AS SELECT *, _error != '' AS failed FROM framed.queue");
+            String schema = """
+                    {"type":"record","name":"r","fields":[{"name":"id","type":"int"},{"name":"%s","type":"int"},{"name":"at",
+                     "type":{"type":"record","name":"p","fields":[{"name":"x","type":"int"},{"name":"y","type":"int"}]}}]}""";
+            byte cut = (byte) registry.add("framed-value", "AVRO", schema.formatted("never"));
+            byte whole = (byte) registry.add("framed-value", "AVRO", schema.formatted("n"));
+            for (byte[] message : List.of(new byte[] {0, 0, 0, 0, cut, 2, 2, 2}, new byte[] {0, 0, 0, 0, whole, 4, 6, 8, 10})) {
+                var _ = producer.send(new ProducerRecord<>("framed", message)).get();
+            }
+            first().await(everywhere("id, n, at, failed", "framed.view"), "0\t\\N\t(0)\t1\n2\t3\t(4)\t0");
+            String states = "SELECT field, state FROM clusterAllReplicas(default, system.kafka_new_fields)"
+                    + " WHERE database = 'framed' GROUP BY ALL ORDER BY ALL";
+            first().await(states, "at.y\trefused\nn\tadded");
+            first().run("ALTER TABLE framed.queue MODIFY COLUMN at Tuple(x Int32, y Int32)");
+            first().await(states, "at.y\tadded\nn\tadded");
+            assertThat(first().ask("CREATE TABLE framed.other AS framed.queue ENGINE = Kafka('%s', 't', 'g', 'JSONEachRow')"
+                    .formatted(broker.bootstrap()) + " SETTINGS kafka_new_fields_in = 'at.x'"))
+                    .contains("Code: 36", "no named Tuple");
+            first().run("DROP DATABASE framed");
+        }
     }
 
     @Test

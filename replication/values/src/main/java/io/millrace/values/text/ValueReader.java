@@ -27,6 +27,9 @@ public abstract class ValueReader {
         to = target;
     }
 
+    /** From now on a named tuple tells of the keys that {@link #json} skips, and so do the tuples that are its elements. */
+    public void tellSkippedKeys(SkippedKeys listener) {}
+
     /** What JSON's {@code null} becomes where a column cannot hold NULL, and what an omitted field becomes. */
     public void appendDefault() {
         to.appendDefault();

@@ -8,6 +8,7 @@ import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ReadContext;
+import io.millrace.values.text.SkippedKeys;
 import io.millrace.values.text.ValueReader;
 
 /** Reads a value inside an array, a tuple or a map, where NULL may stand for the default. */
@@ -34,6 +35,10 @@ public final class ElementReader {
 
     public void bind(ColumnBuilder target) {
         reader.bind(target);
+    }
+
+    public void tellSkippedKeys(SkippedKeys listener) {
+        reader.tellSkippedKeys(listener);
     }
 
     public void appendDefault() {

@@ -9,6 +9,7 @@ import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ReadContext;
+import io.millrace.values.text.SkippedKeys;
 import io.millrace.values.text.ValueReader;
 import java.nio.charset.StandardCharsets;
 
@@ -64,6 +65,11 @@ public final class NullableReader extends ValueReader {
             n.endValue();
         }
         return p;
+    }
+
+    @Override
+    public void tellSkippedKeys(SkippedKeys listener) {
+        inner.tellSkippedKeys(listener);
     }
 
     @Override

@@ -10,11 +10,13 @@ import io.millrace.database.system.ShardWarning;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.formats.unknown.MemberPaths;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.settings.NewFieldSettings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Field;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -107,13 +109,30 @@ public final class NewFields {
             return List.of();
         }
         Function<UnknownField, FieldAdmission.Verdict> judge = judgeOf(table, settings);
+        List<Field> filled = table.columns()
+                .stream()
+                .filter(column -> column.isStored() && !column.name().equals(settings.keptIn()))
+                .map(column -> new Field(column.name(), column.declaredType()))
+                .toList();
         return fields.stream().map(field -> {
-            FieldAdmission.Verdict verdict = table.column(field.name())
-                    .filter(column -> column.isStored() && !column.name().equals(settings.keptIn()))
-                    .map(column -> new FieldAdmission.Verdict(State.ADDED, "", column.declaredType().text()))
-                    .orElseGet(() -> judge.apply(field));
+            FieldAdmission.Verdict verdict = MemberPaths.typeAt(filled, field.name())
+                    .map(type -> new FieldAdmission.Verdict(State.ADDED, "", type.text()))
+                    .orElseGet(() -> withAdviceForMembers(judge.apply(field), field.name(), filled));
             return new NewFieldStatus(table.name(), field, verdict.type(), verdict.state(), verdict.reason());
         }).toList();
+    }
+
+    private static FieldAdmission.Verdict withAdviceForMembers(FieldAdmission.Verdict verdict, String name,
+            List<Field> columns) {
+        return columns.stream()
+                .filter(column -> name.startsWith(column.name() + ".")
+                        && !MemberPaths.membersOf(column.type()).isEmpty())
+                .findFirst()
+                .map(tuple -> new FieldAdmission.Verdict(verdict.state(),
+                        "A Tuple gets no members by itself. Add it to the type of " + tuple.name()
+                                + " with MODIFY COLUMN, and to the target and the view",
+                        verdict.type()))
+                .orElse(verdict);
     }
 
     private Function<UnknownField, FieldAdmission.Verdict> judgeOf(TableEntry table, NewFieldSettings settings) {

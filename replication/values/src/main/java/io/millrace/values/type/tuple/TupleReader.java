@@ -9,10 +9,12 @@ import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.JsonText;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
+import io.millrace.values.text.SkippedKeys;
 import io.millrace.values.type.CompositeReader;
 import io.millrace.values.type.ElementReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Tuples: in parentheses as text, arrays or objects in JSON, and in CSV a field for each element. */
 final class TupleReader extends CompositeReader {
@@ -29,6 +31,7 @@ final class TupleReader extends CompositeReader {
     private final boolean splitsCsv;
     private final int maxDepth;
     private TupleColumnBuilder rows;
+    private @Nullable SkippedKeys listener;
 
     TupleReader(ReadContext context, TupleColumnBuilder to, TupleType type) {
         super(context, to, type);
@@ -51,6 +54,14 @@ final class TupleReader extends CompositeReader {
         rows = (TupleColumnBuilder) target;
         for (int i = 0; i < elements.length; i++) {
             elements[i].bind(rows.elements().get(i));
+        }
+    }
+
+    @Override
+    public void tellSkippedKeys(SkippedKeys told) {
+        listener = told;
+        for (int i = 0; i < names.length; i++) {
+            elements[i].tellSkippedKeys(told.inside(new String(names[i], StandardCharsets.UTF_8)));
         }
     }
 
@@ -93,7 +104,11 @@ final class TupleReader extends CompositeReader {
                             seenCount == names.length ? ErrorCode.INCORRECT_DATA : ErrorCode.NOT_FOUND_COLUMN_IN_BLOCK,
                             "Unknown", q);
                 }
-                q = JsonScan.skipValue(b, q, end, "", maxDepth);
+                int from = q;
+                q = JsonScan.skipValue(b, from, end, "", maxDepth);
+                if (listener != null) {
+                    listener.skipped(context.json, b, from, q);
+                }
             } else if (seen[index]) {
                 throw badKey(ErrorCode.INCORRECT_DATA, "Duplicate", q);
             } else {
