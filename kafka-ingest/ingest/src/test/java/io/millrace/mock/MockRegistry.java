@@ -66,6 +66,7 @@ public final class MockRegistry implements AutoCloseable {
                 Stream.of(references).map(name -> Map.of("name", name, "subject", name, "version", 1)).toList());
         answers.put("/schemas/ids/" + id, answer);
         answers.put("/subjects/" + subject + "/versions/1", answer);
+        answers.put("/subjects/" + subject + "/versions/latest", Map.of("id", id, "schema", text));
         return id;
     }
 

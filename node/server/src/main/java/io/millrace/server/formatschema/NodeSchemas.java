@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -80,6 +81,11 @@ public final class NodeSchemas implements ExternalSchemas {
                     throw new DecoderUnavailableException(String.valueOf(e.getMessage()), e);
                 }
                 return registries.fetch(new RegistryApi(http, address, limits, tokens), id, mayWait);
+            }
+
+            @Override
+            public OptionalInt latestId(String subject) {
+                return Registries.latestId(new RegistryApi(http, address(settings), limits, tokens), subject);
             }
 
             @Override

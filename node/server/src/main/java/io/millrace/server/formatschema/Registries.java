@@ -6,6 +6,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.RegisteredSchema;
 import io.millrace.values.text.SchemaId;
+import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -161,6 +162,15 @@ final class Registries {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new RegistryFailure(RegistryFailure.Kind.REFUSED, "The request to the schema registry was stopped");
+        }
+    }
+
+    static OptionalInt latestId(RegistryApi api, String subject) {
+        try {
+            return withRetries(api.limits(), () -> api.latestId(subject));
+        } catch (RegistryFailure e) {
+            throw new UserException(ErrorCode.NETWORK_ERROR,
+                    "Cannot get the latest schema of " + subject + ": " + e.getMessage(), e);
         }
     }
 

@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -186,6 +187,26 @@ record RegistryApi(RareRequests http, RegistryAddress address, RegistryLimits li
         }
     }
 
+    OptionalInt latestId(String subject) throws RegistryFailure {
+        JsonNode id;
+        try {
+            id = get(versionsOf(subject) + "/latest").path("id");
+        } catch (RegistryFailure e) {
+            if (e.status() == 404) {
+                return OptionalInt.empty();
+            }
+            throw e;
+        }
+        return OptionalInt.of(idIn(id, subject));
+    }
+
+    private int idIn(JsonNode id, String subject) throws RegistryFailure {
+        if (!id.isInt()) {
+            throw failure(Kind.REFUSED, "gave no id for the subject " + subject);
+        }
+        return id.intValue();
+    }
+
     int register(String subject, String type, String text) throws RegistryFailure {
         ObjectNode body = JSON.createObjectNode().put("schema", text);
         if (!type.equals("AVRO")) {
@@ -194,10 +215,7 @@ record RegistryApi(RareRequests http, RegistryAddress address, RegistryLimits li
         JsonNode id = send(versionsOf(subject), HttpRequest.newBuilder()
                 .header("Content-Type", MEDIA_TYPE)
                 .POST(HttpRequest.BodyPublishers.ofString(body.toString()))).path("id");
-        if (!id.isInt()) {
-            throw failure(Kind.REFUSED, "gave no id for the subject " + subject);
-        }
-        return id.intValue();
+        return idIn(id, subject);
     }
 
     private static String versionsOf(String subject) {

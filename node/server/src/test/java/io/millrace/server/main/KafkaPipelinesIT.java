@@ -113,6 +113,11 @@ final class KafkaPipelinesIT {
     }
 
     @Test
+    void aCompactedTopicWithAvroKeysBecomesItsLatestValues() throws Exception {
+        new TopicCases(node, broker, database).aCompactedTopicWithAvroKeysBecomesItsLatestValues();
+    }
+
+    @Test
     void debeziumsJsonWithItsSchemaBecomesACopy() throws Exception {
         new TopicCases(node, broker, database).debeziumsJsonWithItsSchemaBecomesACopy();
     }
@@ -506,7 +511,7 @@ final class KafkaPipelinesIT {
         assertThat(answer("SYSTEM SEEK q TO EARLIEST")).isEqualTo("seek\t0\t3\t0");
         await("SELECT next_offset, consumed, inserted, gap, gaps.next_offset FROM system.kafka_ledger WHERE database = currentDatabase()",
                 "3\t6\t5\t1\t[0,1,0]");
-        await("SELECT a.lag_messages, a.lag_seconds < 5 FROM system.kafka_consumers ARRAY JOIN assignments AS a WHERE database = currentDatabase()",
+        await("SELECT a.lag_messages, a.lag_seconds = 0 FROM system.kafka_consumers ARRAY JOIN assignments AS a WHERE database = currentDatabase()",
                 "0\t1");
         run("SYSTEM PAUSE q");
     }

@@ -23,9 +23,14 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /** Looking into topics, and the pipelines that are proposed for them, with the node and the broker of {@link KafkaPipelinesIT}. */
 record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
+    private static final String ID_KEY = """
+            {"type":"record","name":"Key","fields":[{"name":"id","type":"int"}]}""";
+
     void aSampleHasTheNewestCommittedMessagesAndLeavesNoTrace() throws Exception {
         long startMs = Instant.now().minusSeconds(3600).getEpochSecond() * 1000;
         broker.createTopic("peeked", 3);
@@ -108,12 +113,7 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
     }
 
     void aCompactedTopicBecomesItsLatestValues() throws Exception {
-        try (Admin admin = admin()) {
-            admin.createTopics(
-                    List.of(new NewTopic("stock", 1, (short) 1).configs(Map.of("cleanup.policy", "compact"))))
-                    .all()
-                    .get();
-        }
+        createCompacted("stock", 1);
         try (KafkaProducer<String, byte[]> producer = broker.producer(Map.of())) {
             for (String message : List.of("a1,x", "b2,x", "a3,y", "b")) {
                 producer.send(new ProducerRecord<>("stock", message.substring(0, 1),
@@ -121,7 +121,7 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
             }
         }
         create("local, 'stock', structure = 'n UInt8, s String'");
-        await("SELECT kafka_key, n, s, kafka_offset FROM $.stock FINAL", "a\t3\ty\t2");
+        await("SELECT kafka_key, n, s FROM $.stock FINAL", "a\t3\ty");
     }
 
     void debeziumsJsonWithItsSchemaBecomesACopy() throws Exception {
@@ -145,29 +145,64 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
         create("'" + broker.bootstrap() + "', 'pg.orders'");
         await("SELECT id, total, day, op FROM $.pg_orders FINAL ORDER BY id",
                 "1\t-123.45\t1969-12-31\t2025-12-29 09:20:00.000001\n3\t\\N\t1969-12-31\t2025-12-29 09:20:00.000001");
+        send("pg.orders", 0, bytes("{}"), bytes("{\"schema\":" + schema
+                + ",\"payload\":{\"op\":\"c\",\"source\":{},\"after\":{\"id\":4,\"email\":\"e\"}}}"));
+        await("SELECT new_fields.email FROM $.pg_orders FINAL WHERE id = 4", "e");
+        await("SELECT field, example, state, reason LIKE '%MODIFY COLUMN%' FROM system.kafka_new_fields"
+                + " WHERE database = '$'", "payload.after.email\t\"e\"\tkept\t1");
     }
 
     void debeziumsAvroBecomesACopy() throws Exception {
         try (MockRegistry registry = new MockRegistry()) {
-            int key = registry.add("my.users-key", "AVRO", """
-                    {"type":"record","name":"Key","fields":[{"name":"id","type":"int"}]}""");
-            int value = registry.add("my.users-value", "AVRO", """
+            int key = registry.add("my.users-key", "AVRO", ID_KEY);
+            String envelope = """
                     {"type":"record","name":"Envelope","fields":[
                      {"name":"before","type":["null",{"type":"record","name":"Value","fields":[{"name":"id","type":"int"},
-                      {"name":"born","type":["null",{"type":"int","connect.name":"io.debezium.time.Date"}]}]}]},
-                     {"name":"after","type":["null","Value"]},{"name":"op","type":"string"}]}""");
-            broker.createTopic("my.users", 1);
-            // Avro writes a small number, a length and the branch of a union as its double.
-            send("my.users", List.of(Map.entry(avro(key, 2), avro(value, 0, 2, 2, 2, 20, 2, 'c')),
-                    Map.entry(avro(key, 4), avro(value, 0, 2, 4, 0, 2, 'c')),
-                    Map.entry(avro(key, 6), avro(value, 0, 2, 6, 0, 2, 'c')),
-                    Map.entry(avro(key, 4), avro(value, 2, 4, 0, 0, 2, 'd'))));
-            assertThat(ask("DESCRIBE kafkaSample('" + broker.bootstrap() + "', 'my.users')"))
-                    .contains("format_avro_schema_registry_url");
+                      {"name":"born","type":["null",{"type":"int","connect.name":"io.debezium.time.Date"}]},
+                      {"name":"due","type":["null",{"type":"bytes","logicalType":"decimal","precision":9,"scale":%d}]}%s]}]},
+                     {"name":"after","type":["null","Value"]},{"name":"op","type":"string"},{"name":"ts_ms","type":["null","long"]},
+                     {"name":"source","type":{"type":"record","name":"Source","fields":[{"name":"lsn","type":["null","long"]}]}}]}""";
+            int value = registry.add("my.users-value", "AVRO", envelope.formatted(1, ""));
+            broker.createTopic("my.users", 2);
             create("'" + broker.bootstrap() + "', 'my.users', format_avro_schema_registry_url = '" + registry.url()
                     + "'");
-            await("SELECT id, born, kafka_offset FROM $.my_users FINAL ORDER BY id", "1\t1970-01-11\t0\n3\t\\N\t2");
+            // Avro writes a small number, a length and the branch of a union as its double.
+            send("my.users", 0, avro(key, 2), avro(value, 0, 2, 2, 2, 20, 2, 2, 15, 2, 'r', 2, 2, 0));
+            send("my.users", 0, avro(key, 6), avro(value, 0, 2, 6, 0, 0, 2, 'c', 2, 4, 2, 2));
+            send("my.users", 0, avro(key, 4), avro(value, 0, 2, 4, 0, 0, 2, 'c', 2, 4, 2, 4));
+            // The keys move to another topic partition, and the source gets a column and another scale.
+            send("my.users", 1, avro(key, 4), avro(value, 2, 4, 0, 0, 0, 2, 'd', 2, 4, 2, 6));
+            send("my.users", 1, avro(key, 4), null);
+            int wider = registry.add("my.users-value", "AVRO",
+                    envelope.formatted(2, ",{\"name\":\"email\",\"type\":\"string\"}"));
+            send("my.users", 1, avro(key, 6), avro(wider, 0, 2, 6, 0, 2, 2, 120, 2, 'e', 2, 'u', 2, 6, 2, 8));
+            send("my.users", 1, avro(key, 8), avro(wider, 0, 2, 8, 0, 2, 2, 125, 2, 'f', 2, 'c', 2, 8, 2, 10));
+            await("SELECT id, born, due, new_fields FROM $.my_users FINAL ORDER BY id",
+                    "1\t1970-01-11\t1.5\t{}\n3\t\\N\t1.2\t{\"email\":\"e\"}");
+            await("SELECT error LIKE '%due has more than 1 digits%' FROM system.dead_letter_queue WHERE database = '$'",
+                    "1");
+            await("SELECT field, first_offset, example, inferred_type, state FROM system.kafka_new_fields"
+                    + " WHERE database = '$'", "after.email\t2\t\"e\"\tNullable(String)\tkept");
+            assertThat(ask("DESCRIBE kafkaSample('" + broker.bootstrap() + "', 'my.users')"))
+                    .contains("format_avro_schema_registry_url");
             assertThat(ask("DROP TABLE my_users_mv")).isEmpty();
+        }
+    }
+
+    void aCompactedTopicWithAvroKeysBecomesItsLatestValues() throws Exception {
+        try (MockRegistry registry = new MockRegistry()) {
+            int key = registry.add("prices-key", "AVRO", ID_KEY);
+            int value = registry.add("prices-value", "AVRO", ID_KEY.replace("\"id\"", "\"n\""));
+            createCompacted("prices", 2);
+            // These keys differ only in bytes that are no UTF-8.
+            send("prices", 0, avro(key, 0x80, 1), avro(value, 2));
+            send("prices", 0, avro(key, 0x82, 1), avro(value, 4));
+            send("prices", 0, avro(key, 0x84, 1), avro(value, 6));
+            send("prices", 1, avro(key, 0x82, 1), avro(value, 8));
+            send("prices", 1, avro(key, 0x84, 1), null);
+            create("'" + broker.bootstrap() + "', 'prices', format_avro_schema_registry_url = '" + registry.url() + "'");
+            await("SELECT n FROM $.prices FINAL ORDER BY kafka_key", "1\n4");
+            assertThat(ask("DROP TABLE prices_mv")).isEmpty();
         }
     }
 
@@ -176,9 +211,14 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
             int id = registry.add("taps-value", "PROTOBUF",
                     "syntax = \"proto3\"; message Tap { int32 n = 1; string s = 2; }");
             broker.createTopic("taps", 1);
+            String topic = "'" + broker.bootstrap() + "', 'taps', format_avro_schema_registry_url = '" + registry.url()
+                    + "'";
+            String columns = "SELECT name, value FROM proposePipeline(" + topic + ") WHERE kind IN ('format', 'column')";
+            String ofEmptyTopic = ask(columns);
             // The index of the message in its file, and then each field behind its tag.
-            send("taps", List.of(Map.entry(bytes("k"), avro(id, 0, 8, 7, 18, 1, 'x'))));
-            create("'" + broker.bootstrap() + "', 'taps', format_avro_schema_registry_url = '" + registry.url() + "'");
+            send("taps", 0, bytes("k"), avro(id, 0, 8, 7, 18, 1, 'x'));
+            assertThat(ofEmptyTopic).isEqualTo(ask(columns));
+            create(topic);
             await("SELECT n, s FROM $.taps", "7\tx");
             assertThat(ask("DROP TABLE taps_mv")).isEmpty();
             assertThat(ask("INSERT INTO taps VALUES (1, '', '1970-01-01'), (2, '', '2200-01-01')")).isEmpty();
@@ -221,6 +261,24 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
                 var _ = producer.send(new ProducerRecord<>(topic, new String(message.getKey(), StandardCharsets.UTF_8),
                         message.getValue()));
             }
+        }
+    }
+
+    /** Each has a later timestamp than the one before. */
+    private void send(String topic, int partition, byte[] key, byte @Nullable [] value) {
+        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", broker.bootstrap(), "enable.idempotence", false), new ByteArraySerializer(),
+                new ByteArraySerializer())) {
+            var _ = producer.send(new ProducerRecord<>(topic, partition, key, value));
+        }
+    }
+
+    private void createCompacted(String topic, int partitions) throws Exception {
+        try (Admin admin = admin()) {
+            admin.createTopics(
+                    List.of(new NewTopic(topic, partitions, (short) 1).configs(Map.of("cleanup.policy", "compact"))))
+                    .all()
+                    .get();
         }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.values.text;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.OptionalInt;
 
 /** Schemas that are not in the data. Formats open no file or socket: they ask {@link FormatSettings#schemas()}. Any thread. */
 public interface ExternalSchemas {
@@ -27,6 +28,15 @@ public interface ExternalSchemas {
          *         {@link UnknownSchemaException} as its cause
          */
         RegisteredSchema fetch(SchemaId id);
+
+        /**
+         * The id of the latest version of a subject, which is never cached. Empty if the registry knows no such subject.
+         *
+         * @throws UserException on any failure
+         */
+        default OptionalInt latestId(String subject) {
+            return OptionalInt.empty();
+        }
 
         /**
          * Adds a schema to a subject, unless it is there already, and returns its id.

@@ -16,6 +16,7 @@ import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,7 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, Map<Stri
     /** How often a value must occur on average for a dictionary to pay. */
     private static final int REPEATS = 5;
     private static final int MAX_TYPED_PATHS = 16;
+    private static final int WIDEST_DECIMAL = 76;
 
     /** @param isKey a column of the sorting key, which is never NULL */
     ColumnChoice choose(FieldSample field, boolean isKey) {
@@ -84,10 +86,40 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, Map<Stri
                     .map(converted -> converted.storedAs(wanted, GIVEN))
                     .orElseGet(() -> given(new Field(field.name(), wanted)).around(TimeFields.usualDay(field)));
         }
+        if (hasSchema && TypeTraits.plain(proposed.type()) instanceof DecimalType) {
+            return exact(given(new Field(field.name(), wanted)));
+        }
         boolean staysDecimal = TypeTraits.plain(proposed.type()) instanceof DecimalType
                 && NumberRules.isAnyNumber(plain);
         return staysDecimal && proposed.isConverted() ? proposed.storedAs(wanted, GIVEN)
                 : given(new Field(field.name(), wanted));
+    }
+
+    /** The source may raise the scale of a decimal. Its new digits must make a dead letter, and not be cut off. */
+    private ColumnChoice exact(ColumnChoice column) {
+        if (!isCopy || !(TypeTraits.plain(column.type()) instanceof DecimalType decimal)
+                || decimal.precision() == WIDEST_DECIMAL) {
+            return column;
+        }
+        int scale = decimal.scale();
+        DataType finer = new DecimalType(WIDEST_DECIMAL, scale + (WIDEST_DECIMAL - decimal.precision()) / 2);
+        return new ColumnChoice(column.name(), column.type(),
+                column.isNullable() ? TypeTraits.asNullable(finer) : finer,
+                number -> number + " + throwIf(" + number + " != round(" + number + ", " + scale + "), "
+                        + SqlText.string(column.name() + " has more than " + scale + " digits after the point") + ")",
+                column.reason(), column.usualDay());
+    }
+
+    /** What Kafka Connect declares of those columns whose values mean nothing without it. */
+    Map<String, ConnectField> reliedOn(List<ColumnChoice> columns) {
+        Map<String, ConnectField> relied = new LinkedHashMap<>();
+        for (ColumnChoice column : columns) {
+            ConnectField field = declared.get(column.name());
+            if (field != null && column.isConverted() && !field.logicalName().isEmpty()) {
+                relied.put(column.name(), field);
+            }
+        }
+        return relied;
     }
 
     static ColumnChoice given(Field column) {
@@ -104,7 +136,7 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, Map<Stri
             return ofTexts(field);
         }
         if (hasSchema) {
-            return ofSchema(field, type);
+            return exact(ofSchema(field, type));
         }
         if (NumberRules.isFloating(type) && !fitsFloat(field)) {
             return ColumnChoice.plain(field.name(), StringType.STRING,

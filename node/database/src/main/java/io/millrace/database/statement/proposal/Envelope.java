@@ -14,8 +14,9 @@ import java.util.stream.Stream;
  * @param isWrapped the message has {@code schema} and {@code payload}, as Kafka Connect's JSON converter writes it
  * @param isChange  it is one of Debezium's, with {@code op}, {@code before} and {@code after}
  * @param fields    those of the rows
+ * @param version   what tells the later of two messages
  */
-record Envelope(boolean isWrapped, boolean isChange, List<FieldSample> fields) {
+record Envelope(boolean isWrapped, boolean isChange, List<FieldSample> fields, RowVersion version) {
     private static final Set<String> OPERATIONS = Set.of("c", "r", "u", "d", "t", "m");
     private static final Set<String> USUAL_FIELDS = Set.of("op", "before", "after", "ts_ms", "ts_us", "ts_ns",
             "transaction", "schema", "payload");
@@ -29,8 +30,8 @@ record Envelope(boolean isWrapped, boolean isChange, List<FieldSample> fields) {
                 .orElseGet(() -> top.size() == 2 && !payload.isEmpty()
                         && FieldSample.find(FieldSample.find(top, "schema").orElseThrow().members(), "fields")
                                 .isPresent()
-                                        ? new Envelope(true, false, payload)
-                                        : new Envelope(false, false, top));
+                                        ? new Envelope(true, false, payload, RowVersion.OF_MESSAGES)
+                                        : new Envelope(false, false, top, RowVersion.OF_MESSAGES));
     }
 
     private static long operationCount(List<FieldSample> fields) {
@@ -45,13 +46,16 @@ record Envelope(boolean isWrapped, boolean isChange, List<FieldSample> fields) {
         // An application's own log of changes may have op and after too, and its other fields must not be left out.
         boolean isDebeziums = FieldSample.find(fields, "source").isPresent()
                 || fields.stream().map(FieldSample::name).allMatch(USUAL_FIELDS::contains);
-        if (!isDebeziums || operationCount(fields) == 0) {
+        // Without messages, only the names in the schema tell.
+        boolean hasOperations = operationCount(fields) > 0
+                || FieldSample.find(fields, "op").filter(op -> op.values().rowCount() == 0).isPresent();
+        if (!isDebeziums || !hasOperations) {
             return Optional.empty();
         }
         IntFunction<Optional<String>> operation = FieldSample.find(fields, "op").orElseThrow().textByRow();
         return image(fields, "after", row -> operation.apply(row).filter(op -> op.matches("[cru]")).isPresent())
                 .or(() -> image(fields, "before", row -> operation.apply(row).equals(Optional.of("d"))))
-                .map(members -> new Envelope(isWrapped, true, members));
+                .map(members -> new Envelope(isWrapped, true, members, RowVersion.of(fields)));
     }
 
     private static Optional<List<FieldSample>> image(List<FieldSample> fields, String name, IntPredicate hasIt) {
@@ -71,7 +75,12 @@ record Envelope(boolean isWrapped, boolean isChange, List<FieldSample> fields) {
     }
 
     Envelope with(List<FieldSample> others) {
-        return new Envelope(isWrapped, isChange, others);
+        return new Envelope(isWrapped, isChange, others, version);
+    }
+
+    /** The path of the Tuple that has the row, unless that is the message itself. */
+    String rowPath() {
+        return String.join(".", isChange ? pathTo("after") : pathTo());
     }
 
     /** The names that lead from the message to one of Debezium's fields. */

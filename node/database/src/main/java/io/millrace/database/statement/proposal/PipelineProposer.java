@@ -36,11 +36,13 @@ public record PipelineProposer(TopicSample sample, SampleParser parser, Pipeline
                 envelope.isWrapped() && parser.isJson()
                         ? ConnectField.declaredIn(sample.messages(), parser, envelope.isChange())
                         : Map.of());
-        boolean hasKeys = sample.messages().stream().allMatch(message -> message.content().keyLength() > 0);
+        boolean hasKeys = !sample.messages().isEmpty()
+                && sample.messages().stream().allMatch(message -> message.content().keyLength() > 0);
+        String format = parser.table().format();
         LocalDate today = LocalDate.ofInstant(usualTime().orElse(now), ZoneOffset.UTC);
         TargetDesign design = TargetDesign.of(envelope, chooser, envelope.isChange() ? keyFields(envelope) : List.of(),
-                envelope.isChange() ? hasKeys : sample.topic().isCompacted(), request.structure(), today);
-        String format = parser.table().format();
+                envelope.isChange() ? hasKeys : sample.topic().isCompacted(), request.structure(),
+                LaterFields.of(format, request), today);
         PipelineText text = new PipelineText(design, request, FreeNames.of(request, sample.topic().name()),
                 sample.topic().name(), format, today);
 

@@ -107,6 +107,17 @@ record PipelineText(TargetDesign design, PipelineRequest request, FreeNames name
         if (design.isReplacing() && !design.envelope().isChange()) {
             settings.put("kafka_read_tombstones", "1");
         }
+        if (design.envelope().isChange() && format.matches("(?i)Avro.*")) {
+            settings.put("input_format_avro_allow_missing_fields", "1"); // older changes lack the columns that came later
+        }
+        if (!design.envelope().isPlain() && design.laterFields() == LaterFields.OPEN) {
+            settings.put("kafka_new_fields_in", SqlText.string(design.envelope().rowPath()));
+        }
+        ColumnChoice kept = design.added().get(AddedColumn.NEW_FIELDS);
+        if (kept != null) {
+            settings.put("kafka_new_fields", "'keep'");
+            settings.put("kafka_new_fields_column", SqlText.string(kept.name()));
+        }
         settings.keySet().removeAll(request.fixed());
         Map<String, String> proposed = new HashMap<>(settings);
         request.settings()

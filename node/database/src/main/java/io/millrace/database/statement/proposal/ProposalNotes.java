@@ -31,6 +31,12 @@ record ProposalNotes(TopicSample sample, PipelineText text, boolean hasSchema) {
         return notes;
     }
 
+    private static String fateOfLaterFields(TargetDesign design) {
+        ColumnChoice kept = design.added().get(AddedColumn.NEW_FIELDS);
+        return design.laterFields() == LaterFields.UNSEEN ? "not stored, and not counted"
+                : "counted in system.kafka_new_fields" + (kept == null ? "" : ", and kept in the column " + kept.name());
+    }
+
     private void addWarnings(BiConsumer<String, String> note) {
         TargetDesign design = text.design();
         Envelope envelope = design.envelope();
@@ -42,14 +48,14 @@ record ProposalNotes(TopicSample sample, PipelineText text, boolean hasSchema) {
         if (envelope.isPositional()) {
             note.accept("column_names",
                     "The messages do not name their fields. To name them, give all columns as the structure.");
-        } else if (envelope.isPlain() && text.format().matches("(?i)JSON(EachRow|Lines)|NDJSON|Avro.*")) {
+        } else if (envelope.isPlain() && design.laterFields() != LaterFields.UNSEEN) {
             note.accept("new_fields",
                     "Fields that producers add later are counted in system.kafka_new_fields. With the setting"
                             + " kafka_new_fields = 'add' in the Kafka table, they become columns.");
         }
         if (!envelope.isPlain()) {
-            note.accept("new_fields", "Fields that the source adds later are not stored, and not counted."
-                    + " Add them to both tables and to the view first.");
+            note.accept("new_fields", "Fields that the source adds later are " + fateOfLaterFields(design)
+                    + ". To make a column of one, add it to both tables and to the view.");
         } else if (!hasSchema) {
             note.accept("defaults",
                     "If a later message lacks a field or has null in it, the column gets 0, an empty text"
@@ -64,12 +70,11 @@ record ProposalNotes(TopicSample sample, PipelineText text, boolean hasSchema) {
                 .forEach(name -> note.accept("hidden_field",
                         "The field " + name + " is left out, since the view needs the virtual column of that name."));
         if (design.isReplacing()) {
-            note.accept("versions",
-                    "The offset orders the versions of a row, so a key must stay in its topic partition."
-                            + " Do not add partitions to the topic.");
+            note.accept("versions", envelope.version().explanation());
         } else if (envelope.isChange()) {
             note.accept("no_key",
-                    "The messages have no keys, so the table is a log of all changes. For a copy of the source"
+                    (sample.messages().isEmpty() ? "The registry has no schema for keys" : "The messages have no keys")
+                            + ", so the table is a log of all changes. For a copy of the source"
                             + " table, give it a primary key, or set message.key.columns in the connector.");
         } else if (sample.messages().stream().anyMatch(message -> !message.content().hasValue())) {
             note.accept("tombstones", "The topic is not known to be compacted, so its tombstones delete nothing.");

@@ -4,6 +4,7 @@ import io.millrace.formats.infer.DetectedFormat;
 import io.millrace.formats.infer.FormatDetection;
 import io.millrace.formats.infer.SchemaInference;
 import io.millrace.formats.input.DecoderUnavailableException;
+import io.millrace.formats.protobuf.RegistryHeader;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.MessageRows;
 import io.millrace.ingest.block.VirtualColumn;
@@ -14,6 +15,7 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.SchemaId;
@@ -59,7 +61,7 @@ public record SampleParser(KafkaTableSettings table, FormatSettings base) {
     /** @throws UserException CANNOT_DETECT_FORMAT (715) */
     public DetectedFormat detectFormat(List<KeptMessage> messages) {
         try {
-            return FormatDetection.ofMessages(formats(), topicOf(messages), values(messages));
+            return FormatDetection.ofMessages(formats(), topicOf(messages), valuesOrLatest(messages));
         } catch (DecoderUnavailableException e) {
             throw e.toUser("the sample");
         }
@@ -67,7 +69,41 @@ public record SampleParser(KafkaTableSettings table, FormatSettings base) {
 
     /** The columns of the messages. Those that are broken, or do not fit the others, do not count. */
     public Schema infer(List<KeptMessage> messages) {
-        return infer(table.format(), topicOf(messages), values(messages));
+        return infer(table.format(), topicOf(messages), valuesOrLatest(messages));
+    }
+
+    /** Whether the registry can tell the format and the columns of a topic without messages. */
+    public boolean hasRegisteredValues() {
+        return !latest("-value").isEmpty();
+    }
+
+    private List<byte[]> valuesOrLatest(List<KeptMessage> messages) {
+        return messages.stream().anyMatch(message -> message.content().hasValue()) ? values(messages)
+                : latest("-value");
+    }
+
+    /**
+     * The beginning of one message with the latest schema of the topic's subject, which is all that inference reads. None without a
+     * registry, a subject, or a schema that suits the format.
+     */
+    private List<byte[]> latest(String suffix) {
+        FormatSettings settings = formats();
+        if (settings.text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL).isEmpty()
+                || !table.format().matches("(?i)|.*Confluent")) {
+            return List.of();
+        }
+        String topic = table.topics().getFirst();
+        ExternalSchemas.Registry registry = settings.schemas().registry(settings);
+        try {
+            return registry.latestId(topic + suffix)
+                    .stream()
+                    .mapToObj(number -> new SchemaId.Numbered(number, topic))
+                    .filter(id -> registry.fetch(id).type().matches("AVRO|PROTOBUF"))
+                    .map(id -> new RegistryHeader(id, List.of(0)).encode())
+                    .toList();
+        } catch (DecoderUnavailableException e) {
+            throw e.toUser("the subject " + topic + suffix);
+        }
     }
 
     private Schema infer(String format, String topic, List<byte[]> values) {
@@ -79,13 +115,14 @@ public record SampleParser(KafkaTableSettings table, FormatSettings base) {
     }
 
     /** By which a registry finds the context of a schema. */
-    private static String topicOf(List<KeptMessage> messages) {
-        return messages.isEmpty() ? "" : messages.getFirst().topic();
+    private String topicOf(List<KeptMessage> messages) {
+        return messages.isEmpty() ? table.topics().getFirst() : messages.getFirst().topic();
     }
 
     /** The columns of the keys; empty if these are no JSON objects or Avro records. */
     Optional<Schema> inferKeys(List<KeptMessage> messages) {
-        List<byte[]> keys = messages.stream().map(KeptMessage::key).filter(key -> key.length > 0).toList();
+        List<byte[]> keys = messages.isEmpty() ? latest("-key")
+                : messages.stream().map(KeptMessage::key).filter(key -> key.length > 0).toList();
         if (!keys.isEmpty() && keys.stream().allMatch(key -> key[0] == '{')) {
             return inferIfPossible("JSONEachRow", keys);
         }

@@ -32,9 +32,11 @@ import java.util.stream.Stream;
  * @param added   those of them that are no fields
  * @param rowKey  the columns by which a later row replaces an earlier one; empty if all rows are kept
  * @param hidden  the fields that are left out, since they would hide a virtual column that the view needs
+ * @param relied  by name, what Kafka Connect declares of the fields whose conversion depends on it
  */
 record TargetDesign(Envelope envelope, List<ColumnChoice> read, List<ColumnChoice> columns,
-        Map<AddedColumn, ColumnChoice> added, List<String> rowKey, List<String> hidden) {
+        Map<AddedColumn, ColumnChoice> added, List<String> rowKey, List<String> hidden,
+        Map<String, ConnectField> relied, LaterFields laterFields) {
     private static final int SORTED_DICTIONARIES = 2;
     /** With more values before it, the time would hardly narrow a search. */
     private static final int SORTED_VALUES = 50;
@@ -45,7 +47,7 @@ record TargetDesign(Envelope envelope, List<ColumnChoice> read, List<ColumnChoic
      * @param today     the day of the messages' timestamps
      */
     static TargetDesign of(Envelope found, ColumnChooser chooser, List<String> keyFields, boolean isKeyed,
-            Optional<List<Field>> structure, LocalDate today) {
+            Optional<List<Field>> structure, LaterFields laterFields, LocalDate today) {
         Set<AddedColumn> needed = EnumSet.noneOf(AddedColumn.class);
         if (isKeyed || !keyFields.isEmpty()) {
             needed.addAll(List.of(AddedColumn.VERSION, AddedColumn.DELETED));
@@ -55,22 +57,27 @@ record TargetDesign(Envelope envelope, List<ColumnChoice> read, List<ColumnChoic
         } else if (found.isChange()) {
             needed.add(AddedColumn.OPERATION);
         }
-        ColumnChoice messageTime = AddedColumn.TIME.beside(found.fields()).around(Optional.of(today));
+        ColumnChoice messageTime = AddedColumn.TIME.in(found).around(Optional.of(today));
         boolean wantsTime = structure.map(given -> typeIn(given, messageTime.name()).isPresent())
                 .orElseGet(() -> !needed.contains(AddedColumn.VERSION)
                         && found.fields().stream().noneMatch(field -> isEventTime(chooser.choose(field, false))));
         if (wantsTime) {
             needed.add(AddedColumn.TIME);
         }
+        if (!found.isPlain() && laterFields == LaterFields.OPEN
+                && structure.map(given -> typeIn(given, AddedColumn.NEW_FIELDS.in(found).name()).isPresent())
+                        .orElse(true)) {
+            needed.add(AddedColumn.NEW_FIELDS);
+        }
         Map<AddedColumn, ColumnChoice> added = new LinkedHashMap<>();
         for (AddedColumn column : needed) {
-            ColumnChoice usual = column == AddedColumn.TIME ? messageTime : column.beside(found.fields());
+            ColumnChoice usual = column == AddedColumn.TIME ? messageTime : column.in(found);
             added.put(column, structure.flatMap(given -> typeIn(given, usual.name()))
                     .map(type -> usual.storedAs(type, usual.reason()))
                     .orElse(usual));
         }
         Set<String> virtuals = needed.stream()
-                .flatMap(column -> column.source(found).stream())
+                .flatMap(column -> column.virtuals(found).stream())
                 .map(VirtualColumn::columnName)
                 .collect(Collectors.toSet());
         Predicate<String> hides = name -> found.isPlain() && virtuals.contains(name);
@@ -82,13 +89,21 @@ record TargetDesign(Envelope envelope, List<ColumnChoice> read, List<ColumnChoic
                 .filter(column -> !hides.test(column.name()))
                 .toList();
         List<String> rowKey = added.containsKey(AddedColumn.KEY)
-                ? List.of(AddedColumn.KEY.beside(found.fields()).name())
+                ? List.of(AddedColumn.KEY.in(found).name())
                 : keyFields;
         List<ColumnChoice> columns = Stream.concat(stored.stream(), added.values().stream()).toList();
         check(stored, columns, rowKey);
-        return new TargetDesign(envelope, envelope.isPositional() ? allFields(envelope, stored) : stored, columns,
-                added,
-                rowKey, found.fields().stream().map(FieldSample::name).filter(hides).toList());
+        List<ColumnChoice> read = envelope.isPositional() ? allFields(envelope, stored)
+                : added.containsKey(AddedColumn.NEW_FIELDS) ? withLeftOut(envelope, stored) : stored;
+        return new TargetDesign(envelope, read, columns, added, rowKey,
+                found.fields().stream().map(FieldSample::name).filter(hides).toList(), chooser.reliedOn(stored),
+                laterFields);
+    }
+
+    /** A field that the structure leaves out is declared all the same, since it would be kept as a new one otherwise. */
+    private static List<ColumnChoice> withLeftOut(Envelope envelope, List<ColumnChoice> stored) {
+        return Stream.concat(stored.stream(),
+                allFields(envelope, stored).stream().filter(field -> find(stored, field.name()).isEmpty())).toList();
     }
 
     private static Optional<DataType> typeIn(List<Field> structure, String name) {

@@ -104,12 +104,13 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables) imple
         SampleParser named = tableOf(options, context).parser(sessionFormats(context));
         boolean hasFormat = !named.table().format().isEmpty();
         if (sample.messages().stream().noneMatch(message -> message.content().hasValue())
-                && !(hasFormat && options.structure().isPresent())) {
+                && !(hasFormat && options.structure().isPresent()) && !named.hasRegisteredValues()) {
             throw new UserException(ErrorCode.CANNOT_EXTRACT_TABLE_STRUCTURE, "Topic '" + sample.topic().name()
                     + "' has "
                     + (sample.messages().isEmpty() ? "no messages" : "only tombstones")
                     + options.since().map(time -> " since " + time).orElse("")
-                    + ", so its format and columns cannot be found. Send some messages first, or give format and structure");
+                    + ", so its format and columns cannot be found. Send some messages first, give format and structure, or"
+                    + " name a registry whose subject " + sample.topic().name() + "-value is Avro or Protobuf");
         }
         return hasFormat ? options : options.with(named.detectFormat(sample.messages()));
     }

@@ -13,9 +13,11 @@ import io.millrace.ingest.settings.SettingValue;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Setting;
+import io.millrace.values.type.Block;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Field;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -135,7 +137,7 @@ final class PipelineProposerTest {
     void anyNamesOfFieldsGiveAPipelineThatRunsAndCanBeFedBack() {
         List<String> pieces = List.of("a", "op", "after", "select", "from", " ", ".", "`", "'", "\\\\", "\\\"", "\\n",
                 "--", ",", "é",
-                "1", "_offset", "_timestamp_ms", "kafka_time", "is_deleted", "message", "_at", "null", "*");
+                "1", "source", "ts_ms", "new_fields", "_offset", "_timestamp_ms", "kafka_time", "is_deleted", "message", "_at", "null", "*");
         Random random = new Random(31);
         for (int round = 0; round < 30; round++) {
             messages.clear();
@@ -149,7 +151,7 @@ final class PipelineProposerTest {
                     .map(name -> "\"" + name + "\":" + NOW.toEpochMilli())
                     .collect(Collectors.joining(",", "{", "}"));
             isCompacted = round % 3 == 1;
-            add("{\"id\":1}", round % 3 == 2 ? "{\"op\":\"c\",\"after\":" + row + "}" : row);
+            add("{\"id\":1}", round % 3 == 2 ? "{\"op\":\"c\",\"ts_ms\":1,\"source\":{\"lsn\":1},\"after\":" + row + "}" : row);
             Proposal proposal = propose();
             assertThat(note(proposal, "accepted")).as(row).isEqualTo("1");
             assertThat(lines(propose(lines(proposal, Proposal.Kind.COLUMN).stream()
@@ -169,7 +171,7 @@ final class PipelineProposerTest {
         assertThat(lines(proposal, Proposal.Kind.STATEMENT)).extracting(Proposal.Line::name)
                 .containsExactly("table", "distributed", "queue", "view");
         assertThat(proposal.statement("table"))
-                .endsWith("ReplacingMergeTree(kafka_offset, is_deleted)\nORDER BY kafka_key");
+                .endsWith("ReplacingMergeTree(row_version, is_deleted)\nORDER BY kafka_key");
         assertThat(proposal.statement("distributed")).endsWith("cityHash64(kafka_key))");
         assertThat(proposal.statement("view")).contains("TO db.shop_orders_all",
                 "_tombstone OR ifNull(toString(__deleted)");
@@ -182,7 +184,7 @@ final class PipelineProposerTest {
         add("", "{\"op\":\"t\",\"before\":null,\"after\":null}");
         Proposal proposal = propose();
         assertThat(columns(proposal)).containsExactly("n Nullable(Int64)", "kafka_time DateTime64(3)",
-                "operation LowCardinality(String)");
+                "operation LowCardinality(String)", "new_fields JSON");
         assertThat(lines(proposal, Proposal.Kind.REJECTED)).singleElement()
                 .satisfies(line -> assertThat(line.reason()).contains("Not a change of one row"));
     }
@@ -243,7 +245,7 @@ final class PipelineProposerTest {
         add("{\"a\":1,\"b\":\"x\"}", "{\"op\":\"c\",\"after\":{\"a\":1,\"b\":\"x\",\"o\":{\"s\":\"y\"}}}");
         Proposal proposal = propose();
         assertThat(later(proposal, "{\"op\":\"d\",\"before\":{\"a\":0,\"b\":\"\"},\"after\":null}"))
-                .isEqualTo("0||{}|9|1");
+                .matches("0\\|\\|\\{}\\|\\d+\\|1\\|\\{}");
         assertThat(later(proposal, "{\"op\":\"d\",\"before\":null,\"after\":null}")).isEqualTo(DEAD);
         assertThat(later(proposal, "{\"op\":\"c\",\"after\":{\"renamed\":1,\"b\":\"x\"}}")).isEqualTo(DEAD);
     }
@@ -262,6 +264,79 @@ final class PipelineProposerTest {
     void anApplicationsLogOfChangesKeepsAllItsFields() {
         send(1, _ -> "{\"op\":\"u\",\"user\":\"ann\",\"after\":{\"n\":1}}");
         assertThat(columns(propose())).startsWith("op String", "user String", "after JSON");
+    }
+
+    @Test
+    void aLaterChangeWinsFromAnyTopicPartition() {
+        String change = "{\"op\":\"%s\",\"ts_ms\":%d,\"before\":{\"id\":1},\"after\":{\"id\":1},\"source\":{%s}}";
+        String binlog = "\"file\":\"db-2.bin.%06d\",\"pos\":%d";
+        for (List<String> places : List.of(List.of("\"lsn\":50", "\"lsn\":40", "\"lsn\":60", "\"lsn\":null"),
+                List.of(binlog.formatted(9, 800), binlog.formatted(9, 700), binlog.formatted(10, 4),
+                        binlog.formatted(1, 4)))) {
+            messages.clear();
+            add("{\"id\":1}", change.formatted("r", 1000, places.get(0)));
+            Proposal proposal = propose();
+            // A transaction that was open during the snapshot has an earlier place in the log. The last one is in a new log.
+            assertThat(List.of(version(proposal, 900, 0, change.formatted("r", 1000, places.get(0))),
+                    version(proposal, 901, 0, change.formatted("u", 1001, places.get(1))),
+                    version(proposal, 0, 0, change.formatted("u", 1001, places.get(2))),
+                    version(proposal, 1, 0, change.formatted("d", 1001, places.get(2))),
+                    version(proposal, 0, 0, change.formatted("r", 1002, places.get(3))))).isSorted()
+                    .doesNotHaveDuplicates();
+            assertThat(later(proposal, change.formatted("u", 0, places.get(2)))).isEqualTo(DEAD);
+        }
+    }
+
+    @Test
+    void aLaterValueOrTombstoneWinsFromAnyTopicPartition() {
+        isCompacted = true;
+        add("a", "{\"n\":1}");
+        Proposal proposal = propose();
+        assertThat(List.of(version(proposal, 950, -1, "{}"), version(proposal, 900, 1000, "{}"),
+                version(proposal, 0, 1001, "{}"), version(proposal, 1, 1001, null), version(proposal, 0, 1002, "{}")))
+                .isSorted()
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aColumnThatTheSourceAddsIsKeptButNotOneThatTheStructureLeavesOut() {
+        String change = "{\"op\":\"c\",\"source\":{\"db\":\"d\"},\"after\":{\"id\":1,\"secret\":\"s\"%s}}";
+        add("{\"id\":1}", change.formatted(""));
+        String wider = change.formatted(",\"email\":\"e\"");
+        assertThat(later(propose(), wider)).endsWith("|{\"email\":\"e\"}");
+        assertThat(later(propose(field("id", "Int64"), field("new_fields", "JSON")), wider))
+                .endsWith("|{\"email\":\"e\"}");
+        assertThat(later(propose(field("id", "Int64")), wider)).doesNotContain("email", "secret");
+    }
+
+    @Test
+    void anotherScaleOrUnitInConnectsSchemaIsADeadLetter() {
+        String fields = """
+                "type":"struct","fields":[{"field":"id","type":"int32"},{"field":"f","type":"int32"},{"field":"s","type":"int32"},
+                {"field":"total","type":"bytes","name":"org.apache.kafka.connect.data.Decimal","parameters":{"scale":"2"}},
+                {"field":"at","type":"int64","name":"io.debezium.time.Timestamp"}]""";
+        String row = "{\"id\":1,\"total\":\"B88=\",\"at\":1000,\"f\":1,\"s\":1}";
+        for (String message : List.of("{\"schema\":{" + fields + "},\"payload\":" + row + "}",
+                "{\"schema\":{\"fields\":[{\"field\":\"after\"," + fields + "}]},\"payload\":{\"op\":\"c\",\"after\":"
+                        + row + "}}")) {
+            messages.clear();
+            add("{\"id\":1}", message);
+            Proposal proposal = propose();
+            assertThat(later(proposal, message)).contains("|19.99|", "1970-01-01 00:00:01");
+            assertThat(later(proposal, message.replace("\"2\"", "\"3\""))).isEqualTo(DEAD);
+            assertThat(later(proposal, message.replace("Timestamp", "MicroTimestamp"))).isEqualTo(DEAD);
+        }
+    }
+
+    /** What ReplacingMergeTree would compare. */
+    private BigInteger version(Proposal proposal, long offset, long timestampMs, @Nullable String value) {
+        DryRun.Outcome outcome = dryRun().run(proposal, List.of(KeptMessage.of("shop.orders", 0, offset, timestampMs,
+                new byte[] {'a'}, value == null ? null : value.getBytes(StandardCharsets.UTF_8))));
+        assertThat(outcome.rejected()).isEmpty();
+        Block rows = outcome.stored().getFirst();
+        String name = proposal.statement("table").replaceFirst("(?s).*ReplacingMergeTree\\((\\w+).*", "$1");
+        return new BigInteger(
+                FieldSample.find(FieldSample.of(rows.schema(), rows), name).orElseThrow().texts().getFirst());
     }
 
     private void send(int count, IntFunction<String> value) {
