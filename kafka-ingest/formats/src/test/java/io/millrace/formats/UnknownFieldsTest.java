@@ -248,6 +248,32 @@ final class UnknownFieldsTest {
     }
 
     @Test
+    void membersThatATupleLacksAreCountedAndKeptByTheirPaths() {
+        String columns = "rest String, p Tuple(a Tuple(id UInt8), b Tuple(id UInt8))";
+        String[] messages = {"{'top':1,'p':{'a':null,'b':{'x':1}}}", "{'p':{'a':{'broken':1,'id':'x'}}}",
+            "{'p':{'op':2,'a':{'\\u0065':'\\n','id':1,'e':3,'o':{'k':1}}}}", "{'p':{'a':{'e':4}}}{'p':{'a':{'e':5}}}"};
+        assertThat(Reading.ofJson(columns, new UnknownFields()).read(messages).unknown.take())
+                .extracting(field -> field.name() + " " + field.messages() + "@" + field.first().offset())
+                .containsExactly("top 1@0", "p.b.x 1@0", "p.op 1@2", "p.a.e 2@2", "p.a.o 1@2");
+        assertThat(Reading.ofJson(columns, new UnknownFields(false, 0)).read(messages[0]).rows())
+                .startsWith("{'top':1,'p.b.x':1}".replace('\'', '"'));
+        Reading within = Reading.ofJson(columns, new UnknownFields(false, 0, "p.a")).read(messages);
+        assertThat(within.fields()).containsExactly("p.a.e 2@2 \"\\n\" Nullable(String)", "p.a.o 1@2 {\"k\":1} JSON");
+        assertThat(within.rows().lines().map(row -> row.split("\t", -1)[0].replace('"', '\'')))
+                .containsExactly("{}", "{'e':'\\\\n','o':{'k':1}}", "{'e':4}", "{'e':5}");
+    }
+
+    @Test
+    void aFloodOfMembersIsBoundedAndAllAreKept() {
+        Reading reading = Reading.ofJson("rest String, t Tuple(id UInt8)", new UnknownFields(false, 0, "t"));
+        IntStream.range(0, 1500).forEach(i -> reading.read("{'t':{'n" + i + "':1,'same':2}}"));
+        assertThat(reading.unknown.take()).hasSize(UnknownFields.MAX_NAMES + 1)
+                .extracting(UnknownField::name, UnknownField::messages)
+                .contains(tuple("t.same", 1500L), tuple(UnknownField.OTHERS, 501L));
+        assertThat(reading.rows()).endsWith("{\"n1499\":1,\"same\":2}\t(0)");
+    }
+
+    @Test
     void avroFieldsHaveTheTypesOfTheirSchema() {
         String schema = """
                 {'type':'record','name':'r','fields':[{'name':'id','type':'int'},
