@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs the statements of a proposal, and waits for its first rows. It reports on standard error, beside the script. */
 record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream progress) {
@@ -29,7 +31,10 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
         if (expectsRows && patience.isPositive()) {
             awaitRows(patience);
         }
-        progress.println("\nTry:      millrace sql " + shellWord(ProposalScript.printable(proposal.note("query"))));
+        progress.println("\nTry:      millrace sql " + Stream
+                .concat(Stream.of(proposal.note("query")), node.connectionWords().stream())
+                .map(word -> word.matches("[\\w=/.:-]+") ? word : shellWord(ProposalScript.printable(word)))
+                .collect(Collectors.joining(" ")));
         progress.println("Console:  " + node.url() + "/ui");
     }
 

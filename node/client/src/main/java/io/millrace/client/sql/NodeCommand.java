@@ -50,7 +50,8 @@ public final class NodeCommand {
                 return 0;
             }
             ParseResult given = line.parse(List.of(args));
-            try (NodeSession node = new NodeSession(SqlOptions.of(line, List.of(), System.getenv()))) {
+            try (NodeSession node = new NodeSession(SqlOptions.of(line, List.of(), System.getenv()),
+                    line.connectionWords())) {
                 return work.run(given, line.operands(), node);
             }
         } catch (UsageException e) {

@@ -23,10 +23,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeSession implements AutoCloseable {
     private final SqlOptions options;
+    private final List<String> connectionWords;
     private @Nullable SqlConnection connection;
 
-    NodeSession(SqlOptions options) {
+    NodeSession(SqlOptions options, List<String> connectionWords) {
         this.options = options;
+        this.connectionWords = connectionWords;
+    }
+
+    /** The options that lead another command to this node, without secrets. */
+    public List<String> connectionWords() {
+        return connectionWords;
     }
 
     /** The node's host, as the command line gives it. */

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -168,6 +169,17 @@ public final class SqlArguments {
     /** The words, without a connection string. */
     List<String> operands() {
         return words.stream().filter(word -> !word.startsWith(ClientDefaults.SCHEME)).toList();
+    }
+
+    /** The options that lead another command to the same node as the same user. They hold no password and no token. */
+    List<String> connectionWords() {
+        return options.stream().flatMap(option -> switch (option.name()) {
+            case "host", "port", "user", "password-file", "jwt-file", "secure", "no-secure", "ca-certificate",
+                    "accept-invalid-certificate", "client-certificate", "client-key", "config-file" ->
+                Stream.of("--" + option.name() + option.value().map(value -> "=" + value).orElse(""));
+            case "password", "ask-password" -> Stream.of("--ask-password");
+            default -> Stream.<String>empty();
+        }).toList();
     }
 
     List<String> all(String name) {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.terminal.Arguments;
+import io.millrace.client.sql.NodeCommand;
 import io.millrace.sql.parser.SqlParser;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +19,17 @@ final class PipeCommandTest {
                         new ProposalScript.Row("statement", "queue",
                                 "SETTINGS kafka_sasl_mechanism = 'PLAIN', kafka_sasl_password = 'hush'", "")));
         assertThat(script.withoutPasswords().text()).contains("'PLAIN'").doesNotContain("hush");
+    }
+
+    @Test
+    void theQueryToTryGoesToTheSameNodeWithoutThePassword() {
+        List<String> words = new ArrayList<>();
+        String[] given = {"-h", "node2", "--secure", "--password=hush", "--ca-certificate", "a b", "--table", "t", "k:1"};
+        assertThat(NodeCommand.run(new PipeOptions(), given, System.out, System.err, (_, _, node) -> {
+            words.addAll(node.connectionWords());
+            return 0;
+        })).isZero();
+        assertThat(words).containsExactly("--host=node2", "--secure", "--ask-password", "--ca-certificate=a b");
     }
 
     @Test
