@@ -91,7 +91,7 @@ final class DelimitedRecords extends RecordReader {
         int stop = p;
         while (stop > start && isBlank(b[stop - 1]) && !toUnescape.get(count)) {
             stop--;
-            sawPadding = true;
+            sawPadding |= p < end || isAtEnd; // else the cell may go on
         }
         set(count, start, stop, CellKind.BARE);
         return p;

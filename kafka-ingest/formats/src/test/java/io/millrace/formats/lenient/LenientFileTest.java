@@ -33,6 +33,13 @@ class LenientFileTest {
     }
 
     @Test
+    void spacesInsideACellAreNoPaddingWhereAChunkEnds() {
+        String rows = "n,s\n" + ("1,a" + " ".repeat(100_000) + "b\n").repeat(3);
+        assertThat(LoadedFile.of(rows, "").findings()).doesNotContain("spaces");
+        assertThat(LoadedFile.of(rows + "2,c ", "").findings()).contains("spaces");
+    }
+
+    @Test
     void asksWhereAFileCanBeReadInTwoWays() {
         asks("d\n01/01/2026\n03/04/2026\n", "date_order", "Line 3, column d: '03/04/2026'", "dmy",
                 "2026-01-01|2026-04-03",
