@@ -14,6 +14,7 @@ import io.millrace.database.table.outbox.topic.OutboxFailpoints;
 import io.millrace.ingest.consume.ConsumerFailpoints;
 import io.millrace.storage.background.MergeFailpoints;
 import io.millrace.storage.background.MutationFailpoints;
+import io.millrace.storage.background.RelocationFailpoints;
 import io.millrace.storage.cut.CutFailpoints;
 import io.millrace.storage.hold.HoldFailpoints;
 import io.millrace.storage.load.LoadFailpoints;
@@ -23,6 +24,7 @@ import io.millrace.storage.quorum.QuorumFailpoints;
 import io.millrace.storage.rebuild.RebuildFailpoints;
 import io.millrace.storage.recovery.RecoveryFailpoints;
 import io.millrace.storage.replica.ReplicaFailpoints;
+import io.millrace.storage.store.ColdFailpoints;
 import io.millrace.storage.store.OpenFailpoints;
 import io.millrace.storage.store.PrepareFailpoints;
 import io.millrace.storage.store.StoreFailpoints;
@@ -36,7 +38,8 @@ public final class FailpointNames {
     /** Where names are declared, each a public constant. */
     static final List<Class<?>> DECLARED = List.of(CommitFailpoints.class, FenceFailpoints.class,
             PrepareFailpoints.class, OpenFailpoints.class, StoreFailpoints.class, ReplicaFailpoints.class,
-            MergeFailpoints.class, HandoverFailpoints.class, QuorumFailpoints.class, HoldFailpoints.class,
+            MergeFailpoints.class, RelocationFailpoints.class, ColdFailpoints.class,
+            HandoverFailpoints.class, QuorumFailpoints.class, HoldFailpoints.class,
             RecoveryFailpoints.class,
             MutationFailpoints.class, MoveFailpoints.class, LoadFailpoints.class,
             ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class, OutboxFailpoints.class,

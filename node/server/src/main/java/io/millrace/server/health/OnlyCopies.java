@@ -65,7 +65,7 @@ final class OnlyCopies {
         return replica.storage()
                 .partSet()
                 .stream()
-                .filter(part -> part.state() == PartState.LOCAL)
+                .filter(part -> part.state() == PartState.LOCAL && !part.fact().isCold())
                 .map(PartRecord::partId)
                 .collect(Collectors.toCollection(HashSet::new));
     }

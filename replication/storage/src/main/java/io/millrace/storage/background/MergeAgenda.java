@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class MergeAgenda {
     private static final Duration IDLE = Duration.ofHours(1);
 
-    /** One table partition. */
-    record Visit(UUID tableId, String partition) {}
+    /** One table partition: its cold parts, or the others. */
+    record Visit(UUID tableId, String partition, boolean isCold) {}
 
     private record Planned(Visit visit, long dueNs, long number) {}
 

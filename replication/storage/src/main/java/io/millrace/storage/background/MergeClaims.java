@@ -15,6 +15,8 @@ final class MergeClaims {
     record Reservation(String partition, long lastBlock) {}
 
     private final Set<PartId> claimed = new HashSet<>();
+    /** Those of the claimed parts that are being moved to another disk. */
+    private final Set<PartId> relocated = new HashSet<>();
     private final List<Reservation> reservations = new ArrayList<>();
     private volatile boolean isStopped;
     private volatile boolean isClosed;
@@ -25,16 +27,24 @@ final class MergeClaims {
         return parts.stream().noneMatch(claimed::contains) && claimed.addAll(parts);
     }
 
+    /** As {@link #claim}, but also while merges are stopped. An OPTIMIZE that waits for the part goes first. */
+    synchronized boolean claimToRelocate(PartFact part) {
+        requireOpen();
+        return isFree(part) && claimed.add(part.partId()) && relocated.add(part.partId());
+    }
+
     synchronized void release(List<PartId> parts) {
         parts.forEach(claimed::remove);
+        parts.forEach(relocated::remove);
     }
 
     synchronized boolean isClaimed(PartId part) {
         return claimed.contains(part);
     }
 
+    /** Whether work is under way that has to end now. Moves have to only when the table closes. */
     synchronized boolean hasClaims() {
-        return !claimed.isEmpty();
+        return claimed.size() > (isClosed ? 0 : relocated.size());
     }
 
     synchronized void reserve(Reservation blocks) {

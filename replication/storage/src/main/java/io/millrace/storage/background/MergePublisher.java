@@ -46,6 +46,12 @@ final class MergePublisher {
     private static final int MAX_DROPPED_PARTS = 10_000;
     private static final int MAX_DROPPED_PARTITIONS = 1000;
 
+    /** The failpoints of a replacement. */
+    record Stops(String afterWrite, String afterCheck, String afterCommit, String afterApply) {
+        static final Stops OF_A_MERGE = new Stops(MergeFailpoints.AFTER_WRITE, MergeFailpoints.AFTER_CHECK,
+                MergeFailpoints.AFTER_COMMIT, MergeFailpoints.AFTER_APPLY);
+    }
+
     private final MergeContext context;
     private final TableReplica replica;
     private final Duration timeout;
@@ -70,6 +76,11 @@ final class MergePublisher {
      */
     void replace(String token, List<PartFact> sources, Optional<PartFact> result, boolean hasMutations,
             Runnable confirmation) {
+        replace(token, sources, result, hasMutations, confirmation, Stops.OF_A_MERGE);
+    }
+
+    void replace(String token, List<PartFact> sources, Optional<PartFact> result, boolean hasMutations,
+            Runnable confirmation, Stops stops) {
         String partition = sources.getFirst().tablePartition();
         List<PartId> prepared = ids(result.stream().toList());
         LogEntry entry = result.isPresent()
@@ -77,13 +88,13 @@ final class MergePublisher {
                 : new LogEntry.PartsDropped(token, replica.replica(), ids(sources), "a merge left no rows");
         long logIndex;
         try {
-            context.reach(MergeFailpoints.AFTER_WRITE);
+            context.reach(stops.afterWrite());
             logIndex = repeat(() -> {
                 Map<String, Integer> versions = catchUp(
                         hasMutations ? List.of(partition, TableStorage.MUTATIONS) : List.of(partition)); // step 2
                 requireNeighbours(replica.storage().index(), sources);
                 confirmation.run();
-                context.reach(MergeFailpoints.AFTER_CHECK);
+                context.reach(stops.afterCheck());
                 return append(entry, versions); // step 3
             });
         } catch (RuntimeException | Error e) {
@@ -95,9 +106,9 @@ final class MergePublisher {
             throw e;
         }
         replica.changes().logged(logIndex, prepared);
-        context.reach(MergeFailpoints.AFTER_COMMIT);
+        context.reach(stops.afterCommit());
         awaitVisible(logIndex); // step 4
-        context.reach(MergeFailpoints.AFTER_APPLY);
+        context.reach(stops.afterApply());
     }
 
     /** @throws SourcesGoneException unless the sources are exactly the parts of the set in their block range */

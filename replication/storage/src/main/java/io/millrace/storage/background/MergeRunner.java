@@ -1,5 +1,6 @@
 package io.millrace.storage.background;
 
+import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
@@ -21,6 +22,7 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -92,6 +94,19 @@ final class MergeRunner {
         this.quorumCopies = new QuorumCopies(context, replica);
     }
 
+    boolean awaitSecondCopy(List<PartId> sources, Runnable checkpoint) {
+        return secondCopy.await(sources, checkpoint);
+    }
+
+    /** The disk for the result: that of the largest cold source. Empty if no source is cold. */
+    static Optional<String> coldDiskOf(List<PartFact> sources) {
+        return sources.stream()
+                .filter(PartFact::isCold)
+                .max(Comparator.comparingLong(PartFact::sizeBytes))
+                .flatMap(PartFact::cold)
+                .map(ColdPlace::disk);
+    }
+
     boolean waitsForQuorum(PartFact part) {
         return quorumCopies.isHeld(part);
     }
@@ -129,8 +144,10 @@ final class MergeRunner {
                 // A repair makes the missing part again. Later mutations could fail it.
                 long lastId = reason == RunningMerge.Reason.REPAIR ? facts.getFirst().mutatedUpTo() : lastMutationId;
                 Job job = new Job(reason, facts, new MutatingRecipe(recipe, index, held.parts(), lastId), allowance);
-                if (reason != RunningMerge.Reason.REPAIR && !(secondCopy.await(sources, job::checkpoint)
-                        && quorumCopies.await(facts, job::checkpoint))) {
+                // A cold result outlives this node's disk, so nobody has to be able to repair it.
+                if (reason != RunningMerge.Reason.REPAIR
+                        && !((coldDiskOf(facts).isPresent() || awaitSecondCopy(sources, job::checkpoint))
+                                && quorumCopies.await(facts, job::checkpoint))) {
                     return Outcome.NOT_NOW;
                 }
                 job.run(held.parts(), _ -> {});
@@ -201,8 +218,9 @@ final class MergeRunner {
         }
 
         private Optional<PartFact> write(MutatingRecipe by, List<VisiblePart> parts) {
+            Optional<ColdPlace> place = coldDiskOf(sources).map(disk -> context.placeOn(disk, replica.tableId()));
             Optional<StoredPart> result = new PartMerger(by, allowance, progress, this::checkpoint)
-                    .merge(context.replicas().store(), token, context.replicas().partIds().get(), parts);
+                    .merge(context.replicas().store(), token, context.replicas().partIds().get(), place, parts);
             result.ifPresent(part -> replica.storage().adopt(part, token));
             return result.map(part -> part.fact().advancedTo(by.dataVersion()));
         }

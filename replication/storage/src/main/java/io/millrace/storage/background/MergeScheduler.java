@@ -4,6 +4,7 @@ import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
@@ -34,7 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides when this replica merges a table partition in the background. It asks ZooKeeper only when the policy wants a merge.
- * One per table; used by the merge threads, which may visit one table partition at the same time.
+ * A table has one for its cold parts and one for the others, so that neither waits for the other's failures. Used by the merge threads,
+ * which may visit one table partition at the same time.
  */
 final class MergeScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(MergeScheduler.class);
@@ -55,20 +57,22 @@ final class MergeScheduler {
     private final Supplier<MergeRecipe> recipe;
     private final MergeClaims claims;
     private final MergeRunner runner;
+    private final boolean isCold;
     private final ExecutorTurn turn;
     private final Map<String, BackOff> backOffs = new ConcurrentHashMap<>();
     /** Sources of failed merges, and until when they are left out. */
     private final Map<PartId, Deadline> setAside = new ConcurrentHashMap<>();
 
     MergeScheduler(MergeContext context, TableReplica replica, Supplier<MergeRecipe> recipe, MergeClaims claims,
-            MergeRunner runner) {
+            MergeRunner runner, boolean isCold) {
         this.context = context;
         this.replica = replica;
         this.index = replica.storage().index();
         this.recipe = recipe;
         this.claims = claims;
         this.runner = runner;
-        this.turn = new ExecutorTurn(context, replica, "merges");
+        this.isCold = isCold;
+        this.turn = new ExecutorTurn(context, replica, isCold ? "merges of cold parts" : "merges");
     }
 
     /** Runs at most one merge. Returns when to visit again; empty if only a change of the parts can bring work. */
@@ -82,7 +86,7 @@ final class MergeScheduler {
             return Optional.of(Duration.ofNanos(backOff.end().remainingNs()));
         }
         List<PartRecord> parts = index.inPartition(partition);
-        if (parts.size() < 2 && parts.stream().noneMatch(this::isCovered)) {
+        if (ownCount(parts) < 2 && parts.stream().noneMatch(this::isCovered)) {
             backOffs.remove(partition);
             turn.expectNothing(partition);
             turn.giveBack(partition);
@@ -113,8 +117,27 @@ final class MergeScheduler {
         return pause;
     }
 
+    private int ownCount(List<PartRecord> parts) {
+        return (int) parts.stream().filter(part -> part.fact().isCold() == isCold).count();
+    }
+
+    /** Whether this scheduler could repair the part. A cold part needs no replica, and so no repair. */
     private boolean isCovered(PartRecord part) {
-        return part.state() == PartState.KNOWN && !index.wholeCover(part.partId()).isEmpty();
+        if (part.state() != PartState.KNOWN || part.fact().isCold()) {
+            return false;
+        }
+        List<PartRecord> cover = index.wholeCover(part.partId());
+        return !cover.isEmpty() && cover.stream().anyMatch(each -> each.fact().isCold()) == isCold;
+    }
+
+    /** Empty for the local disk. */
+    private static Optional<String> diskOf(PartFact part) {
+        return part.cold().map(ColdPlace::disk);
+    }
+
+    private boolean isWithinReach(PartFact part) {
+        return part.isCold() == isCold
+                && diskOf(part).filter(disk -> context.replicas().store().coldParts().disk(disk).isAway()).isEmpty();
     }
 
     private Duration mergeSome(String partition, List<PartRecord> parts, int failureCount) {
@@ -137,7 +160,7 @@ final class MergeScheduler {
             turn.expectNothing(partition);
             return covered.isEmpty() ? pauseByAge(parts) : SOON;
         }
-        long affordableBytes = affordableBytes(parts.size());
+        long affordableBytes = affordableBytes(ownCount(parts));
         if (sizeBytes(sources) > affordableBytes) {
             sources = select(parts, affordableBytes, failureCount);
         }
@@ -160,7 +183,8 @@ final class MergeScheduler {
         try {
             return run(RunningMerge.Reason.BACKGROUND, sources);
         } catch (UserException e) {
-            if (failureCount == 0 || e.code() == ErrorCode.ABORTED || e.code() == ErrorCode.NOT_ENOUGH_SPACE) {
+            if (failureCount == 0 || e.code() == ErrorCode.ABORTED || e.code() == ErrorCode.NOT_ENOUGH_SPACE
+                    || !isWithinReach(sources.getFirst())) {
                 throw e;
             }
             here.forEach(part -> part.stored().mergeNotes().noteRepeatedFailure());
@@ -195,6 +219,7 @@ final class MergeScheduler {
                 .running()
                 .stream()
                 .filter(merge -> merge.reason() != RunningMerge.Reason.REQUESTED && merge.sourceBytes() > LARGE_BYTES)
+                .filter(merge -> merge.sources().getFirst().isCold() == isCold)
                 .count();
         return largeCount >= Math.max(1, context.limits().threadCount() - 1) ? Math.min(mostBytes, LARGE_BYTES)
                 : mostBytes;
@@ -207,7 +232,10 @@ final class MergeScheduler {
         runs.add(new ArrayList<>());
         for (PartRecord part : parts) {
             Optional<VisiblePart> here = index.describe(part.partId());
-            if (here.isPresent() && !here.get().stored().mergeNotes().isUnsorted() && claims.isFree(part.fact())
+            if (!runs.getLast().isEmpty() && !diskOf(runs.getLast().getLast().fact()).equals(diskOf(part.fact()))) {
+                runs.add(new ArrayList<>());
+            }
+            if (here.isPresent() && isWithinReach(part.fact()) && !here.get().stored().mergeNotes().isUnsorted() && claims.isFree(part.fact())
                     && !runner.waitsForQuorum(part.fact())
                     && !setAside.containsKey(part.partId()) && !index.mutations().isStuck(part.fact())
                     && part.fact().schemaVersion() <= current.layout().schemaVersion()) {
@@ -219,11 +247,11 @@ final class MergeScheduler {
         List<VisiblePart> sources = List.of();
         for (int halvings = Math.min(failureCount, 4); halvings >= 0 && sources.isEmpty(); halvings--) {
             sources = new MergePolicy(current.settings(), maxResultBytes, context.limits().memoryBytes() >> halvings)
-                    .select(runs, parts.size(), context.replicas().clock().millis());
+                    .select(runs, ownCount(parts), context.replicas().clock().millis());
         }
         if (sources.isEmpty()) {
             sources = new MergePolicy(current.settings(), maxResultBytes, context.limits().totalBytes()).select(runs,
-                    parts.size(), context.replicas().clock().millis());
+                    ownCount(parts), context.replicas().clock().millis());
         }
         return sources.stream().map(VisiblePart::fact).toList();
     }

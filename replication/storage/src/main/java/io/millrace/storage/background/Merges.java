@@ -20,7 +20,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The merges of a node, and the threads {@code merge-<i>} that run them. For any thread. Close it before the replicas. */
+/**
+ * The merges of a node, and the threads that run them: {@code merge-<i>}, and {@code merge-cold} for merges that may have to wait for S3.
+ * For any thread. Close it before the replicas.
+ */
 public final class Merges implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Merges.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
@@ -35,13 +38,15 @@ public final class Merges implements AutoCloseable {
     /** @param memory where background merges take their memory from */
     public Merges(ReplicaContext replicas, MergeLimits limits, MemoryBudget memory) {
         this.context = new MergeContext(replicas, limits, memory,
+                new MergeAgenda(replicas.ticker(), replicas.threads().newBell()),
                 new MergeAgenda(replicas.ticker(), replicas.threads().newBell()), new MergeHistory(),
                 new InsertLoad(replicas.ticker().nanoTime()), new Semaphore(Math.max(1, limits.threadCount() - 1)),
                 new MergeMemory(limits));
         threads.add(replicas.store().deletion().start(replicas.threads(), replicas.faults()));
         for (int i = 0; i < limits.threadCount(); i++) {
-            threads.add(replicas.threads().start("merge-" + i, this::run));
+            threads.add(replicas.threads().start("merge-" + i, () -> run(context.agenda())));
         }
+        threads.add(replicas.threads().start("merge-cold", () -> run(context.coldAgenda())));
     }
 
     /**
@@ -87,14 +92,14 @@ public final class Merges implements AutoCloseable {
         return context.load().isHeavy(context.nowNs());
     }
 
-    private void run() {
+    private void run(MergeAgenda agenda) {
         try {
-            for (MergeAgenda.Visit visit = context.agenda().take(); visit != null; visit = context.agenda().take()) {
+            for (MergeAgenda.Visit visit = agenda.take(); visit != null; visit = agenda.take()) {
                 TableMerges table = tables.get(visit.tableId());
                 if (table != null && isHeldBack && !visit.partition().equals(TableStorage.MUTATIONS)) {
-                    context.agenda().plan(visit, HELD_BACK);
+                    agenda.plan(visit, HELD_BACK);
                 } else if (table != null) {
-                    table.visit(visit.partition());
+                    table.visit(visit);
                 }
             }
         } catch (InterruptedException e) {
@@ -108,6 +113,7 @@ public final class Merges implements AutoCloseable {
     @Override
     public void close() {
         context.agenda().close();
+        context.coldAgenda().close();
         context.replicas().store().deletion().stop();
         all().forEach(TableMerges::cancel);
         Deadline deadline = context.deadline(STOP_TIMEOUT);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -37,6 +38,7 @@ public final class TableMerges implements AutoCloseable {
     private final MergeClaims claims = new MergeClaims();
     private final MergeRunner runner;
     private final MergeScheduler scheduler;
+    private final MergeScheduler coldScheduler;
     private final MutationScheduler mutations;
 
     TableMerges(MergeContext context, TableReplica replica, Supplier<MergeRecipe> recipe,
@@ -46,7 +48,8 @@ public final class TableMerges implements AutoCloseable {
         this.recipe = recipe;
         this.onClose = onClose;
         this.runner = new MergeRunner(context, replica, recipe, claims);
-        this.scheduler = new MergeScheduler(context, replica, recipe, claims, runner);
+        this.scheduler = new MergeScheduler(context, replica, recipe, claims, runner, false);
+        this.coldScheduler = new MergeScheduler(context, replica, recipe, claims, runner, true);
         this.mutations = new MutationScheduler(replica,
                 new MutationWork(context, replica, recipe, claims, runner, scheduler),
                 new MutationPurge(context, replica, claims));
@@ -87,6 +90,17 @@ public final class TableMerges implements AutoCloseable {
     /** @param confirmation as {@link MergeRecipe#confirm} */
     public List<PartFact> drop(Predicate<PartFact> which, Runnable confirmation, String reason, Duration timeout) {
         return publisher(timeout).drop(which, confirmation, reason);
+    }
+
+    /**
+     * Replaces a part with a copy on another disk. Works while merges are stopped. The current {@link Allowance} can cancel it.
+     *
+     * @param disk     a cold disk; empty for the local one
+     * @param onCopied is told often about how many bytes of the part's file are copied; it may wait, or throw to cancel
+     * @throws UserException also S3_ERROR, NOT_ENOUGH_SPACE, and SUPPORT_IS_DISABLED while a node has an older format level
+     */
+    public Relocation.Outcome relocate(PartId part, Optional<String> disk, LongConsumer onCopied) {
+        return new Relocation(context, replica, claims, runner, disk, onCopied).run(part);
     }
 
     public TableMutations mutations() {
@@ -168,27 +182,44 @@ public final class TableMerges implements AutoCloseable {
         changed(TableStorage.MUTATIONS);
     }
 
-    /** The number of active parts in the table partition that has most. Cheap enough to ask before each insert. */
+    /** The number of active parts in the table partition that has most, without cold ones. Cheap enough to ask before each insert. */
     public int mostPartsInPartition() {
         return replica.storage().index().mostPartsInPartition();
     }
 
     void changed(String partition) {
         context.load().add(replica.storage().takeInsertedBytes(), context.nowNs());
-        plan(partition, partition.equals(TableStorage.MUTATIONS) ? Duration.ZERO : LOOK_DELAY);
+        if (partition.equals(TableStorage.MUTATIONS)) {
+            planMutations(Duration.ZERO);
+            return;
+        }
+        plan(partition, false, LOOK_DELAY);
+        if (replica.storage().index().hasColdParts(partition)) {
+            plan(partition, true, LOOK_DELAY);
+        }
         if (mutations.hasWork()) {
-            plan(TableStorage.MUTATIONS, LOOK_DELAY);
+            planMutations(LOOK_DELAY);
         }
     }
 
-    void visit(String partition) {
-        Optional<Duration> next = partition.equals(TableStorage.MUTATIONS) ? mutations.visit()
-                : scheduler.visit(partition);
-        next.ifPresent(delay -> plan(partition, delay));
+    void visit(MergeAgenda.Visit visit) {
+        if (visit.partition().equals(TableStorage.MUTATIONS)) {
+            mutations.visit().ifPresent(this::planMutations);
+        } else {
+            (visit.isCold() ? coldScheduler : scheduler).visit(visit.partition())
+                    .ifPresent(delay -> plan(visit.partition(), visit.isCold(), delay));
+        }
     }
 
-    private void plan(String partition, Duration delay) {
-        context.agenda().plan(new MergeAgenda.Visit(replica.tableId(), partition), delay);
+    /** Mutations leave one merge thread free, if there are several. The only one must not wait for S3. */
+    private void planMutations(Duration delay) {
+        plan(TableStorage.MUTATIONS, context.limits().threadCount() == 1 && replica.storage().index().hasColdParts(),
+                delay);
+    }
+
+    private void plan(String partition, boolean isCold, Duration delay) {
+        (isCold ? context.coldAgenda() : context.agenda())
+                .plan(new MergeAgenda.Visit(replica.tableId(), partition, isCold), delay);
     }
 
     void cancel() {

@@ -18,6 +18,17 @@
  * <li>Wait until this replica has applied the entry.</li>
  * </ol>
  *
+ * <h2>Steps of a relocation</h2> A <i>relocation</i> moves a part to another disk. It is a replacement with one source, whose result has
+ * a new id and the source's rows, blocks, level and data version. So it applies no mutation, and those that were pending stay pending.
+ * <ol>
+ * <li>Copy the part, chunk by chunk, and record the copy as prepared. A cold copy is uploaded, and its tail is read back.</li>
+ * <li>As step 2 of a merge. For a cold copy, also check that all nodes can read cold parts.</li>
+ * <li>Commit parts-replaced, as in a merge.</li>
+ * <li>Wait until this replica has applied the entry.</li>
+ * </ol>
+ * A merge with a cold source uploads its result in its step 1. Background merges take parts of one disk; those of cold parts have their own
+ * scheduler and thread.
+ *
  * <h2>Steps of a drop</h2>
  * <ol>
  * <li>Read the structure versions, apply the log to its end, and choose the parts.</li>
@@ -42,7 +53,8 @@
  * <h2>Guarantees</h2>
  * A part leaves the set once: of two merges or drops that want it, one commits. Only the structure version ensures this; the choice of
  * the executor just saves work. A replica deletes a source only when it has the result, so rows stay on every disk that showed them.
- * A merge first waits, for a limited time, until another live replica has all sources and so could repair the result.
+ * A merge first waits, for a limited time, until another live replica has all sources and so could repair the result. A cold result needs no
+ * such replica, and is never repaired.
  *
  * <h2>After a crash</h2>
  * Unfinished files are deleted at startup. The log decides about a prepared result, as about the parts of an insert; also when the

@@ -7,7 +7,9 @@ public enum PartDirectory {
     /** Being written or received. */
     TMP("tmp"),
     /** Damaged, or not believed: kept until a good copy is here, since it may be the last one. */
-    QUARANTINE("quarantine");
+    QUARANTINE("quarantine"),
+    /** Not part files, but what is kept here of cold parts. */
+    TAILS("tails");
 
     private final String directoryName;
 

@@ -1,6 +1,7 @@
 package io.millrace.storage.merge;
 
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
@@ -56,7 +57,13 @@ public final class PartMerger {
      * @throws UserException       when the allowance is exceeded or cancelled, or an expression of the table fails
      */
     public Optional<StoredPart> merge(PartStore store, String token, PartId resultId, List<VisiblePart> sources) {
-        try (Preparation preparation = store.begin(token)) {
+        return merge(store, token, resultId, Optional.empty(), sources);
+    }
+
+    /** @param place where to upload the result; an object that a failure leaves there is needed by nobody */
+    public Optional<StoredPart> merge(PartStore store, String token, PartId resultId, Optional<ColdPlace> place,
+            List<VisiblePart> sources) {
+        try (Preparation preparation = store.begin(token, place)) {
             write(preparation, resultId, sources);
             return preparation.ingest().stream().findFirst();
         }

@@ -12,6 +12,7 @@ import io.millrace.storage.store.PartImports;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.transfer.RefusedException;
 import io.millrace.storage.transfer.TableState;
+import io.millrace.values.error.UserException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +33,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Parts that are known but not here, of all tables, and the threads {@code fetch-<i>} that bring them. Tables take turns,
- * each with its oldest part; a long transfer gives way to another table, or to a faster peer. Any thread adds and removes; the monitor guards the map and is never held across I/O.
+ * each with its oldest part; a long transfer gives way to another table, or to a faster peer. Cold parts wait apart, for the threads
+ * {@code fetch-tail-<i>}, so that S3 holds up no other part. Any thread adds and removes; the monitor guards the map and is never held
+ * across I/O.
  */
 final class FetchQueue implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FetchQueue.class);
@@ -45,26 +50,47 @@ final class FetchQueue implements AutoCloseable {
     private static final Duration ONLY_AT_ORIGIN = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
+    /** They mostly wait for S3's answers. */
+    private static final int TAIL_THREADS = 4;
+
+    /** The fetches of one kind that no thread holds, and what wakes their threads. */
+    private record Lane(boolean isCold, WaitingFetches waiting, Bell work) {}
+
     private final ReplicaContext context;
     private final Peers peers;
     private final PeerSpeeds speeds;
     private final Map<PartId, Fetch> queue = new LinkedHashMap<>();
-    private final WaitingFetches waiting = new WaitingFetches();
+    private final Lane files;
+    private final Lane tails;
+    /** Most nodes never meet a cold part. */
+    private final AtomicBoolean hasTailThreads = new AtomicBoolean();
     /** Those that a thread holds, wanted or not. */
     private final List<Fetch> underWay = new ArrayList<>();
     private long addedCount;
-    private final List<Task> threads = new ArrayList<>();
-    private final Bell work;
+    private final List<Task> threads = new CopyOnWriteArrayList<>();
     private volatile boolean isClosed;
 
     FetchQueue(ReplicaContext context, int threadCount) {
         this.context = context;
         this.peers = new Peers(context);
         this.speeds = new PeerSpeeds(context.ticker());
-        this.work = context.threads().newBell();
+        this.files = new Lane(false, new WaitingFetches(), context.threads().newBell());
+        this.tails = new Lane(true, new WaitingFetches(), context.threads().newBell());
+        start("fetch-", threadCount, files);
+    }
+
+    private void start(String name, int threadCount, Lane lane) {
         for (int i = 0; i < threadCount; i++) {
-            threads.add(context.threads().start("fetch-" + i, this::run));
+            threads.add(context.threads().start(name + i, () -> run(lane)));
         }
+    }
+
+    private Lane laneOf(PartFact part) {
+        return part.isCold() ? tails : files;
+    }
+
+    private WaitingFetches lineOf(Fetch fetch) {
+        return laneOf(fetch.part()).waiting();
     }
 
     /** {@code loggedAtMs}: see {@link Fetch}. */
@@ -72,10 +98,13 @@ final class FetchQueue implements AutoCloseable {
         synchronized (this) {
             Fetch fetch = new Fetch(table, part, origin, loggedAtMs, context.ticker().nanoTime(), addedCount++);
             if (queue.putIfAbsent(part.partId(), fetch) == null) {
-                waiting.add(fetch);
+                lineOf(fetch).add(fetch);
             }
         }
-        work.ring();
+        if (part.isCold() && hasTailThreads.compareAndSet(false, true)) {
+            start("fetch-tail-", TAIL_THREADS, tails);
+        }
+        laneOf(part).work().ring();
     }
 
     /** The part is not wanted any more; what has come of it goes. */
@@ -87,7 +116,7 @@ final class FetchQueue implements AutoCloseable {
                 return;
             }
             queue.remove(part);
-            isIdle = waiting.remove(fetch) && fetch.tries() > 0;
+            isIdle = lineOf(fetch).remove(fetch) && fetch.tries() > 0;
         }
         if (isIdle) {
             discardReceived(part);
@@ -108,7 +137,7 @@ final class FetchQueue implements AutoCloseable {
         List<Fetch> idle = new ArrayList<>();
         synchronized (this) {
             for (Fetch fetch : queue.values()) {
-                if (fetch.table() == table && waiting.remove(fetch) && fetch.tries() > 0) {
+                if (fetch.table() == table && lineOf(fetch).remove(fetch) && fetch.tries() > 0) {
                     idle.add(fetch);
                 }
             }
@@ -125,7 +154,7 @@ final class FetchQueue implements AutoCloseable {
 
     /** The parts of a table of which some bytes may have been received. */
     synchronized List<PartId> begun(TableReplica table) {
-        return Stream.concat(underWay.stream(), waiting.of(table))
+        return Stream.concat(underWay.stream(), files.waiting().of(table))
                 .filter(fetch -> fetch.table() == table)
                 .map(fetch -> fetch.part().partId())
                 .toList();
@@ -144,13 +173,29 @@ final class FetchQueue implements AutoCloseable {
         return queue.values().stream().sorted(Comparator.comparingLong(Fetch::queuedAtNs)).toList();
     }
 
-    private void run() {
-        while (true) {
-            Fetch fetch = take();
-            if (fetch == null) {
-                return;
+    private void run(Lane lane) {
+        for (Fetch fetch = take(lane); fetch != null; fetch = take(lane)) {
+            if (lane.isCold()) {
+                fetchTail(fetch);
+            } else {
+                fetchBatch(fetch);
             }
-            fetchBatch(fetch);
+        }
+    }
+
+    /** No replica is asked, so a cold part never counts as unavailable or lost, and nothing repairs or recovers it. */
+    private void fetchTail(Fetch fetch) {
+        attempt(List.of(fetch), () -> {
+            try {
+                StoredPart stored = context.store().coldParts().takeIn(fetch.table().tableId(), fetch.part());
+                fetch.become(FetchState.VERIFYING);
+                arrived(fetch, stored);
+            } catch (UserException e) {
+                retryLater(fetch, String.valueOf(e.getMessage()));
+            }
+        });
+        synchronized (this) {
+            underWay.remove(fetch);
         }
     }
 
@@ -196,31 +241,31 @@ final class FetchQueue implements AutoCloseable {
 
     /** A fetch that has failed before may stall again, so it joins no batch. */
     private synchronized @Nullable Fetch takeUntried(long maxBytes) {
-        return next().filter(fetch -> !isClosed && fetch.tries() == 0 && fetch.part().sizeBytes() <= maxBytes)
+        return next(files).filter(fetch -> !isClosed && fetch.tries() == 0 && fetch.part().sizeBytes() <= maxBytes)
                 .map(this::hold)
                 .orElse(null);
     }
 
-    private synchronized Optional<Fetch> next() {
-        return waiting.next(context.ticker().nanoTime(), threadCounts());
+    private synchronized Optional<Fetch> next(Lane lane) {
+        return lane.waiting().next(context.ticker().nanoTime(), threadCounts(lane));
     }
 
     /** How many threads transfer a part of each table. */
-    private synchronized Map<TableReplica, Long> threadCounts() {
+    private synchronized Map<TableReplica, Long> threadCounts(Lane lane) {
         return underWay.stream()
-                .filter(fetch -> fetch.state() == FetchState.FETCHING)
+                .filter(fetch -> fetch.state() == FetchState.FETCHING && fetch.part().isCold() == lane.isCold())
                 .collect(Collectors.groupingBy(Fetch::table, Collectors.counting()));
     }
 
     /** Whether a table waits that has fewer threads than this one. */
     private synchronized boolean isAnotherTableOwedAThread(TableReplica table) {
-        Map<TableReplica, Long> counts = threadCounts();
-        return next().filter(other -> counts.getOrDefault(other.table(), 0L) < counts.getOrDefault(table, 0L))
+        Map<TableReplica, Long> counts = threadCounts(files);
+        return next(files).filter(other -> counts.getOrDefault(other.table(), 0L) < counts.getOrDefault(table, 0L))
                 .isPresent();
     }
 
     private synchronized Fetch hold(Fetch fetch) {
-        var _ = waiting.remove(fetch);
+        var _ = lineOf(fetch).remove(fetch);
         underWay.add(fetch);
         fetch.become(FetchState.FETCHING);
         fetch.triedAt(context.clock().millis());
@@ -232,19 +277,19 @@ final class FetchQueue implements AutoCloseable {
     }
 
     /** Waits for a fetch that is due; null when the queue is closed. */
-    private @Nullable Fetch take() {
+    private @Nullable Fetch take(Lane lane) {
         while (!isClosed) {
-            long seen = work.rings();
+            long seen = lane.work().rings();
             Duration pause;
             synchronized (this) {
-                Optional<Fetch> due = next();
+                Optional<Fetch> due = next(lane);
                 if (due.isPresent()) {
                     return hold(due.get());
                 }
-                pause = shorter(IDLE, waiting.nextDueInNs(context.ticker().nanoTime()));
+                pause = shorter(IDLE, lane.waiting().nextDueInNs(context.ticker().nanoTime()));
             }
             try {
-                work.awaitBeyond(seen, pause);
+                lane.work().awaitBeyond(seen, pause);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return null;
@@ -274,7 +319,7 @@ final class FetchQueue implements AutoCloseable {
         synchronized (this) {
             isWanted = queue.get(fetch.part().partId()) == fetch;
             if (isWanted) {
-                waiting.add(fetch);
+                lineOf(fetch).add(fetch);
             }
         }
         if (!isWanted) {
@@ -390,7 +435,8 @@ final class FetchQueue implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        work.ring();
+        files.work().ring();
+        tails.work().ring();
         for (Task thread : threads) {
             thread.interrupt();
             try {

@@ -52,9 +52,12 @@ public final class FirstFill {
         }
     }
 
-    /** Whether queries may read this replica. A restart during a swap makes it wait for parts like a new one. */
+    /**
+     * Whether queries may read this replica. A restart during a swap makes it wait for parts like a new one. So does a cold part without
+     * its tail: S3 may be away for hours, and its rows must not be left out meanwhile.
+     */
     public boolean isReadable() {
-        return isFilled() && storage.swap().isReadable();
+        return isFilled() && storage.swap().isReadable() && storage.index().absentColdPart().isEmpty();
     }
 
     /** Whether all parts that can still come have come. */

@@ -118,6 +118,11 @@ public final class PartCopies {
     }
 
     private StoredPart download(PartFact part) {
+        if (part.isCold()) {
+            StoredPart copy = context.store().coldParts().takeIn(replica.tableId(), part);
+            copy.doom();
+            return copy;
+        }
         PartDownload download = new PartDownload(context, replica.tableId(), part, _ -> {}, fetches.speeds(),
                 _ -> false);
         try {

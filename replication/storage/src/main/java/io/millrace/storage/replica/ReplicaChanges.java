@@ -63,6 +63,18 @@ public final class ReplicaChanges {
                 .isPresent();
     }
 
+    /** For people: a cold part that keeps queries away, and why its tail is not here. */
+    public Optional<String> absentColdPart() {
+        return replica.storage()
+                .index()
+                .absentColdPart()
+                .map(part -> fetches.find(part.partId())
+                        .map(Fetch::lastError)
+                        .filter(error -> !error.isEmpty())
+                        .map(error -> "it could not open cold part " + part.name() + ": " + error)
+                        .orElse("it is still opening cold part " + part.name()));
+    }
+
     /** The other live replicas. The answer may be a second old. */
     public List<String> livePeers() {
         return fetches.peers().of(replica).stream().map(Peers.Peer::replica).toList();

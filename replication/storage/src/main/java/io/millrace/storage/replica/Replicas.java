@@ -237,7 +237,10 @@ public final class Replicas implements AutoCloseable {
         return new TransferSource() {
             @Override
             public Optional<ServedFile> part(PartId part) {
-                return context.store().retain(part).map(HeldPart::new);
+                Optional<StoredPart> here = context.store().retain(part);
+                // Each replica reads a cold part with its own configuration.
+                here.filter(found -> found.fact().isCold()).ifPresent(StoredPart::release);
+                return here.filter(found -> !found.fact().isCold()).map(HeldPart::new);
             }
 
             @Override

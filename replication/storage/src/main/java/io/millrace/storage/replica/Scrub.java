@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads all parts again and again, slowly, and compares them with their checksums, so that a damaged one is found and replaced
- * while other replicas still have it. Owned by the thread {@code scrub}.
+ * while other replicas still have it. Of a cold part it reads only the tail that is kept here. Owned by the thread {@code scrub}.
  */
 public final class Scrub implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
@@ -71,6 +71,9 @@ public final class Scrub implements AutoCloseable {
             return 0;
         }
         try {
+            if (here.get().fact().isCold()) {
+                return context.store().coldParts().verifyTail(here.get());
+            }
             here.get().verifyFile();
         } catch (CorruptionException e) {
             LOG.debug("Part {} is damaged, which has been told to its table", part, e);
@@ -79,7 +82,7 @@ public final class Scrub implements AutoCloseable {
         } finally {
             here.get().release();
         }
-        return here.get().sizeBytes();
+        return here.get().fact().isCold() ? 0 : here.get().sizeBytes();
     }
 
     @Override

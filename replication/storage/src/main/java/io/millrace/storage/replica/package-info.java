@@ -53,6 +53,10 @@
  *
  * <p>A replica follows only the log that it has applied so far; see {@code LogComparison} and {@link io.millrace.coordination.rescue}.
  *
+ * <h2>Cold parts</h2> Of a cold part, step 3 fetches the tail, from its disk and on threads of its own. No replica is asked for such a
+ * part or gives it, so it is never unavailable or lost. While neither its tail nor a whole cover is here, the replica is not {@linkplain
+ * io.millrace.storage.replica.FirstFill#isReadable readable}; it takes inserts all the same.
+ *
  * <h2>Damaged parts</h2> Whoever meets a damage, reading, serving or scrubbing (see {@link
  * io.millrace.storage.replica.Scrub}), makes the owner thread record the part as known, which takes it out of what queries
  * see, and queue it to be fetched. While no replica gives a good copy the table's last error names the part, and the queue has

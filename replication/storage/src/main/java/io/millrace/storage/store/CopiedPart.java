@@ -17,12 +17,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 
 /**
- * A part's file, written again under another part id and table id. No chunk is decoded. Like a {@link StreamedPart}, it enters the store
- * for one chunk at a time. Used once, by one thread.
+ * A part's file, written again under another part id, for another table or another disk. No chunk is decoded. Like a
+ * {@link StreamedPart}, it enters the store for one chunk at a time. Used once, by one thread.
+ *
+ * @param checkpoint is told about how many bytes of the original's file are copied
  */
-record CopiedPart(PartStore store, PartSpec spec, PartFact original, Runnable checkpoint) {
+record CopiedPart(PartStore store, Destination destination, PartSpec spec, PartFact original,
+        LongConsumer checkpoint) {
     private static final int BUFFER_BYTES = 1 << 18;
 
     PartFact write(InputStream bytes, BiConsumer<PartManifest, PartFact> onWritten) throws IOException {
@@ -31,7 +35,8 @@ record CopiedPart(PartStore store, PartSpec spec, PartFact original, Runnable ch
         boolean isWritten = false;
         try {
             receive(bytes, received);
-            try (PartInput input = store.inside(() -> store.medium().openPairs(PartDirectory.TMP, received))) {
+            try (PartInput input = new LocalBytes.GatedInput(store,
+                    store.inside(() -> store.medium().openPairs(PartDirectory.TMP, received)))) {
                 PartManifest manifest = manifestFor(input);
                 PartOutput.Finished file = copy(input, manifest);
                 PartFact fact = PartFact.inserted(spec.partId(), spec.tablePartition(), manifest.rowCount(),
@@ -49,11 +54,32 @@ record CopiedPart(PartStore store, PartSpec spec, PartFact original, Runnable ch
         }
     }
 
+    /** The copy has the original's blocks and data version. */
+    PartFact write(StoredPart source, BiConsumer<PartManifest, PartFact> onWritten) {
+        boolean isWritten = false;
+        try (PartInput input = source.openPairs()) {
+            PartManifest manifest = manifestFor(input);
+            PartOutput.Finished file = copy(input, manifest);
+            PartFact fact = new PartFact(spec.partId(), spec.tablePartition(), manifest.rowCount(), file.sizeBytes(),
+                    manifest.contentChecksum(), file.checksum(), spec.level(), original.minBlock(), original.maxBlock(),
+                    manifest.schemaVersion(), spec.sourceRanges(), original.dataVersion());
+            onWritten.accept(manifest, fact);
+            isWritten = true;
+            return fact;
+        } catch (CorruptionException e) {
+            throw source.damaged(e);
+        } finally {
+            if (!isWritten) {
+                Preparation.removeUnfinished(store, spec.partId());
+            }
+        }
+    }
+
     private void receive(InputStream bytes, PartId name) throws IOException {
         byte[] buffer = new byte[Math.clamp(original.sizeBytes(), 1, BUFFER_BYTES)];
         try (IncomingFile file = store.receive(name)) {
             for (int count = bytes.read(buffer); count >= 0; count = bytes.read(buffer)) {
-                checkpoint.run();
+                checkpoint.accept(0);
                 file.append(buffer, 0, count);
             }
         }
@@ -79,51 +105,40 @@ record CopiedPart(PartStore store, PartSpec spec, PartFact original, Runnable ch
 
     private Optional<byte[]> firstOf(PartInput input, int columnId) {
         // Granule numbers sort as unsigned, so -1 comes after all chunks of the column before.
-        return next(input, PartLayout.key(original.partId(), columnId - 1, -1))
+        return input.after(PartLayout.key(original.partId(), columnId - 1, -1))
                 .filter(pair -> PartLayout.columnOf(pair.key()) == columnId)
                 .map(PartInput.Pair::value);
     }
 
-    private Optional<PartInput.Pair> next(PartInput input, byte[] key) {
-        checkpoint.run();
-        return store.inside(() -> input.after(key));
-    }
-
     private PartOutput.Finished copy(PartInput input, PartManifest manifest) {
         store.reach(PrepareFailpoints.WRITE_BEFORE);
+        IndexDirectory indexes = firstOf(input, IndexDirectory.COLUMN_ID).map(IndexDirectory::decode)
+                .orElse(IndexDirectory.EMPTY);
+        long encodedBytes = manifest.columns().stream().mapToLong(column -> column.encodedBytes()).sum();
+        double allBytes = encodedBytes + indexes.indexes().stream().mapToLong(IndexDirectory.Listed::sizeBytes).sum();
         byte[] prefix = PartLayout.keyPrefix(spec.partId());
-        try (PartOutput output = store.inside(() -> store.medium().create(spec.partId()))) {
-            output.compressWith(spec.codecs(usualCodec(input, manifest)));
-            PartInput.Pair pair = next(input, PartLayout.keyPrefix(original.partId())).orElseThrow();
-            while (PartLayout.columnOf(pair.key()) != PartLayout.MANIFEST_COLUMN_ID) {
-                byte[] key = pair.key().clone();
-                System.arraycopy(prefix, 0, key, 0, prefix.length);
-                put(output, key, pair.value());
-                pair = next(input, pair.key()).orElseThrow();
-            }
-            put(output, PartLayout.key(spec.partId(), PartLayout.MANIFEST_COLUMN_ID, 0),
-                    ManifestCodec.encode(manifest));
-            return store.inside(output::finish);
-        }
+        return destination.write(spec.partId(), original.sizeBytes(), spec.codecs(usualCodec(indexes, encodedBytes)),
+                output -> {
+                    long copiedBytes = 0;
+                    PartInput.Pair pair = input.after(PartLayout.keyPrefix(original.partId())).orElseThrow();
+                    while (PartLayout.columnOf(pair.key()) != PartLayout.MANIFEST_COLUMN_ID) {
+                        byte[] key = pair.key().clone();
+                        System.arraycopy(prefix, 0, key, 0, prefix.length);
+                        output.put(key, pair.value(), pair.value().length);
+                        copiedBytes += pair.value().length;
+                        checkpoint.accept(Math.round(Math.min(1, copiedBytes / allBytes) * original.sizeBytes()));
+                        pair = input.after(pair.key()).orElseThrow();
+                    }
+                    byte[] last = ManifestCodec.encode(manifest);
+                    output.put(PartLayout.key(spec.partId(), PartLayout.MANIFEST_COLUMN_ID, 0), last, last.length);
+                });
     }
 
     /** As the original's writer chose, so that the copy is about as large. */
-    private ColumnCodec usualCodec(PartInput input, PartManifest manifest) {
-        long encodedBytes = manifest.columns().stream().mapToLong(column -> column.encodedBytes()).sum();
+    private ColumnCodec usualCodec(IndexDirectory indexes, long encodedBytes) {
         boolean isWorthZstd = encodedBytes >= StreamedPart.MIN_ZSTD_BYTES || spec.hasTransforms();
         // A part without Kafka offsets and of level 0 may also be a copy of a merged one.
         boolean isFromKafka = original.level() == 0 && !original.sourceRanges().isEmpty();
-        return firstOf(input, IndexDirectory.COLUMN_ID).map(IndexDirectory::decode)
-                .flatMap(IndexDirectory::recompression)
-                .orElse(isWorthZstd && !isFromKafka ? ColumnCodec.ZSTD : ColumnCodec.LZ4);
-    }
-
-    private void put(PartOutput output, byte[] key, byte[] value) {
-        store.enter();
-        try {
-            output.put(key, value, value.length);
-        } finally {
-            store.exit();
-        }
+        return indexes.recompression().orElse(isWorthZstd && !isFromKafka ? ColumnCodec.ZSTD : ColumnCodec.LZ4);
     }
 }

@@ -60,7 +60,7 @@ record LocalBytes(PartStore store, PartId part) implements PartBytes {
         return store.medium().path(PartDirectory.PARTS, part);
     }
 
-    private record GatedInput(PartStore store, PartInput input) implements PartInput {
+    record GatedInput(PartStore store, PartInput input) implements PartInput {
         @Override
         public void verify() {
             store.enter();

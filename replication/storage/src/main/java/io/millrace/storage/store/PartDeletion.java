@@ -82,7 +82,7 @@ public final class PartDeletion {
         while (!waiting.isEmpty()) {
             List<StoredPart> batch = waiting.stream().limit(BATCH).toList();
             try {
-                delete(batch.stream().map(StoredPart::partId).toList());
+                deleteBytes(batch);
             } catch (RetriableException e) {
                 LOG.warn("The files of {} removed parts stay for now: {}", batch.size(), e.getMessage());
                 return false;
@@ -90,6 +90,15 @@ public final class PartDeletion {
             batch.forEach(_ -> store.forget(waiting.remove()));
         }
         return true;
+    }
+
+    /** Of a cold part only the tail is this node's to delete. */
+    void deleteBytes(List<StoredPart> parts) {
+        parts.stream().filter(part -> part.fact().isCold()).forEach(store.coldParts()::delete);
+        List<PartId> files = parts.stream().filter(part -> !part.fact().isCold()).map(StoredPart::partId).toList();
+        if (!files.isEmpty()) {
+            delete(files);
+        }
     }
 
     /** The only place where a part's bytes are deleted. */

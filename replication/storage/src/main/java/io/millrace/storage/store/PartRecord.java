@@ -22,6 +22,9 @@ import java.util.zip.CRC32C;
  */
 public record PartRecord(UUID tableId, PartFact fact, PartState state, String token, String origin, long changedAtMs,
         long lineage) {
+    /** Begins the token of a part that is another one's copy on another disk. It is no insert, even if its level is 0. */
+    public static final String RELOCATION_TOKEN_PREFIX = "relocate-";
+
     private static final int MAGIC = 0x5252504D; // "MPRR"
     /** The shortest form, written whenever it can hold the record. */
     private static final int FIRST_VERSION = 1;
@@ -56,6 +59,11 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
 
     public PartRecord advancedTo(long dataVersion) {
         return new PartRecord(tableId, fact.advancedTo(dataVersion), state, token, origin, changedAtMs, lineage);
+    }
+
+    /** Whether this node made the part by moving another one. */
+    public boolean isRelocated() {
+        return token.startsWith(RELOCATION_TOKEN_PREFIX);
     }
 
     public PartId partId() {

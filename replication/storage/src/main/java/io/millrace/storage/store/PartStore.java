@@ -3,6 +3,7 @@ package io.millrace.storage.store;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.meter.Meters;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +61,7 @@ public final class PartStore implements AutoCloseable {
     /** Of the projections that are being built. One budget for all writers, as neither their number nor their rows bound the pieces. */
     private final MemoryBudget pieceMemory = new MemoryBudget(Runtime.getRuntime().maxMemory() / 16);
     private final PartEvents events = new PartEvents();
+    private final ColdParts coldParts = new ColdParts(this);
     private final OperationGate gate = new OperationGate();
     private final Map<PartId, StoredPart> stored = new ConcurrentHashMap<>();
     private final Queue<Preparation.Scratch> scratches = new ConcurrentLinkedQueue<>();
@@ -148,8 +151,17 @@ public final class PartStore implements AutoCloseable {
 
     /** Starts to take in the parts of one block; {@code token} is how the inserter knows its own log entry again. */
     public Preparation begin(String token) {
+        return begin(token, Optional.empty());
+    }
+
+    /** @param place where to upload the parts, which must be streamed or copied; empty for the local disk */
+    public Preparation begin(String token, Optional<ColdPlace> place) {
         Preparation.Scratch scratch = scratches.poll();
-        return new Preparation(this, token, scratch == null ? new Preparation.Scratch() : scratch);
+        return new Preparation(this, token, scratch == null ? new Preparation.Scratch() : scratch, place);
+    }
+
+    public ColdParts coldParts() {
+        return coldParts;
     }
 
     void giveBack(Preparation.Scratch scratch) {
@@ -195,14 +207,15 @@ public final class PartStore implements AutoCloseable {
 
     /** The last reference is gone. Until the bytes are, too, nobody may take the part in again. */
     void released(StoredPart part, boolean isDoomed) {
-        if (isDoomed && !part.isDamaged() && deletion.defer(part)) {
+        boolean isKept = part.isDamaged() && !part.fact().isCold();
+        if (isDoomed && !isKept && deletion.defer(part)) {
             return;
         }
         try {
-            if (isDoomed && part.isDamaged()) {
+            if (isDoomed && isKept) {
                 quarantine.putAside(part.partId());
             } else if (isDoomed) {
-                deletion.delete(List.of(part.partId()));
+                deletion.deleteBytes(List.of(part));
             }
         } finally {
             forget(part);
@@ -227,6 +240,14 @@ public final class PartStore implements AutoCloseable {
         }
     }
 
+    /** The kept tail of a cold part is lost or damaged. */
+    void lost(PartId part, CorruptionException cause) {
+        StoredPart here = stored.get(part);
+        if (here != null) {
+            here.report(cause);
+        }
+    }
+
     /**
      * Looks whether what was put aside is good after all, as when only a link or an entry was lost; then takes it in. The
      * caller gets one reference and has to record the part as local.
@@ -239,6 +260,10 @@ public final class PartStore implements AutoCloseable {
     /** Whether the part is here, or was and still has readers: it cannot be taken in then. */
     public boolean isHeld(PartId part) {
         return stored.containsKey(part);
+    }
+
+    Collection<StoredPart> held() {
+        return stored.values();
     }
 
     /** All parts of a table that are {@linkplain #isHeld held}, but for those of a running backup, which gets their rows anyway. */
@@ -255,6 +280,9 @@ public final class PartStore implements AutoCloseable {
      * although the record says otherwise: they are put aside, and the part is to be fetched again.
      */
     public Optional<StoredPart> openPart(PartRecord record) {
+        if (record.fact().isCold()) {
+            return coldParts.open(record);
+        }
         return inside(() -> Optional.ofNullable(quarantine.openOrPutAside(record.fact()))
                 .map(manifest -> remember(record.fact(), manifest)));
     }

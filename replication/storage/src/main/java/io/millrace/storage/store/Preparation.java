@@ -2,6 +2,7 @@ package io.millrace.storage.store;
 
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartDirectory;
@@ -18,6 +19,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,13 +42,15 @@ public final class Preparation implements AutoCloseable {
     private final PartStore store;
     private final String token;
     private final Scratch scratch;
+    private final Destination destination;
     private final List<Written> written = new ArrayList<>();
     private boolean isDone;
 
-    Preparation(PartStore store, String token, Scratch scratch) {
+    Preparation(PartStore store, String token, Scratch scratch, Optional<ColdPlace> place) {
         this.store = store;
         this.token = token;
         this.scratch = scratch;
+        this.destination = new Destination(store, place);
     }
 
     /**
@@ -56,6 +61,9 @@ public final class Preparation implements AutoCloseable {
      * @throws RetriableException when the disk is full or fails
      */
     public PartFact write(PartSpec spec, Block block, SortKey key, int @Nullable [] rows, int rowCount) {
+        if (destination.place().isPresent()) {
+            throw new IllegalStateException("an insert never writes to a cold disk");
+        }
         scratch.part.splitJson(store.splitsJson(spec));
         store.reach(PrepareFailpoints.WRITE_BEFORE);
         store.enter();
@@ -85,7 +93,11 @@ public final class Preparation implements AutoCloseable {
 
     /** Starts a part whose rows come in order, granule by granule. Once finished it is ingested with the others. */
     public StreamedPart stream(PartSpec spec) {
-        return new StreamedPart(store, spec, (manifest, fact) -> written.add(new Written(manifest, fact)));
+        return new StreamedPart(store, destination, spec, this::note);
+    }
+
+    private void note(PartManifest manifest, PartFact fact) {
+        written.add(new Written(manifest, fact.placed(destination.place())));
     }
 
     /**
@@ -98,28 +110,35 @@ public final class Preparation implements AutoCloseable {
      * @throws RetriableException  when the disk is full or fails, or the store is closed
      */
     public PartFact copy(PartSpec spec, PartFact original, InputStream file, Runnable checkpoint) throws IOException {
-        return new CopiedPart(store, spec, original, checkpoint).write(file,
-                (manifest, fact) -> written.add(new Written(manifest, fact)));
+        return new CopiedPart(store, destination, spec, original, _ -> checkpoint.run()).write(file, this::note);
+    }
+
+    /**
+     * Writes a part of this node again under another id, with the same blocks and data version. // step 1
+     *
+     * @param original the source's fact in the part set
+     * @param source   the caller holds a reference
+     * @param onCopied is told often, outside of the store, about how many bytes of the source's file are copied; may throw
+     * @throws CorruptionException when a local source is damaged; it is put aside then
+     */
+    public void copy(PartSpec spec, PartFact original, StoredPart source, LongConsumer onCopied) {
+        new CopiedPart(store, destination, spec, original, onCopied).write(source, this::note);
     }
 
     /**
      * Moves every file into the database in one call and records the parts as prepared, synced. The caller gets one reference
-     * to each. // steps 2 to 4
+     * to each. Of uploaded parts it takes in the tails instead. // steps 2 to 4
      *
      * @throws RetriableException when the disk is full or fails; nothing is left then
      */
     public List<StoredPart> ingest() {
         List<StoredPart> parts = new ArrayList<>();
         if (!written.isEmpty()) {
-            store.imports().ingest(written.stream().map(each -> each.fact().partId()).toList());
-            StoreBatch batch = new StoreBatch();
-            for (Written each : written) {
-                parts.add(store.remember(each.fact(), each.manifest()));
-                batch.putPart(
-                        new PartRecord(each.manifest().tableId(), each.fact(), PartState.PREPARED, token, "", store
-                                .nowMs()));
-            }
             try {
+                takeIn(parts);
+                StoreBatch batch = new StoreBatch();
+                parts.forEach(part -> batch.putPart(
+                        new PartRecord(part.tableId(), part.fact(), PartState.PREPARED, token, "", store.nowMs())));
                 store.commit(batch);
             } catch (RuntimeException e) {
                 parts.forEach(StoredPart::doom);
@@ -130,6 +149,15 @@ public final class Preparation implements AutoCloseable {
         }
         isDone = true;
         return parts;
+    }
+
+    private void takeIn(List<StoredPart> parts) {
+        if (destination.place().isPresent()) {
+            written.forEach(each -> parts.add(store.coldParts().takeIn(each.manifest().tableId(), each.fact())));
+        } else {
+            store.imports().ingest(written.stream().map(each -> each.fact().partId()).toList());
+            written.forEach(each -> parts.add(store.remember(each.fact(), each.manifest())));
+        }
     }
 
     private static void deleteQuietly(PartStore store, PartId part) {
@@ -147,6 +175,7 @@ public final class Preparation implements AutoCloseable {
             written.forEach(each -> removeUnfinished(store, each.fact().partId()));
             isDone = true;
         }
+        destination.close();
         store.giveBack(scratch);
     }
 

@@ -40,15 +40,19 @@ record ReceivedFile(Medium medium, PartDirectory directory) {
 
     private static PartManifest verifyBlocks(PartInput pairs, UUID tableId, PartFact expected) {
         pairs.verify();
-        PartManifest manifest = ManifestCodec
-                .decode(pairs.chunk(expected.partId(), PartLayout.MANIFEST_COLUMN_ID, 0));
+        return checked(ManifestCodec.decode(pairs.chunk(expected.partId(), PartLayout.MANIFEST_COLUMN_ID, 0)), tableId,
+                expected);
+    }
+
+    /** @throws CorruptionException when it is not the manifest of the part that the fact describes */
+    static PartManifest checked(PartManifest manifest, UUID tableId, PartFact expected) {
         if (!manifest.tableId().equals(tableId) || !manifest.partId().equals(expected.partId())
                 || manifest.rowCount() != expected.rowCount()
                 || !manifest.contentChecksum().equals(expected.contentChecksum())) {
             throw new CorruptionException("part=" + expected.partId() + " table=" + tableId + ": expected rows="
                     + expected.rowCount() + " content=" + expected.contentChecksum() + " actual part="
                     + manifest.partId() + " table=" + manifest.tableId() + " rows=" + manifest.rowCount()
-                    + " content=" + manifest.contentChecksum() + "; ask another replica");
+                    + " content=" + manifest.contentChecksum() );
         }
         return manifest;
     }

@@ -4,6 +4,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.Medium;
 import io.millrace.storage.medium.PartDirectory;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +20,14 @@ record StoreCleanup(PartStore store, Medium medium, Quarantine quarantine) {
         medium.clear(PartDirectory.TMP); // step 1
         store.reach(OpenFailpoints.CLEAR_AFTER);
         Map<PartId, PartState> recorded = new HashMap<>();
-        store.records().forEach(record -> recorded.put(record.partId(), record.state()));
+        Set<PartId> tails = new HashSet<>();
+        for (PartRecord record : store.records()) {
+            if (!record.fact().isCold()) {
+                recorded.put(record.partId(), record.state());
+            } else if (record.state().hasBytes()) {
+                tails.add(record.partId());
+            }
+        }
         Set<PartId> ingested = medium.ingested();
         for (PartId part : ingested) {
             PartState state = recorded.get(part);
@@ -32,6 +40,11 @@ record StoreCleanup(PartStore store, Medium medium, Quarantine quarantine) {
             }
         }
         keepLost(recorded, ingested);
+        for (PartId part : medium.list(PartDirectory.TAILS)) {
+            if (!tails.contains(part)) {
+                medium.delete(PartDirectory.TAILS, part); // step 2
+            }
+        }
         store.reach(OpenFailpoints.REMOVE_AFTER);
         medium.matchNames(); // step 3
         Set<PartId> ingestedNow = medium.ingested();

@@ -271,14 +271,14 @@ public final class StoredPart {
         report(new CorruptionException("part=" + partId() + " was taken out of the database"));
     }
 
-    private void report(CorruptionException cause) {
+    void report(CorruptionException cause) {
         if (isDamaged.compareAndSet(false, true)) {
             store.damageReports().report(this, cause);
         }
     }
 
     /** @throws io.millrace.values.error.UserException for a cold part, of which no replica has a better copy */
-    private CorruptionException damaged(CorruptionException cause) {
+    CorruptionException damaged(CorruptionException cause) {
         if (bytes instanceof ColdFile file) {
             throw file.damaged(cause);
         }

@@ -10,6 +10,8 @@ import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.SortKey;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.type.Block;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -21,6 +23,7 @@ public final class StreamedPart implements AutoCloseable {
     static final int MIN_ZSTD_BYTES = 1 << 20;
 
     private final PartStore store;
+    private final Destination destination;
     private final PartSpec spec;
     private final BiConsumer<PartManifest, PartFact> onWritten;
     private final Allowance pieceMemory;
@@ -28,8 +31,10 @@ public final class StreamedPart implements AutoCloseable {
     private final ChunkSpool spool;
     private boolean hasUnfinishedFile;
 
-    StreamedPart(PartStore store, PartSpec spec, BiConsumer<PartManifest, PartFact> onWritten) {
+    StreamedPart(PartStore store, Destination destination, PartSpec spec,
+            BiConsumer<PartManifest, PartFact> onWritten) {
         this.store = store;
+        this.destination = destination;
         this.spec = spec;
         this.onWritten = onWritten;
         this.pieceMemory = store.newPieceMemory();
@@ -60,26 +65,20 @@ public final class StreamedPart implements AutoCloseable {
         writer.endIndexes(spool);
         store.reach(PrepareFailpoints.WRITE_BEFORE);
         hasUnfinishedFile = true;
-        PartManifest manifest;
-        PartOutput.Finished file;
-        try (PartOutput output = store.inside(() -> store.medium().create(spec.partId()))) {
-            // Transforms were chosen by what ZSTD makes of them.
-            boolean isWorthZstd = spool.sizeBytes() >= MIN_ZSTD_BYTES || spec.hasTransforms();
-            output.compressWith(spec.codecs(isWorthZstd ? ColumnCodec.ZSTD : ColumnCodec.LZ4));
-            ChunkSink sink = (key, value, length) -> {
-                checkpoint.run();
-                store.enter();
-                try {
-                    output.put(key, value, length);
-                } finally {
-                    store.exit();
-                }
-            };
-            spool.copyTo(sink);
-            spool.close();
-            manifest = writer.finish(sink);
-            file = store.inside(output::finish);
-        }
+        // Transforms were chosen by what ZSTD makes of them.
+        boolean isWorthZstd = spool.sizeBytes() >= MIN_ZSTD_BYTES || spec.hasTransforms();
+        List<PartManifest> ended = new ArrayList<>(1);
+        PartOutput.Finished file = destination.write(spec.partId(), spool.sizeBytes(),
+                spec.codecs(isWorthZstd ? ColumnCodec.ZSTD : ColumnCodec.LZ4), output -> {
+                    ChunkSink sink = (key, value, length) -> {
+                        checkpoint.run();
+                        output.put(key, value, length);
+                    };
+                    spool.copyTo(sink);
+                    spool.close();
+                    ended.add(writer.finish(sink));
+                });
+        PartManifest manifest = ended.getFirst();
         PartFact fact = new PartFact(spec.partId(), spec.tablePartition(), manifest.rowCount(), file.sizeBytes(),
                 manifest.contentChecksum(), file.checksum(), spec.level(), minBlock, maxBlock, manifest.schemaVersion(),
                 manifest.sourceRanges());

@@ -7,6 +7,9 @@
  * names it and its bytes are elsewhere, <i>local</i> when the log names it and its bytes are here. A <i>stand-in</i> was
  * replaced in the log, and is kept until its replacement is local.
  *
+ * <p>The bytes of a <i>cold</i> part are an object on an S3 disk. Here is only its <i>tail</i>, the end of its file with the manifest and the
+ * index of blocks; for its state, the tail counts as its bytes.
+ *
  * <h2>Layout</h2>
  * <pre>
  * &lt;directory&gt;/LOCK               held by the process that has the store open
@@ -14,6 +17,7 @@
  * &lt;directory&gt;/parts/&lt;partId&gt;.sst  second name (hard link) of a part's file in the database, served byte for byte
  * &lt;directory&gt;/tmp/&lt;partId&gt;.sst    being written or received
  * &lt;directory&gt;/quarantine/&lt;partId&gt;.sst  damaged, or not believed; kept until a good copy is here
+ * &lt;directory&gt;/tails/&lt;partId&gt;.sst  of a cold part: "MRTL"(4) version(2) tail CRC32C(4)
  *
  * column family parts   the pairs of all parts; only ever filled by ingesting files, never compacted
  *                       (made here and not by RocksDB, see SstTable; files that it made itself are read alike)
@@ -22,6 +26,7 @@
  *   'P' | tableId(16) | partId(16)   part record: "MPRR"(4) version(2) … CRC32C(4)
  *                                    version 2, only for merged parts and stand-ins, has lineage(8) before the CRC
  *                                    version 3, only for parts with a data version, has lineage(8) and data version(8) there
+ *                                        version 4, only for cold parts, has disk and folder after those
  *   'S' | length(1) name | key       entry of a {@link MetaSpace}, its bytes are its owner's
  * </pre>
  *
@@ -38,6 +43,14 @@
  * after; the log has both from the writer in one entry, so a file with the log's bytes has the log's content unless the writer
  * encoded something else than it hashed, and then no replica could give a better copy.
  *
+ * <h2>Steps of an upload</h2> 1. Claim the part's id, in memory, and begin the object. 2. Send the pairs. 3. Complete the object. Then
+ * the part's tail is taken in and the part is recorded as prepared, and only then does the claim end. So {@link
+ * io.millrace.storage.store.ColdParts#needed} has the part from before its first byte until the log has decided about it.
+ *
+ * <h2>Steps of taking in a tail</h2> 1. Read it from the object, and compare its checksums, the object's size and the manifest with the
+ * fact. 2. Write it to {@code tmp}, sync, and move it to {@code tails}. The caller records the part. A damaged tail is deleted instead of
+ * put aside. A damaged object changes nothing here: no replica has a better one.
+ *
  * <h2>Steps of recording</h2>
  * 1. Write one batch, synced.
  *
@@ -48,7 +61,8 @@
  * 1. Move its file from {@code parts} to {@code quarantine}, sync. 2. Take it out of the database.
  *
  * <h2>Steps of opening</h2>
- * 1. Empty {@code tmp}. 2. Delete the bytes of parts that no record names; put those of known parts aside, and what is left of
+ * 1. Empty {@code tmp}. 2. Delete the bytes of parts that no record names, and the tails of known
+ * parts; put those of known parts aside, and what is left of
  * parts that the database has lost. 3. Make the names in {@code parts} those of the database; delete from {@code quarantine}
  * what no record names, and what is here again.
  *

@@ -40,7 +40,10 @@ public final class PartIndex {
     private final NavigableMap<PartPosition, PartRecord> standIns = new TreeMap<>();
     private final Map<PartId, PartFact> missing = new HashMap<>();
     private final Map<String, Integer> partsByPartition = new TreeMap<>();
-    /** For each number of parts, how many table partitions have it. */
+    private final Map<String, Integer> hotPartsByPartition = new HashMap<>();
+    /** With stand-ins. */
+    private final Map<String, Integer> coldPartsByPartition = new HashMap<>();
+    /** For each number of parts that are not cold, how many table partitions have it. */
     private final NavigableMap<Integer, Integer> partitionsByParts = new TreeMap<>();
     private @Nullable PartSet shown;
     private MutationList mutations = MutationList.NONE;
@@ -80,9 +83,12 @@ public final class PartIndex {
             standIns.put(position, record);
         } else {
             partSet.put(position, record);
-            count(position.partition(), 1);
+            count(record.fact(), 1);
             setRowCount += record.fact().rowCount();
             setSizeBytes += record.fact().sizeBytes();
+        }
+        if (record.fact().isCold()) {
+            addTo(coldPartsByPartition, position.partition(), 1);
         }
         if (member.visible() != null) {
             visible.put(position, member.visible());
@@ -101,17 +107,24 @@ public final class PartIndex {
         missing.remove(part);
         standIns.remove(position);
         if (partSet.remove(position) != null) {
-            count(position.partition(), -1);
+            count(member.record().fact(), -1);
             setRowCount -= member.record().fact().rowCount();
             setSizeBytes -= member.record().fact().sizeBytes();
+        }
+        if (member.record().fact().isCold()) {
+            addTo(coldPartsByPartition, position.partition(), -1);
         }
         if (visible.remove(position) != null) {
             rowCount -= member.record().fact().rowCount();
         }
     }
 
-    private void count(String partition, int step) {
-        int after = addTo(partsByPartition, partition, step);
+    private void count(PartFact part, int step) {
+        addTo(partsByPartition, part.tablePartition(), step);
+        if (part.isCold()) {
+            return;
+        }
+        int after = addTo(hotPartsByPartition, part.tablePartition(), step);
         if (after != step) {
             addTo(partitionsByParts, after - step, -1);
         }
@@ -225,7 +238,25 @@ public final class PartIndex {
         return PartCover.isWhole(part, cover) ? List.copyOf(cover) : List.of();
     }
 
-    /** The number of parts of the set in the table partition that has most. Cheap enough to ask before each insert. */
+    /** Whether a part of the set or a stand-in is cold. */
+    public synchronized boolean hasColdParts() {
+        return !coldPartsByPartition.isEmpty();
+    }
+
+    public synchronized boolean hasColdParts(String partition) {
+        return coldPartsByPartition.containsKey(partition);
+    }
+
+    /** A cold part of the set whose rows queries would miss: neither its tail nor a whole cover is here. */
+    public synchronized Optional<PartFact> absentColdPart() {
+        return !hasColdParts() ? Optional.empty()
+                : missing.values()
+                        .stream()
+                        .filter(part -> part.isCold() && wholeCover(part.partId()).isEmpty())
+                        .findFirst();
+    }
+
+    /** The number of parts of the set in the table partition that has most, without cold ones. Cheap enough to ask before each insert. */
     public synchronized int mostPartsInPartition() {
         return partitionsByParts.isEmpty() ? 0 : partitionsByParts.lastKey();
     }

@@ -128,7 +128,9 @@ final class PartSetCommit {
     private void reset(PartSetChange.Reset reset) {
         for (PartRecord part : table.prepared()) {
             PartFact fact = part.fact();
-            if (fact.level() == 0 && fact.minBlock() != PartFact.OWN_LOG_INDEX && fact.minBlock() <= reset.logIndex()) {
+            // A moved part has its blocks before it is logged. As a stand-in beside its source it would double the rows.
+            if (fact.level() == 0 && !part.isRelocated() && fact.minBlock() != PartFact.OWN_LOG_INDEX
+                    && fact.minBlock() <= reset.logIndex()) {
                 cover.add(admit(fact, reset.replica()));
             }
         }
@@ -158,7 +160,8 @@ final class PartSetCommit {
             store.events().outdate(part, stored, nowMs);
         } else if (came.containsKey(part.partId()) && change.before() != null) {
             store.events().add(PartEvents.Kind.FETCHED, part, stored, nowMs);
-        } else if (came.containsKey(part.partId()) && part.fact().level() == 0) { // merges have a history of their own
+        } else if (came.containsKey(part.partId()) && part.fact().level() == 0 && !part.isRelocated()) {
+            // Merges and moves have histories of their own.
             store.events().add(PartEvents.Kind.WRITTEN, part, stored, nowMs);
         }
     }

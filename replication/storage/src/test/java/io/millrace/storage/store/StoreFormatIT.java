@@ -62,6 +62,13 @@ class StoreFormatIT {
         assertThat(PartRecord.decode(GoldenFile.read("part-record-4.bin"))).isEqualTo(cold);
     }
 
+    @Test
+    void aKeptTailOfVersionOneStaysReadableAndTheSame() throws Exception {
+        byte[] tail = {1, 2, 3};
+        GoldenFile.check("kept-tail-1.bin", KeptTails.encode(tail));
+        assertThat(KeptTails.decode(GoldenFile.read("kept-tail-1.bin"))).isEqualTo(tail);
+    }
+
     /** The file itself is RocksDB's and has its own times in it; what counts is that it can be taken in and read. */
     @Test
     void aPartFileOfVersionOneStaysReadable() throws Exception {

@@ -33,7 +33,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** CHECK TABLE: compares the files on this node with the checksums in the log. A damaged part is quarantined and fetched again. */
+/**
+ * CHECK TABLE: compares the files on this node, and the objects of cold parts, with the checksums in the log. A damaged file is quarantined
+ * and fetched again.
+ */
 public record TableCheck(TargetTables targets) implements StatementTask<Statement.CheckTable> {
     private static final Schema SUMMARY = new Schema(List.of(new Field("result", NumberType.UINT8)));
     private static final Schema BY_PART = new Schema(
@@ -95,6 +98,11 @@ public record TableCheck(TargetTables targets) implements StatementTask<Statemen
             part.stored().verifyFile();
             return "";
         } catch (CorruptionException e) {
+            return String.valueOf(e.getMessage());
+        } catch (UserException e) {
+            if (e.code() != ErrorCode.S3_ERROR) {
+                throw e;
+            }
             return String.valueOf(e.getMessage());
         }
     }

@@ -69,7 +69,7 @@ public final class BackPressure {
         }
     }
 
-    /** Parts that are too large to merge, or fail their merges, do not count: an insert would wait for them for ever. */
+    /** Parts that are too large to merge, fail their merges or are cold do not count: an insert could wait for them for ever. */
     private int mergeableCount(String partition) {
         // Wide merges run one at a time, so inserts do not wait for them either.
         MergePolicy policy = new MergePolicy(settings, Long.MAX_VALUE, merging.limits().memoryBytes());
@@ -80,7 +80,7 @@ public final class BackPressure {
         List<MergeCandidate> run = new ArrayList<>();
         int count = 0;
         for (VisiblePart part : here) {
-            if (part.stored().mergeNotes().isStuck()) {
+            if (part.stored().mergeNotes().isStuck() || part.fact().isCold()) {
                 count += policy.mergeableCount(run);
                 run.clear();
             } else {
