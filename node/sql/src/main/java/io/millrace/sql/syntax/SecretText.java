@@ -12,10 +12,15 @@ import java.util.regex.Pattern;
 
 /** Statements as text, which others may read: passwords are hidden, also where the text cannot be parsed. Pure. */
 public final class SecretText {
+    /** Of the settings of Kafka and Iceberg tables, and of the keys of a collection for S3. */
+    private static final String SECRET_NAMES = "kafka_sasl_password|(?:storage_aws_)?(?:secret_access_key|session_token)"
+            + "|storage_catalog_credential|storage_auth_header";
+    private static final Pattern SECRET_NAME = Pattern.compile("(?i)" + SECRET_NAMES);
+
     /** The name, and the content of the literal behind it, up to its end or the text's. Possessive: a text may be long. */
     private static final Pattern SECRET = Pattern
             .compile(
-                    "(?is)((?:kafka_sasl_password|schema_registry_url)[`\"]?[\\s=]*+'|\\bpassword\\s++'"
+                    "(?is)((?:" + SECRET_NAMES + "|schema_registry_url)[`\"]?[\\s=]*+'|\\bpassword\\s++'"
                             + "|\\bheader\\s*+\\((?:\\s*+name\\s*+(?:'[^']*+'|\\w++))?+\\s*+value\\s*+'|\\burl\\s++'(?=[^'@]*+@)"
                             + "|\\bRedis[`\"]?\\s*+\\([^,()]*+,[^,()]*+,\\s*+')((?:[^'\\\\]++|\\\\.|'')++)");
 
@@ -38,6 +43,10 @@ public final class SecretText {
     /** Keys have no name before them, so in a text that may be wrong nothing after these words is safe. */
     private static final Pattern BEFORE_KEYS = Pattern.compile("(?i)\\bS3[`\"]?\\s*+(?:\\(|/[*/]|--|#)|password");
 
+    /** The same for an engine. A table may be called {@code iceberg}. */
+    private static final Pattern BEFORE_LAKE_KEYS = Pattern
+            .compile("(?i)(?:\\bIcebergS3|(?:=|\\bENGINE)[\\s`\"]*+Iceberg)[`\"]?\\s*+(?:\\(|/[*/]|--|#)");
+
     /** At the start of a statement: a literal in a definition may have these words, too. */
     private static final Pattern ABOUT_USERS = Pattern
             .compile("(?i)(?:^|[;\\n]|\\*/)\\h*+(?:EXPLAIN\\s++(?:\\w++\\s++)?)?"
@@ -55,7 +64,9 @@ public final class SecretText {
     }
 
     private static int safeLength(String statement) {
-        return Math.min(lengthBeforeKeys(statement), lengthBeforePasswords(statement));
+        Matcher lake = BEFORE_LAKE_KEYS.matcher(statement);
+        return Math.min(lake.find() ? lake.end() : statement.length(),
+                Math.min(lengthBeforeKeys(statement), lengthBeforePasswords(statement)));
     }
 
     /** A user may have several passwords, in any kind of quotes, so all that follows is hidden. */
@@ -94,8 +105,31 @@ public final class SecretText {
         return isSecret(setting.name()) ? new Setting(setting.name(), new Literal.StringLiteral("[HIDDEN]")) : setting;
     }
 
-    /** The third argument of Redis is a password. */
+    /** Whether an argument of an Iceberg engine is the format, and so no credential. */
+    public static boolean isIcebergFormat(String argument) {
+        return argument.matches("(?i)Parquet|ORC|Avro|auto");
+    }
+
+    private static boolean endsKeys(Expression argument) {
+        String text = switch (argument) {
+            case Literal.StringLiteral string -> string.value();
+            case Expression.Identifier word -> word.joined();
+            default -> "";
+        };
+        return text.equalsIgnoreCase("NOSIGN") || isIcebergFormat(text);
+    }
+
+    /** The third argument of Redis is a password. The secret and the token of IcebergS3 are its third and fourth. */
     public static DdlStatement.Engine shown(DdlStatement.Engine engine) {
+        if (engine.name().matches("Iceberg(S3)?") && engine.argumentList().size() > 2
+                && !endsKeys(engine.argumentList().get(1))) {
+            List<Expression> arguments = new ArrayList<>(engine.argumentList());
+            arguments.set(2, new Literal.StringLiteral("[HIDDEN]"));
+            if (arguments.size() > 3 && !endsKeys(arguments.get(3))) {
+                arguments.set(3, new Literal.StringLiteral("[HIDDEN]"));
+            }
+            return new DdlStatement.Engine(engine.name(), arguments);
+        }
         if (!engine.name().equals("Redis") || engine.argumentList().size() < 3) {
             return engine;
         }
@@ -145,7 +179,7 @@ public final class SecretText {
 
     /** Whether nobody may see the value of a setting of that name. */
     public static boolean isSecret(String setting) {
-        return setting.equalsIgnoreCase("kafka_sasl_password");
+        return SECRET_NAME.matcher(setting).matches();
     }
 
     public static String hide(String statement) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.parser.SqlWords;
 import io.millrace.values.error.UserException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,17 @@ final class SecretTextTest {
         "CREATE VIEW v AS SELECT 'create user' AS a FROM t ORDER BY identified", "CREATE USER u HOST LOCAL"})
     void leavesOtherUsesOfThoseWords(String statement) {
         assertThat(SecretText.hide(statement)).isEqualTo(statement);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"IcebergS3('http://h/b/t', 'key', 's3cret')", "Iceberg('http://h/b/t', 'key', 's3cret', 'tokencret', 'Parquet')",
+        "IcebergS3(lake, secret_access_key = 's3cret')", "IcebergLocal('t') SETTINGS storage_auth_header = 'Bearer s3cret'",
+        "IcebergLocal('t') SETTINGS storage_catalog_credential = 'id:s3cret', storage_aws_session_token = 's3cret'"})
+    void hidesTheSecretsOfALake(String engine) {
+        String statement = "CREATE TABLE iceberg (a Int32) ENGINE = " + engine;
+        assertThat(SecretText.hide(statement)).contains("(a Int32) ENGINE = Iceberg").doesNotContain("3cret", "ncret");
+        assertThat(SqlWords.beforeSecret(statement).orElseThrow()).doesNotContain("3cret");
+        assertThatThrownBy(() -> SqlParser.parse(statement + " ?")).hasMessageNotContaining("3cret");
     }
 
     /** A client shows and logs what it is answered. */
