@@ -1,5 +1,6 @@
 package io.millrace.database.resource;
 
+import io.millrace.coordination.thread.PoolSeat;
 import io.millrace.sql.table.WorkerPool;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -12,9 +13,12 @@ import java.util.function.BooleanSupplier;
  */
 public final class QueryThreads {
     private static final int IDLE_SECONDS = 10;
+    /** For each core; further ones are not replaced. */
+    private static final int MOST_WAITING = 128;
 
     private final CpuShare share;
     private final ThreadPoolExecutor threads;
+    private int waitingCount;
 
     public QueryThreads(CpuShare share) {
         this.share = share;
@@ -26,6 +30,15 @@ public final class QueryThreads {
     /** @param yields whether it leaves busy Kafka consumers their cores */
     WorkerPool forStatement(boolean yields) {
         return new StatementPool(yields);
+    }
+
+    /** A thread that waits for a cold disk is replaced meanwhile, so that queries of hot parts keep their helpers. */
+    private synchronized void waiting(int change) {
+        waitingCount += change;
+        int size = share.coreCount() + Math.min(waitingCount, MOST_WAITING * share.coreCount());
+        threads.setMaximumPoolSize(Math.max(size, threads.getCorePoolSize()));
+        threads.setCorePoolSize(size);
+        threads.setMaximumPoolSize(size);
     }
 
     private final class StatementPool implements WorkerPool {
@@ -43,7 +56,7 @@ public final class QueryThreads {
 
         @Override
         public void offer(BooleanSupplier turn) {
-            threads.execute(() -> serve(turn));
+            threads.execute(() -> PoolSeat.occupy(QueryThreads.this::waiting, () -> serve(turn)));
         }
 
         private void serve(BooleanSupplier turn) {

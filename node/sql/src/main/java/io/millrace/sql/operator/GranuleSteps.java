@@ -13,11 +13,17 @@ import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.table.Granules;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.Column;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -122,12 +128,41 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
         }));
         int split = afterLastFilter();
         Evaluator passed = through(stored, 0, split);
+        if (passed.rowCount() > 0) {
+            granules.expect(granule, () -> columnsOf(outputs));
+        }
         Evaluator rows = through(picked == null ? passed : RowSieve.pick(passed, picked), split, steps.size());
         List<Column> columns = new ArrayList<>();
         for (int c = 0; rows.rowCount() > 0 && c < outputs.size(); c++) {
             columns.add(keepsCodes ? rows.evaluateCoded(outputs.get(c)) : rows.evaluate(outputs.get(c)));
         }
         return new Piece(columns, rows.rowCount(), readBytes[0]);
+    }
+
+    /** The scanned columns that the outputs are computed from. */
+    private IntStream columnsOf(List<Bound.Slot> outputs) {
+        Set<Bound.Slot> slots = new HashSet<>(outputs);
+        for (PlanNode step : steps.reversed()) {
+            if (step instanceof ProjectNode project) {
+                slots = slotsIn(slots.stream().map(slot -> expressionOf(project, slot)).toList());
+            }
+        }
+        return slots.stream().mapToInt(Bound.Slot::id).filter(id -> !lengths.containsKey(id)).map(scanned::positionOf);
+    }
+
+    /** Expressions share their branches, so each is visited once. */
+    private static Set<Bound.Slot> slotsIn(List<Bound> expressions) {
+        Set<Bound.Slot> slots = new HashSet<>();
+        Set<Bound> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (Deque<Bound> left = new ArrayDeque<>(expressions); !left.isEmpty();) {
+            Bound next = left.pop();
+            if (next instanceof Bound.Slot slot) {
+                slots.add(slot);
+            } else if (seen.add(next)) {
+                left.addAll(next.children());
+            }
+        }
+        return slots;
     }
 
     private Evaluator through(Evaluator input, int fromStep, int endStepExclusive) {

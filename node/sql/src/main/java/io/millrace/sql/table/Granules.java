@@ -4,6 +4,8 @@ import io.millrace.values.column.Column;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * The rows of a scan as numbered granules, whose columns can be read one by one, in any order and by any thread. Columns are numbered as
@@ -16,6 +18,12 @@ public interface Granules extends AutoCloseable {
 
     /** What all requested columns of the granule take in memory, by the average of its part. */
     long estimatedBytes(int granule);
+
+    /**
+     * Says that these columns of a granule are about to be read, so that a remote table can fetch them side by side. Other tables do not ask
+     * which they are.
+     */
+    default void expect(int granule, Supplier<IntStream> columns) {}
 
     Column read(int granule, int column);
 

@@ -2,11 +2,11 @@ package io.millrace.storage.cold;
 
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.storage.medium.PartOutput;
 import io.millrace.storage.object.ObjectStore;
-import io.millrace.storage.sst.SstIndex;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Optional;
@@ -20,17 +20,21 @@ public final class ColdDisk implements AutoCloseable {
     private final String name;
     private final Optional<CacheSpace> cacheSpace;
     private final Threads threads;
-    private final ColdCounts counts = new ColdCounts();
+    private final ColdCounts counts;
     private final DiskLine line;
-    private final SizedCache<PartId, SstIndex> indexes = new SizedCache<>(Runtime.getRuntime().maxMemory() / 64,
-            SstIndex::heapBytes);
+    private final Optional<FileCache> cache;
+    private final DiskBlocks blocks;
 
-    ColdDisk(String name, Optional<ObjectStore> objects, Optional<CacheSpace> cache, Patience patience, Threads threads,
-            Ticker ticker) {
+    /** @param objects empty for a disk that is not configured */
+    ColdDisk(String name, Optional<ObjectStore> objects, Optional<CacheSpace> cacheSpace, Patience patience,
+            ColdMemory memory, Meters meters, Threads threads, Ticker ticker) {
         this.name = name;
-        this.cacheSpace = cache;
+        this.cacheSpace = cacheSpace;
         this.threads = threads;
+        this.counts = ColdCounts.in(meters);
         this.line = new DiskLine(name, objects, patience, threads, ticker, counts);
+        this.cache = cacheSpace.map(space -> FileCache.open(space, counts));
+        this.blocks = new DiskBlocks(cache, new Downloads(line, cache, memory.downloadBytes(), threads, ticker), memory);
     }
 
     /**
@@ -38,13 +42,20 @@ public final class ColdDisk implements AutoCloseable {
      *
      * @param objects closed with the disk
      */
+    public static ColdDisk open(String name, ObjectStore objects, Optional<CacheSpace> cache, Meters meters) {
+        return new ColdDisk(name, Optional.of(objects), cache, Patience.USUAL, ColdMemory.ofHeap(), meters,
+                Threads.PLATFORM, Ticker.SYSTEM);
+    }
+
+    /** Nobody watches it. */
     public static ColdDisk open(String name, ObjectStore objects, Optional<CacheSpace> cache) {
-        return open(name, objects, cache, Threads.PLATFORM, Ticker.SYSTEM);
+        return open(name, objects, cache, Meters.NONE);
     }
 
     public static ColdDisk open(String name, ObjectStore objects, Optional<CacheSpace> cache, Threads threads,
             Ticker ticker) {
-        return new ColdDisk(name, Optional.of(objects), cache, Patience.USUAL, threads, ticker);
+        return new ColdDisk(name, Optional.of(objects), cache, Patience.USUAL, ColdMemory.ofHeap(), Meters.NONE,
+                threads, ticker);
     }
 
     public String name() {
@@ -60,6 +71,25 @@ public final class ColdDisk implements AutoCloseable {
         return cacheSpace;
     }
 
+    /** What the files of its cache take. */
+    public long cachedBytes() {
+        return cache.map(FileCache::sizeBytes).orElse(0L);
+    }
+
+    int cachedFileCount() {
+        return cache.map(FileCache::fileCount).orElse(0);
+    }
+
+    /** Forgets all blocks, on disk and in memory. Running queries fetch them again. */
+    public void dropCache() {
+        blocks.dropAll();
+    }
+
+    /** The failure that has made it {@linkplain #isAway away}. */
+    public Optional<String> absence() {
+        return line.absence();
+    }
+
     /** Whether a request has failed, and every probe since. It does not wait. */
     public boolean isAway() {
         return line.isAway();
@@ -72,7 +102,7 @@ public final class ColdDisk implements AutoCloseable {
 
     /** Streams a part's file into an object, which {@link PartOutput#finish} makes visible. */
     public PartOutput create(String key, long expectedBytes) {
-        return new ColdOutput(line, threads, key, expectedBytes);
+        return new ColdOutput(line, counts, threads, key, expectedBytes);
     }
 
     /** Fetches what a replica keeps of a cold part. All its checksums are compared, and it is that of this part with this size. */
@@ -98,8 +128,8 @@ public final class ColdDisk implements AutoCloseable {
         return line;
     }
 
-    SizedCache<PartId, SstIndex> indexes() {
-        return indexes;
+    DiskBlocks blocks() {
+        return blocks;
     }
 
     /** It does not wait. Whoever waits for the store fails. */

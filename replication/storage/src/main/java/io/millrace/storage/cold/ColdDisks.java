@@ -1,5 +1,6 @@
 package io.millrace.storage.cold;
 
+import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import java.util.List;
@@ -34,7 +35,19 @@ public final class ColdDisks implements AutoCloseable {
     /** A disk that is not configured is always away, and says why. The tails of its parts can still be read. */
     public ColdDisk named(String name) {
         return find(name).orElseGet(() -> absent.computeIfAbsent(name, _ -> new ColdDisk(name, Optional.empty(),
-                Optional.empty(), Patience.USUAL, Threads.PLATFORM, Ticker.SYSTEM)));
+                Optional.empty(), Patience.USUAL, ColdMemory.ofHeap(), Meters.NONE, Threads.PLATFORM, Ticker.SYSTEM)));
+    }
+
+    /** Their state. What they do is counted in the meters that each was opened with. */
+    public void showIn(Meters meters) {
+        meters.gauge("ClickHouseMetrics_FilesystemCacheSize", "Bytes in the caches of cold disks.",
+                () -> disks.stream().mapToLong(ColdDisk::cachedBytes).sum());
+        meters.gauge("ClickHouseMetrics_FilesystemCacheSizeLimit", "Bytes that the caches of cold disks may take.",
+                () -> disks.stream().flatMap(disk -> disk.cacheSpace().stream()).mapToDouble(CacheSpace::maxBytes).sum());
+        meters.gauge("ClickHouseMetrics_FilesystemCacheElements", "Files in the caches of cold disks.",
+                () -> disks.stream().mapToLong(ColdDisk::cachedFileCount).sum());
+        meters.gauges("millrace_cold_disk_away", "1 while the disk's S3 does not answer.",
+                to -> disks.forEach(disk -> to.value(disk.isAway() ? 1 : 0, "disk", disk.name())));
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.millrace.storage.cold;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartBytes;
-import io.millrace.storage.medium.PartChunks;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.PartInput;
 import io.millrace.storage.part.ChunkStarts;
@@ -59,18 +58,33 @@ public final class ColdFile implements PartBytes {
         subject = words;
     }
 
-    SstIndex index() {
-        SstIndex index = disk.indexes().find(part);
-        if (index == null) {
-            index = SstIndex.read(part, keptTail.get(), sizeBytes);
-            disk.indexes().put(part, index);
-        }
-        return index;
+    DiskBlocks blocks() {
+        return disk.blocks();
     }
 
+    SstIndex index() {
+        return blocks().index(this);
+    }
+
+    SstIndex readIndex() {
+        return SstIndex.read(part, keptTail.get(), sizeBytes);
+    }
+
+    /** What no {@link ReadAhead} has announced is read past the cache, unless it belongs to an index or a projection. */
     @Override
     public byte @Nullable [] chunk(int columnId, int granule, int stream) {
-        return pass(64).chunk(columnId, granule, stream);
+        SstIndex index = index();
+        long rank = SstPairs.rank(columnId, granule, stream);
+        int block = index.blockOf(rank);
+        return block == index.blockCount() ? null : blocks().read(this, index, block, columnId).find(rank);
+    }
+
+    /** By the index alone, which does not show the streams of a column that shares one block with the next. */
+    @Override
+    public boolean hasStreams(int columnId) {
+        SstIndex index = index();
+        int first = index.blockOf(SstPairs.rank(columnId, 0, 1));
+        return first < index.blockOf(SstPairs.rank(columnId + 1, 0, 0)) && (index.lastRank(first) & 0xFFFF) > 0;
     }
 
     SstPairs fromTail(SstIndex index, int block) {
@@ -105,11 +119,6 @@ public final class ColdFile implements PartBytes {
                 "Cannot read " + subject.get() + " from disk '" + disk.name() + "', key " + key + ": " + reason, cause);
     }
 
-    @Override
-    public PartChunks pass(int columnCount) {
-        return new ColdPass(this, columnCount);
-    }
-
     /** Chunks are fetched whole. */
     @Override
     public ChunkStarts chunkStarts(int columnId) {
@@ -134,7 +143,7 @@ public final class ColdFile implements PartBytes {
     /** It reads past the cache. */
     @Override
     public PartInput openPairs() {
-        return new ColdPass(this, 1);
+        return new ColdInput(this);
     }
 
     @Override
@@ -144,6 +153,6 @@ public final class ColdFile implements PartBytes {
 
     /** Says that the part is removed from this node, so that the cache need not keep it. */
     public void discard() {
-        disk.indexes().remove(part);
+        blocks().drop(part);
     }
 }

@@ -18,6 +18,7 @@ final class ColdOutput implements PartOutput {
     private static final Duration REQUEST_ENDS_WITHIN = Duration.ofMinutes(1);
 
     private final DiskLine line;
+    private final ColdCounts counts;
     private final Threads threads;
     private final String key;
     private final ObjectWriter writer;
@@ -29,9 +30,10 @@ final class ColdOutput implements PartOutput {
     private boolean isCommitted;
     private boolean isClosed;
 
-    ColdOutput(DiskLine line, Threads threads, String key, long expectedBytes) {
+    ColdOutput(DiskLine line, ColdCounts counts, Threads threads, String key, long expectedBytes) {
         line.requirePresent();
         this.line = line;
+        this.counts = counts;
         this.threads = threads;
         this.key = key;
         this.writer = line.objects().create(key, expectedBytes);
@@ -51,6 +53,7 @@ final class ColdOutput implements PartOutput {
         hash.update(bytes, 0, length);
         sizeBytes += length;
         call(() -> writer.write(ByteBuffer.wrap(bytes, 0, length)));
+        counts.uploadedBytes().add(length);
     }
 
     private void call(Runnable work) {

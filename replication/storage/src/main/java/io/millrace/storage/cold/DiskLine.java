@@ -1,6 +1,7 @@
 package io.millrace.storage.cold;
 
 import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.PoolSeat;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
@@ -40,6 +41,8 @@ final class DiskLine implements AutoCloseable {
     /** Why the disk is away; null while it is not. Whoever sets it starts the thread that probes. */
     private final AtomicReference<@Nullable String> absence = new AtomicReference<>();
     private final Bell closing;
+    /** When bytes last came. */
+    private volatile long arrivalNs;
     private volatile boolean isClosed;
 
     /** @param objects empty for a disk that is not configured */
@@ -52,6 +55,7 @@ final class DiskLine implements AutoCloseable {
         this.ticker = ticker;
         this.counts = counts;
         this.closing = threads.newBell();
+        this.arrivalNs = ticker.nanoTime();
     }
 
     ObjectStore objects() {
@@ -61,6 +65,10 @@ final class DiskLine implements AutoCloseable {
 
     boolean isAway() {
         return absence.get() != null || objects.isEmpty();
+    }
+
+    Optional<String> absence() {
+        return Optional.ofNullable(absence.get());
     }
 
     void requirePresent() {
@@ -113,14 +121,15 @@ final class DiskLine implements AutoCloseable {
         }
 
         private void fill(Runnable progress) {
-            counts.requests.increment();
+            counts.requests().increment();
             Optional<InputStream> found = objects().open(key, offset, bytes.length);
             isFound = found.isPresent();
             try (InputStream in = found.orElseGet(InputStream::nullInputStream)) {
                 for (int count = 1; count > 0 && filled < bytes.length; filled += count) {
                     progress.run();
                     count = in.readNBytes(bytes, filled, Math.min(STEP_BYTES, bytes.length - filled));
-                    counts.fetchedBytes.add(count);
+                    counts.fetchedBytes().add(count);
+                    arrivalNs = count > 0 ? ticker.nanoTime() : arrivalNs;
                 }
             } catch (IOException e) {
                 throw new UserException(ErrorCode.S3_ERROR, "Cannot read " + address(key) + ": " + e, e);
@@ -171,7 +180,7 @@ final class DiskLine implements AutoCloseable {
 
     /** One object may fail by itself. The disk is away only if a probe fails too. */
     private void examine(String key, String cause) {
-        counts.failures.increment();
+        counts.failures().increment();
         if (!answers(PROBE_KEY, patience.firstSilence()) && absence.compareAndSet(null, cause)) {
             LOG.warn("Disk '{}' is away; queries that need it fail until it answers. {}", disk, cause);
             threads.startLight("cold-probe-" + disk, () -> probeUntilAnswered(key));
@@ -262,8 +271,22 @@ final class DiskLine implements AutoCloseable {
         }
     }
 
+    /** Waits for a download. One that queues behind silent ones fails no later than they do, even if the store answers probes. */
+    void awaitTransfer(Bell ended, String key) {
+        Deadline least = Deadline.after(ticker, patience.whole());
+        Deadline brief = Deadline.after(ticker, patience.glance());
+        await(ended, () -> ended.rings() > 0 || brief.isPassed());
+        if (ended.rings() == 0) {
+            PoolSeat.vacateDuring(() -> await(ended, () -> ended.rings() > 0
+                    || (least.isPassed() && ticker.nanoTime() - arrivalNs >= patience.whole().toNanos())));
+        }
+        if (ended.rings() == 0) {
+            throw failure(silent(key, patience.whole()));
+        }
+    }
+
     /** Waits until something is so, which is asked again whenever the bell rings, and often enough to notice a cancelled statement. */
-    void await(Bell bell, BooleanSupplier isSo) {
+    private void await(Bell bell, BooleanSupplier isSo) {
         try {
             for (long seen = bell.rings(); !isSo.getAsBoolean(); seen = bell.rings()) {
                 Allowance.checkCurrent();

@@ -13,4 +13,9 @@ import java.time.Duration;
 record Patience(Duration firstSilence, Duration secondSilence, Duration probePause, Duration glance) {
     static final Patience USUAL = new Patience(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(1),
             Duration.ofMillis(50));
+
+    /** A little more than both tries and the probe. */
+    Duration whole() {
+        return firstSilence.multipliedBy(2).plus(secondSilence).plus(probePause);
+    }
 }

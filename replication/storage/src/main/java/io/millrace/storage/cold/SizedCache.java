@@ -22,6 +22,11 @@ final class SizedCache<K, V> {
         return values.get(key);
     }
 
+    /** It does not count as a use. */
+    synchronized boolean has(K key) {
+        return values.containsKey(key);
+    }
+
     synchronized void put(K key, V value) {
         V former = values.put(key, value);
         heldBytes += sizeBytes.applyAsLong(value) - (former == null ? 0 : sizeBytes.applyAsLong(former));

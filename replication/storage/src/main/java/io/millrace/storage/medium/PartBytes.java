@@ -4,15 +4,19 @@ import io.millrace.storage.part.ChunkStarts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of one part, wherever they lie. For any thread. A call may wait for the network, so the caller holds no lock and is not inside
  * the store.
  */
-public interface PartBytes extends PartChunks {
-    /** For one thread that reads about that many columns once, side by side and in the order of the granules. */
-    default PartChunks pass(int columnCount) {
-        return this;
+public interface PartBytes {
+    /** One value, its checksum compared; null when there is no such pair. */
+    byte @Nullable [] chunk(int columnId, int granule, int stream);
+
+    /** Whether the column's first chunk is followed by streams. It is for estimates, and may miss small ones. */
+    default boolean hasStreams(int columnId) {
+        return chunk(columnId, 0, 1) != null;
     }
 
     ChunkStarts chunkStarts(int columnId);

@@ -9,7 +9,7 @@ public record IndexDirectory(List<Listed> indexes) {
 
     /** The column id under which, as granule 0, the directory stands. */
     public static final int COLUMN_ID = 0xFFFE;
-    static final int FIRST_INDEX_ID = 0xF000;
+    public static final int FIRST_INDEX_ID = 0xF000;
     public static final int MAX_INDEXES = COLUMN_ID - FIRST_INDEX_ID;
     public static final int IDS_OF_A_PROJECTION = 2;
     public static final IndexDirectory EMPTY = new IndexDirectory(List.of());

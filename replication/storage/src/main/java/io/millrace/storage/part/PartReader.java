@@ -10,6 +10,7 @@ import io.millrace.values.type.dynamic.PathSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -75,14 +76,21 @@ public final class PartReader {
      * @throws CorruptionException when a chunk or stream is missing or damaged; also from the result
      */
     public PathSource readPaths(int columnId, int granule) {
+        return readPaths(columnId, granule, _ -> {});
+    }
+
+    /** @param beforeStream is told of each stream that is about to be read; the chunk itself is stream 0 */
+    public PathSource readPaths(int columnId, int granule, IntConsumer beforeStream) {
         ManifestColumn column = require(columnId);
         int rowCount = manifest.granuleRows(granule);
         SplitChunk.Streams streams = new SplitChunk.Streams() {
             @Override
             public <T> T read(int stream, Function<byte[], T> use) {
+                beforeStream.accept(stream);
                 return fromStream(column, granule, stream, use);
             }
         };
+        beforeStream.accept(0);
         return fromChunk(column, granule,
                 chunk -> column.type() instanceof JsonType json && SplitChunk.isOne(chunk)
                         ? new SplitChunk(json, rowCount, chunk, streams, decoder)

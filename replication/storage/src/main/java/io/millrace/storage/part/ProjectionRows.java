@@ -75,10 +75,18 @@ public final class ProjectionRows {
     }
 
     public Column read(Field column, int granule, ChunkDecoder decoder) {
+        return decoder.decode(column.type(), chunks.read(rows, chunkNumber(column, granule)), rowCount(granule));
+    }
+
+    /** In the keys of its chunks. */
+    public int columnId() {
+        return rows.columnId();
+    }
+
+    public int chunkNumber(Field column, int granule) {
         int piece = pieceOf(granule);
         int first = starts[piece];
-        int number = first * positions.size() + positionOf(column) * (starts[piece + 1] - first) + granule - first;
-        return decoder.decode(column.type(), chunks.read(rows, number), rowCount(granule));
+        return first * positions.size() + positionOf(column) * (starts[piece + 1] - first) + granule - first;
     }
 
     /** The greatest or the least value of each granule; empty if they are not kept. */

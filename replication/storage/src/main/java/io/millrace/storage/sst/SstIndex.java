@@ -85,7 +85,7 @@ public final class SstIndex {
     }
 
     /**
-     * @param stored has the block's {@link #sizeBytes} at {@code from}
+     * @param stored has the block's {@link #sizeBytes} at {@code from}. The result may share it
      * @throws CorruptionException when they are damaged, or those of another block
      */
     public SstPairs decode(int block, byte[] stored, int from) {

@@ -21,9 +21,9 @@ public final class SstPairs {
     private int count;
 
     /** @param suffixBytes what follows each key */
-    private SstPairs(byte[] plain, PartId part, int suffixBytes) {
+    private SstPairs(byte[] plain, int plainBytes, PartId part, int suffixBytes) {
         this.plain = plain;
-        ByteBuffer block = littleEndian(plain);
+        ByteBuffer block = littleEndian(plain).limit(plainBytes);
         int restarts = block.getInt(block.limit() - Integer.BYTES);
         block.limit(Math.toIntExact(block.limit() - Integer.BYTES * (restarts + 1L)));
         byte[] key = new byte[PartLayout.KEY_BYTES + Short.BYTES + suffixBytes];
@@ -49,7 +49,12 @@ public final class SstPairs {
     private static SstPairs read(byte[] stored, int from, int length, PartId part, int suffixBytes) {
         verify(stored, from, length);
         try {
-            return new SstPairs(decompress(stored, from, length - SstTable.TRAILER_BYTES), part, suffixBytes);
+            int size = length - SstTable.TRAILER_BYTES;
+            if (length == stored.length && stored[size] == SstTable.NO_COMPRESSION) {
+                return new SstPairs(stored, size, part, suffixBytes);
+            }
+            byte[] plain = decompress(stored, from, size);
+            return new SstPairs(plain, plain.length, part, suffixBytes);
         } catch (CorruptionException e) {
             throw e;
         } catch (RuntimeException e) { // of a buffer, or of either library of compression

@@ -6,7 +6,6 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.cold.ColdFile;
 import io.millrace.storage.medium.PartBytes;
-import io.millrace.storage.medium.PartChunks;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.PartInput;
 import io.millrace.storage.part.ChunkDecoder;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +119,7 @@ public final class StoredPart {
             throw new RetriableException("part " + partId() + " was removed, or its table was closed");
         }
         try {
-            PartManifest manifest = ManifestCodec.decode(chunk(bytes, PartLayout.MANIFEST_COLUMN_ID, 0, 0));
+            PartManifest manifest = ManifestCodec.decode(chunk(partId(), PartLayout.MANIFEST_COLUMN_ID, 0, 0));
             latest = new WeakReference<>(manifest);
             store.manifests().add(this, manifest);
             return manifest;
@@ -170,21 +170,19 @@ public final class StoredPart {
 
     /** The same with a decoder that has its buffers already. */
     public PartReader newReader(ChunkDecoder decoder) {
-        return new PartReader(manifest(), (_, columnId, granule, stream) -> chunk(bytes, columnId, granule, stream),
-                this::damaged, decoder);
+        return new PartReader(manifest(), this::chunk, this::damaged, decoder);
     }
 
-    /** As {@link #newReader()}, for a merge or another single pass through the part, in the order of the granules. */
-    public PartReader newPassReader() {
-        PartManifest manifest = manifest();
-        PartChunks pass = bytes.pass(manifest.columns().size());
-        return new PartReader(manifest, (_, columnId, granule, stream) -> chunk(pass, columnId, granule, stream),
-                this::damaged, new ChunkDecoder());
-    }
-
-    /** {@link PartReader#mayContain} by granule, for any thread; use it only while holding a reference. */
-    public IntPredicate search(int columnId, long value) {
-        IntPredicate mayContain = granule -> newReader().mayContain(columnId, granule, value);
+    /**
+     * {@link PartReader#mayContain} by granule, for any thread; use it only while holding a reference.
+     *
+     * @param beforeRead is told of each granule whose answer is not remembered
+     */
+    public IntPredicate search(int columnId, long value, IntConsumer beforeRead) {
+        IntPredicate mayContain = granule -> {
+            beforeRead.accept(granule);
+            return newReader().mayContain(columnId, granule, value);
+        };
         int granuleCount = manifest().granuleCount();
         if (granuleCount == 1) {
             return mayContain; // such parts may be very many, and are soon merged
@@ -197,7 +195,7 @@ public final class StoredPart {
     /** Whether the first granule of a JSON column has paths that are stored apart; call it while holding a reference. */
     public boolean startsSplit(int columnId) {
         try {
-            return bytes.chunk(columnId, 0, 1) != null;
+            return bytes.hasStreams(columnId);
         } catch (CorruptionException e) {
             throw damaged(e);
         }
@@ -222,17 +220,17 @@ public final class StoredPart {
     /** Reads one summary of a skip index; call it while holding a reference. */
     public byte[] readSummary(IndexDirectory.Listed index, int number) {
         try {
-            return chunk(bytes, index.columnId(), number, 0);
+            return chunk(partId(), index.columnId(), number, 0);
         } catch (CorruptionException e) {
             throw damaged(e);
         }
     }
 
-    private byte[] chunk(PartChunks from, int columnId, int granule, int stream) {
+    private byte[] chunk(PartId part, int columnId, int granule, int stream) {
         if (isDamaged.get()) {
-            throw new CorruptionException("part=" + partId() + " was found damaged before");
+            throw new CorruptionException("part=" + part + " was found damaged before");
         }
-        byte[] value = from.chunk(columnId, granule, stream);
+        byte[] value = bytes.chunk(columnId, granule, stream);
         if (value == null) {
             throw new CorruptionException("part=" + partId() + " has no chunk column=" + columnId + " granule="
                     + granule + " stream=" + stream);

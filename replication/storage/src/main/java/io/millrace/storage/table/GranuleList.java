@@ -1,5 +1,6 @@
 package io.millrace.storage.table;
 
+import io.millrace.storage.cold.ReadAhead;
 import io.millrace.storage.part.ChunkDecoder;
 import io.millrace.storage.part.ChunkStarts;
 import io.millrace.storage.part.ManifestColumn;
@@ -21,8 +22,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The granules of a scan, numbered through all its parts. For any thread; valid while its snapshot is open. */
 public final class GranuleList {
@@ -35,18 +39,17 @@ public final class GranuleList {
     private final List<TableScan.Task> tasks;
     /** The number of each task's first granule, then the count. */
     private final int[] starts;
+    private final ColdGranules cold;
     private final Queue<ChunkDecoder> spareDecoders = new ConcurrentLinkedQueue<>();
     private final Map<Thread, OpenedPaths> opened = new ConcurrentHashMap<>();
     /** By task and column. */
     private final Map<List<Integer>, Boolean> areSplit = new ConcurrentHashMap<>();
 
-    GranuleList(ReadRequest request, List<TableScan.Task> tasks) {
+    GranuleList(ReadRequest request, List<TableScan.Task> tasks, ColdGranules cold) {
         this.request = request;
         this.tasks = tasks;
-        this.starts = new int[tasks.size() + 1];
-        for (int task = 0; task < tasks.size(); task++) {
-            starts[task + 1] = starts[task] + tasks.get(task).granules().length;
-        }
+        this.starts = TableScan.Task.starts(tasks);
+        this.cold = cold;
     }
 
     public int count() {
@@ -104,21 +107,34 @@ public final class GranuleList {
         TableColumn wanted = request.columns().get(column);
         return opened.computeIfAbsent(Thread.currentThread(), _ -> new OpenedPaths())
                 .of(number, column, decoder -> wanted.isCurrentIn(partOf(number).manifest())
-                        ? partOf(number).stored().newReader(decoder).readPaths(wanted.id(), placeInPart(number))
+                        ? partOf(number).stored()
+                                .newReader(decoder)
+                                .readPaths(wanted.id(), placeInPart(number),
+                                        stream -> cold.before(number, wanted, stream))
                         : PathSource.of(read(number, column)));
+    }
+
+    /** Says that these columns of a granule are about to be read. They are only asked for if some part is cold. */
+    public void expect(int number, Supplier<IntStream> columns) {
+        if (!cold.isEmpty()) {
+            cold.before(number, columns.get().mapToObj(request.columns()::get).toList());
+        }
     }
 
     /** @param column its place in the request */
     public Column read(int number, int column) {
+        cold.before(number, request.columns().get(column), ReadAhead.WHOLE);
         return withReader(number, reader -> request.read(reader, request.columns().get(column), placeInPart(number)));
     }
 
     /** As {@link #read}, but plain strings may keep the dictionary that they were written with. */
     public Column readCoded(int number, int column) {
         TableColumn wanted = request.columns().get(column);
-        return wanted.isCurrentIn(partOf(number).manifest())
-                ? withReader(number, reader -> reader.readCoded(wanted.id(), placeInPart(number)))
-                : read(number, column);
+        if (!wanted.isCurrentIn(partOf(number).manifest())) {
+            return read(number, column);
+        }
+        cold.before(number, wanted, ReadAhead.WHOLE);
+        return withReader(number, reader -> reader.readCoded(wanted.id(), placeInPart(number)));
     }
 
     /** Reads the lengths of a column of plain strings, by the granule's number; empty unless that is quicker than reading the strings. */
@@ -132,6 +148,7 @@ public final class GranuleList {
                         : ChunkStarts.NONE)
                 .toList();
         return Optional.of(number -> withReader(number, reader -> {
+            cold.before(number, wanted, ReadAhead.WHOLE);
             Column lengths = reader.readLengths(wanted.id(), placeInPart(number), byTask.get(taskOf(number)));
             return lengths != null ? lengths : lengthsOf(request.read(reader, wanted, placeInPart(number)));
         }));
@@ -159,14 +176,18 @@ public final class GranuleList {
 
     /** Tells by its number whether a granule may have an integer. It may if its part lacks the column, or has it in an older type. */
     public IntPredicate search(int column, long value) {
-        List<IntPredicate> byTask = tasks.stream()
-                .map(task -> search(task.part(), request.columns().get(column), value))
+        List<IntPredicate> byTask = IntStream.range(0, tasks.size())
+                .mapToObj(task -> search(task, request.columns().get(column), value))
                 .toList();
         return number -> byTask.get(taskOf(number)).test(placeInPart(number));
     }
 
-    private static IntPredicate search(VisiblePart part, TableColumn column, long value) {
-        return column.isCurrentIn(part.manifest()) ? part.stored().search(column.id(), value) : _ -> true;
+    private IntPredicate search(int task, TableColumn column, long value) {
+        VisiblePart part = tasks.get(task).part();
+        IntConsumer beforeRead = cold.isEmpty() ? _ -> {}
+                : granule -> cold.before(starts[task] + Arrays.binarySearch(tasks.get(task).granules(), granule), column,
+                        ReadAhead.WHOLE);
+        return column.isCurrentIn(part.manifest()) ? part.stored().search(column.id(), value, beforeRead) : _ -> true;
     }
 
     /** The greatest or the least value of each granule; empty unless all parts know them. */

@@ -1,10 +1,13 @@
 package io.millrace.storage.table;
 
 import io.millrace.coordination.log.MutationList;
+import io.millrace.storage.cold.ReadAhead;
 import io.millrace.storage.part.PartLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
@@ -12,6 +15,7 @@ import java.util.function.Predicate;
 public final class PartSnapshot implements AutoCloseable {
     private final PartSet set;
     private final MutationList mutations;
+    private final Queue<ReadAhead> readAheads = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     PartSnapshot(PartSet set, MutationList mutations) {
@@ -75,16 +79,26 @@ public final class PartSnapshot implements AutoCloseable {
                 room -= end - from;
                 from = end;
                 if (room == 0) {
-                    scans.add(new TableScan(request, List.copyOf(mine)));
+                    scans.add(scanOf(request, List.copyOf(mine)));
                     mine.clear();
                     room = share;
                 }
             }
         }
         if (!mine.isEmpty() || scans.isEmpty()) {
-            scans.add(new TableScan(request, List.copyOf(mine)));
+            scans.add(scanOf(request, List.copyOf(mine)));
         }
         return scans;
+    }
+
+    private TableScan scanOf(ReadRequest request, List<TableScan.Task> tasks) {
+        return new TableScan(request, tasks, new ColdGranules(this, tasks, 1));
+    }
+
+    /** Closes it with this snapshot. */
+    public ReadAhead closing(ReadAhead ahead) {
+        readAheads.add(ahead);
+        return ahead;
     }
 
     private static int[] granules(VisiblePart part, GranulePruner pruner) {
@@ -101,6 +115,7 @@ public final class PartSnapshot implements AutoCloseable {
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
+            readAheads.forEach(ReadAhead::close);
             set.release();
         }
     }

@@ -15,26 +15,42 @@ import org.jspecify.annotations.Nullable;
 public final class TableScan {
     /** Granules of one part, in order. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Task(VisiblePart part, int[] granules) {}
+    public record Task(VisiblePart part, int[] granules) {
+        /** Where granules are numbered through all tasks: the number of each task's first one, then the count. */
+        static int[] starts(List<Task> tasks) {
+            int[] starts = new int[tasks.size() + 1];
+            for (int task = 0; task < tasks.size(); task++) {
+                starts[task + 1] = starts[task] + tasks.get(task).granules().length;
+            }
+            return starts;
+        }
+    }
 
     private final ReadRequest request;
     private final Schema schema;
     private final List<Task> tasks;
+    private final ColdGranules cold;
+    private int readCount;
     private int task;
     private int at;
     private @Nullable PartReader reader;
     private @Nullable VisiblePart part;
     private int granule;
 
-    TableScan(ReadRequest request, List<Task> tasks) {
+    TableScan(ReadRequest request, List<Task> tasks, ColdGranules cold) {
+        this.cold = cold;
         this.request = request;
         this.tasks = tasks;
         this.schema = new Schema(request.columns().stream().map(c -> new Field(c.name(), c.type())).toList());
     }
 
-    /** One granule, whatever the request's pruner says. The caller holds a snapshot with the part. */
+    /**
+     * One granule, whatever the request's pruner says. The caller holds a snapshot with the part. A cold one is read past the cache, unless
+     * the caller has told {@link ColdGranules}.
+     */
     public static Block readGranule(ReadRequest request, VisiblePart part, int granule) {
-        return Objects.requireNonNull(new TableScan(request, List.of(new Task(part, new int[] {granule}))).next());
+        return Objects.requireNonNull(
+                new TableScan(request, List.of(new Task(part, new int[] {granule})), ColdGranules.NONE).next());
     }
 
     /** Granules that are not pruned, read or not. */
@@ -63,6 +79,7 @@ public final class TableScan {
                     part = current.part();
                 }
                 granule = current.granules()[at++];
+                cold.before(readCount++, request.columns());
                 List<Column> columns = new ArrayList<>(request.columns().size());
                 for (TableColumn column : request.columns()) {
                     columns.add(request.read(open, column, granule));
@@ -78,7 +95,7 @@ public final class TableScan {
 
     /** All granules of this scan, to be read in any order. */
     public GranuleList granules() {
-        return new GranuleList(request, tasks);
+        return new GranuleList(request, tasks, cold);
     }
 
     /** The part that the last block came from. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.medium.PartChunks;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.PartInput;
@@ -58,7 +57,6 @@ class ColdFileTest {
     }
 
     private static void assertSame(PartInput rocks, ColdFile file, RandomFile written, Random random) {
-        PartChunks pass = file.pass(1 + random.nextInt(500));
         try (PartInput pairs = file.openPairs()) {
             byte[] key = PartLayout.keyPrefix(written.part());
             for (RandomFile.Chunk chunk : written.chunks()) {
@@ -67,7 +65,7 @@ class ColdFileTest {
                 key = expected.key();
                 assertThat(actual.key()).isEqualTo(key);
                 for (byte[] value : List.of(actual.value(), file.chunk(chunk.columnId(), chunk.granule(), chunk.stream()),
-                        pass.chunk(chunk.columnId(), chunk.granule(), chunk.stream()))) {
+                        pairs.chunk(written.part(), chunk.columnId(), chunk.granule(), chunk.stream()))) {
                     assertThat(Arrays.mismatch(value, expected.value())).isNegative();
                 }
                 assertThat(file.chunk(chunk.columnId(), chunk.granule(), 9)).isNull();

@@ -13,6 +13,7 @@ import io.millrace.storage.merge.SortedRows;
 import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.SortKey;
+import io.millrace.storage.table.ColdGranules;
 import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.ReadRequest;
@@ -54,6 +55,8 @@ final class FinalScan implements BlockStream {
     /** Those, and what the key and the rule need. */
     private final List<String> merged;
     private final Iterator<Group> groups;
+    private final Fetches plainFetches;
+    private final Fetches mergedFetches;
     private SortedRows rows = () -> null;
     private long heldBytes;
 
@@ -84,6 +87,8 @@ final class FinalScan implements BlockStream {
                         .mapToLong(each -> each.part().rowCount(each.granules()))
                         .sum());
         this.groups = all.iterator();
+        this.plainFetches = new Fetches(all.stream().filter(Group::isMerged).toList());
+        this.mergedFetches = new Fetches(all.stream().filter(group -> !group.isMerged()).toList());
     }
 
     /** What a scan reads of these parts. */
@@ -174,12 +179,29 @@ final class FinalScan implements BlockStream {
         snapshot.close();
     }
 
+    /** The cold granules of groups that need the same columns, numbered in the order in which their parts are opened. */
+    private final class Fetches {
+        private final ColdGranules cold;
+        private int openedCount;
+
+        Fetches(List<Group> alike) {
+            this.cold = new ColdGranules(snapshot,
+                    alike.stream()
+                            .flatMap(group -> group.parts().stream())
+                            .map(each -> new TableScan.Task(each.part(), each.granules()))
+                            .toList(),
+                    alike.stream().mapToInt(group -> group.parts().size()).max().orElse(1));
+        }
+    }
+
     private final class PartRows implements SortedRows {
         private final Selection selection;
         private final boolean isForMerge;
         private final int pieces;
         private final ScannedColumns columns;
         private final ReadRequest request;
+        private final ColdGranules cold;
+        private final int firstNumber;
         private int at;
         private int fromRow;
         private long pieceBytes;
@@ -188,6 +210,10 @@ final class FinalScan implements BlockStream {
             this.selection = selection;
             this.isForMerge = isForMerge;
             this.pieces = pieces;
+            Fetches fetches = isForMerge ? mergedFetches : plainFetches;
+            this.cold = fetches.cold;
+            this.firstNumber = fetches.openedCount;
+            fetches.openedCount += selection.granules().length;
             this.columns = new ScannedColumns(table.meaning().layout(), isForMerge ? merged : shown);
             this.request = table.readRequest(columns.stored(), List.of(selection.part()), GranulePruner.NONE);
         }
@@ -207,6 +233,7 @@ final class FinalScan implements BlockStream {
         }
 
         private KeyedBlock readPiece() {
+            cold.before(firstNumber + at, request.columns());
             Block block = TableScan.readGranule(request, selection.part(), selection.granules()[at]);
             int rowCount = block.rowCount();
             if (fromRow == 0) {

@@ -7,6 +7,8 @@ import io.millrace.values.column.Column;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The granules of a scan, and the snapshot that keeps their parts readable. Any thread. */
 record PartGranules(PartSnapshot snapshot, GranuleList list) implements Granules {
@@ -23,6 +25,11 @@ record PartGranules(PartSnapshot snapshot, GranuleList list) implements Granules
     @Override
     public long estimatedBytes(int granule) {
         return list.estimatedBytes(granule);
+    }
+
+    @Override
+    public void expect(int granule, Supplier<IntStream> columns) {
+        list.expect(granule, columns);
     }
 
     @Override

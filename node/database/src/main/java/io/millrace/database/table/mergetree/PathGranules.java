@@ -8,6 +8,8 @@ import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The granules of a scan that asks for paths of JSON columns. Any thread. */
 final class PathGranules implements Granules {
@@ -44,6 +46,12 @@ final class PathGranules implements Granules {
         long pathCount = (long) paths.size() - whole.cardinality();
         return stored.list().estimatedBytes(granule, place -> !whole.get(place))
                 + pathCount * PATH_VALUE_BYTES * rowCount(granule);
+    }
+
+    /** Which streams a path needs is only known when its chunk is read. */
+    @Override
+    public void expect(int granule, Supplier<IntStream> columns) {
+        stored.expect(granule, () -> columns.get().map(paths::placeOf).filter(place -> !byPath.get(place)));
     }
 
     @Override

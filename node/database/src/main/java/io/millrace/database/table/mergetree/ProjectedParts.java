@@ -11,6 +11,7 @@ import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableProjection;
 import io.millrace.sql.table.TableSource;
+import io.millrace.storage.cold.ColdFile;
 import io.millrace.storage.part.ChunkDecoder;
 import io.millrace.storage.part.ProjectionRows;
 import io.millrace.storage.table.PartSnapshot;
@@ -101,6 +102,7 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
                 return null;
             }
             int granule = next++;
+            granules.expect(granule, () -> IntStream.range(0, schema.size()));
             Block block = new Block(schema,
                     IntStream.range(0, schema.size()).mapToObj(c -> granules.read(granule, c)).toList(),
                     granules.rowCount(granule));
@@ -192,7 +194,12 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
             if (!found.isEmpty()) {
                 context.usage().addProjection(of.table.definition().fullName() + "." + of.name());
             }
-            return Optional.of(new ProjectionGranules(with.only(_ -> true), columns, places));
+            Map<ProjectionRows, ColdFile> cold = new HashMap<>();
+            for (int part = 0; part < found.size(); part++) {
+                ProjectionRows rows = found.get(part);
+                with.parts().get(part).stored().cold().ifPresent(file -> cold.put(rows, file));
+            }
+            return Optional.of(new ProjectionGranules(with.only(_ -> true), columns, places, cold));
         }
 
         @Override

@@ -1,9 +1,0 @@
-package io.millrace.storage.medium;
-
-import org.jspecify.annotations.Nullable;
-
-/** The values of one part's pairs. */
-public interface PartChunks {
-    /** One value, its checksum compared; null when there is no such pair. */
-    byte @Nullable [] chunk(int columnId, int granule, int stream);
-}
