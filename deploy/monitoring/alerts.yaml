@@ -63,6 +63,20 @@ groups:
         annotations:
           summary: "The data directory's disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left. Drop old tables or give it a larger disk; when it is full the node cannot insert."
 
+      - alert: MillraceColdDiskAway
+        expr: millrace_cold_disks_away > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach a cold disk, so queries of its parts fail there. system.warnings has the cause: check the network, the bucket and the disk's keys."
+
+      - alert: MillraceMovesFailing
+        expr: increase(millrace_disk_move_failures_total[10m]) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing to move parts to a cold disk, so its own disk fills up. system.warnings has the table and the cause."
+
       - alert: MillraceReplicationBehind
         expr: millrace_replication_delay_seconds > 600
         for: 5m

@@ -19,6 +19,8 @@ tests:
       - {series: 'ClickHouseAsyncMetrics_DiskTotal_default{instance="a"}', values: '100x120'}
       - {series: 'millrace_replication_delay_seconds{table="x"}', values: '1x120'}
       - {series: 'millrace_lost_parts{table="x"}', values: '0x120'}
+      - {series: 'millrace_cold_disks_away{instance="a"}', values: '0x120'}
+      - {series: 'millrace_disk_move_failures_total{instance="a"}', values: '0x40 3x80'}
       - {series: 'millrace_certificate_end_seconds{side="server"}', values: '1300000x120'}
       - {series: 'millrace_backup_age_seconds{made_by="schedule"}', values: '90000x120'}
       - {series: 'millrace_backup_age_seconds{made_by="statement"}', values: '9000000x120'}
@@ -37,6 +39,8 @@ tests:
       - {series: 'ClickHouseAsyncMetrics_DiskTotal_default{instance="b"}', values: '100x120'}
       - {series: 'millrace_replication_delay_seconds{table="x"}', values: '0+60x120'}
       - {series: 'millrace_lost_parts{table="x"}', values: '1x120'}
+      - {series: 'millrace_cold_disks_away{instance="b"}', values: '1x120'}
+      - {series: 'millrace_disk_move_failures_total{instance="b"}', values: '0+1x120'}
       - {series: 'millrace_certificate_end_seconds{side="server"}', values: '1000000x120'}
       - {series: 'millrace_backup_age_seconds{made_by="schedule"}', values: '180000+60x120'}
       - {series: 'millrace_backup_age_seconds{made_by="statement"}', values: '9000000x120'}
@@ -57,6 +61,8 @@ tests:
           - {labels: '{alertname="MillraceUnreadMessagesEnd"}', value: 1}
           - {labels: '{alertname="MillraceZooKeeperAway"}', value: 1}
           - {labels: '{alertname="MillraceDiskFilling"}', value: 1}
+          - {labels: '{alertname="MillraceColdDiskAway"}', value: 1}
+          - {labels: '{alertname="MillraceMovesFailing"}', value: 1}
           - {labels: '{alertname="MillraceReplicationBehind"}', value: 1}
           - {labels: '{alertname="MillracePartsLost"}', value: 1}
           - {labels: '{alertname="MillraceBackupOld"}', value: 1}

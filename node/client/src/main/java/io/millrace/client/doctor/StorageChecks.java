@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Judges disks, replicas and backups. Pure. */
 final class StorageChecks {
-    static final String DISK_COLUMNS = "path, free_space, total_space";
+    static final String DISK_COLUMNS = "name, path, free_space, total_space, is_remote, is_broken";
     static final String REPLICA_COLUMNS = "concat(database, '.', table) AS name, is_readonly, absolute_delay, parts_to_check,"
             + " lost_part_count, replicas_agree";
     static final String BACKUP_QUERY = """
@@ -42,6 +45,30 @@ final class StorageChecks {
     private StorageChecks() {}
 
     static List<Finding> disks(List<JsonNode> rows) {
+        Map<Boolean, List<JsonNode>> byPlace = rows.stream()
+                .collect(Collectors.partitioningBy(row -> row.path("is_remote").asInt() == 1));
+        return Stream.concat(localDisks(byPlace.getOrDefault(false, List.of())).stream(),
+                coldDisks(byPlace.getOrDefault(true, List.of())).stream()).toList();
+    }
+
+    /** A bucket is never full. A cache has the path of its disk. */
+    private static List<Finding> coldDisks(List<JsonNode> rows) {
+        if (rows.isEmpty()) {
+            return List.of();
+        }
+        return Finding.orOk(
+                rows.stream()
+                        .filter(row -> row.path("is_broken").asInt() == 1)
+                        .map(row -> row.path("node").asText() + " cannot reach " + row.path("path").asText())
+                        .distinct()
+                        .map(problem -> Finding.of(Level.FAIL, problem + ". Queries of cold parts fail there.",
+                                "See the cause in system.warnings. Check the network, the bucket and the disk's keys."))
+                        .toList(),
+                "No node has trouble with the cold disks: "
+                        + Finding.some(rows.stream().map(row -> row.path("name").asText()).distinct().toList()) + ".");
+    }
+
+    private static List<Finding> localDisks(List<JsonNode> rows) {
         if (rows.isEmpty()) {
             return List.of(Finding.of(Level.SKIP, "No node has told of its disks."));
         }

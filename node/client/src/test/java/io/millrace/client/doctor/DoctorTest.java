@@ -54,6 +54,15 @@ final class DoctorTest {
     }
 
     @Test
+    void aBucketIsNeverFullButMayBeAway() {
+        for (int isBroken = 0; isBroken <= 1; isBroken++) {
+            assertThat(levels(StorageChecks.disks(List.of(row("free_space", 50 * GIB, "total_space", 100 * GIB),
+                    row("name", "s3", "free_space", 0, "is_remote", 1, "is_broken", isBroken)))))
+                    .containsExactly(Level.OK, isBroken == 0 ? Level.OK : Level.FAIL);
+        }
+    }
+
+    @Test
     void aDiskIsLowBeforeItIsFull() {
         List<Level> found = LongStream.of(50 * GIB, 5 * GIB, 1000)
                 .mapToObj(free -> StorageChecks

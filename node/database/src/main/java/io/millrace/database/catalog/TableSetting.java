@@ -26,6 +26,7 @@ public enum TableSetting {
     ASYNC_INSERT("Bool", "0", "Gathers small inserts, unless the query sets async_insert."),
     DEDUPLICATE_MERGE_PROJECTION_MODE("String", "throw",
             "Projections where merges combine rows: throw refuses them, drop leaves them out of merged parts, rebuild and ignore keep them."),
+    DISK("String", "", "The one disk of the table's parts, instead of a storage policy."),
     ENABLE_REPLACING_MERGE_WITH_CLEANUP_FOR_MIN_AGE_TO_FORCE_MERGE("Bool", "0",
             "A background merge of a whole, old partition of a ReplacingMergeTree removes deleted rows."),
     LIGHTWEIGHT_MUTATION_PROJECTION_MODE("String", "throw",
@@ -53,6 +54,7 @@ public enum TableSetting {
     REPLICATED_DEDUPLICATION_WINDOW("UInt64", "10000", "How many inserted blocks are remembered."),
     REPLICATED_DEDUPLICATION_WINDOW_SECONDS("UInt64", "3600",
             "How long an inserted block is remembered; applies only if the table sets it."),
+    STORAGE_POLICY("String", "default", "The policy of storage_configuration that says where the parts may lie."),
     TTL_ONLY_DROP_PARTS("Bool", "0",
             "No part is rewritten only for its TTL; it is dropped when all its rows have expired.");
 

@@ -200,7 +200,7 @@ final class CatalogTables {
                 isOnDisk ? List.of(node.dataDirectory().toAbsolutePath().normalize() + "/") : List.of(), "", 0,
                 views.stream().map(TableEntry::database).toList(),
                 views.stream().map(view -> view.name().name()).toList(),
-                t.kind().has(TableKind.Feature.PARTS) ? new StorageNames(t).policy() : "",
+                t.kind().has(TableKind.Feature.PARTS) ? node.storageOf(t).policyName() : "",
                 sumOfParts(node, t, part -> part.stored().valueBytes()), parts, parts,
                 sumOfParts(node, t, part -> PartLayout.granuleCount(part.fact().rowCount())), null, null, isOnDisk,
                 t.target().map(QualifiedName::database).orElse(""), t.target().map(QualifiedName::name).orElse(""),

@@ -1,13 +1,17 @@
 package io.millrace.database.system;
 
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.database.activity.IdleLimits;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.syntax.Privilege;
-import io.millrace.storage.background.MergeHistory;
 import io.millrace.storage.background.RunningMerge;
+import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.store.DiskRoom;
+import io.millrace.storage.tier.PolicyDisk;
+import io.millrace.storage.tier.PolicyVolume;
+import io.millrace.storage.tier.StoragePolicy;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code system.disks}, {@code storage_policies} and {@code warnings}. A node has one disk: its data directory. */
+/** {@code system.disks}, {@code storage_policies} and {@code warnings}. Every local disk is shown as {@code default}. */
 final class DiskTables {
     /** Open, because clickhouse-client reads them when it starts. They name any table. */
     private static final Disclosure WARNINGS = Disclosure.OPEN.where((viewer,
@@ -25,10 +29,12 @@ final class DiskTables {
     private static final String COPIED = "The nodes {} run on copies of one data directory, so upgrades and the DDL log"
             + " wait for only one of them. Stop each copy, delete its file installation_id, and start it again";
     private static final String DEFAULT = StorageNames.DEFAULT;
+    /** The greatest UInt64, which ClickHouse gives as the room of a bucket. */
+    private static final long UNLIMITED = -1;
 
     private DiskTables() {}
 
-    static RowTable disks(NodeFacts node, MergeHistory merges) {
+    static RowTable disks(NodeFacts node, StorageFacts storage) {
         return new RowTable("disks", Disclosure.GRANTED, """
                 name String
                 path String
@@ -48,11 +54,23 @@ final class DiskTables {
                 """, (sink, _) -> {
             DiskRoom room = node.diskRoom();
             long freeBytes = room.freeBytes();
-            long reservedBytes = merges.running().stream().mapToLong(RunningMerge::sourceBytes).sum();
+            long reservedBytes = storage.merges()
+                    .running()
+                    .stream()
+                    .filter(merge -> merge.sources().stream().noneMatch(PartFact::isCold))
+                    .mapToLong(RunningMerge::sourceBytes)
+                    .sum();
             sink.row(DEFAULT, node.dataDirectory() + "/", freeBytes, room.totalBytes(),
-                    Math.max(0, freeBytes - reservedBytes), room.keepFreeBytes(), "Local", "None", "None", false, false,
-                    false, false, false, "");
+                    Math.max(0, freeBytes - reservedBytes), room.keepFreeBytes(), "Local", "None", "None", false, false, false, false, false, "");
+            new TreeMap<>(node.tiers().policies().disks())
+                    .forEach((name, disk) -> disk.cold().ifPresent(cold -> addColdDisk(name, storage.coldDisk(cold), sink)));
         });
+    }
+
+    private static void addColdDisk(String name, ColdDisk disk, RowSink sink) {
+        sink.row(name, disk.objects().location() + "/", UNLIMITED, UNLIMITED, UNLIMITED, 0, "ObjectStorage", "S3", "Local",
+                false, false, false, true, disk.isAway(),
+                disk.cacheSpace().map(cache -> cache.directory() + "/").orElse(""));
     }
 
     static RowTable storagePolicies(NodeFacts node) {
@@ -68,24 +86,44 @@ final class DiskTables {
                 perform_ttl_move_on_insert UInt8
                 load_balancing Enum8('ROUND_ROBIN' = 0, 'LEAST_USED' = 1)
                 """,
-                (sink, _) -> volumesByPolicy(node).forEach((policy, volumes) -> {
-                    int priority = 1;
-                    for (String volume : volumes.isEmpty() ? Set.of(DEFAULT) : volumes) {
-                        sink.row(policy, volume, priority++, List.of(DEFAULT), "JBOD", 0, 0, false, true,
-                                "ROUND_ROBIN");
-                    }
-                }));
+                (sink, _) -> {
+            Map<String, StoragePolicy> policies = new TreeMap<>(node.tiers().policies().policies());
+            names(node).flatMap(names -> names.policy().filter(StoragePolicy::hasColdDisk).stream())
+                    .forEach(policy -> policies.putIfAbsent(policy.name(), policy));
+            volumesByPolicy(node).forEach((name, volumes) -> policies.putIfAbsent(name, localPolicy(name, volumes)));
+            policies.values().forEach(policy -> addVolumes(policy, sink));
+        });
+    }
+
+    private static void addVolumes(StoragePolicy policy, RowSink sink) {
+        int priority = 1;
+        for (PolicyVolume volume : policy.volumes()) {
+            List<String> disks = volume.disks()
+                    .stream()
+                    .map(disk -> disk.cold().isPresent() ? disk.name() : DEFAULT)
+                    .distinct()
+                    .toList();
+            sink.row(policy.name(), volume.name(), priority++, disks, "JBOD", volume.maxPartBytes(), policy.moveFactor(),
+                    volume.prefersNotToMerge(), disks.equals(List.of(DEFAULT)), "ROUND_ROBIN");
+        }
+    }
+
+    /** How a policy works that is not configured. */
+    private static StoragePolicy localPolicy(String name, Set<String> volumes) {
+        return new StoragePolicy(name, (volumes.isEmpty() ? Set.of(DEFAULT) : volumes).stream()
+                .map(volume -> new PolicyVolume(volume, List.of(PolicyDisk.DEFAULT), 0, false))
+                .toList(), 0);
     }
 
     /** The default, and all that tables name. */
     private static Map<String, Set<String>> volumesByPolicy(NodeFacts node) {
         Map<String, Set<String>> policies = new TreeMap<>(Map.of(DEFAULT, new LinkedHashSet<>(Set.of(DEFAULT))));
         names(node).forEach(
-                names -> policies.computeIfAbsent(names.policy(), _ -> new LinkedHashSet<>()).addAll(names.volumes()));
+                names -> policies.computeIfAbsent(names.policyName(), _ -> new LinkedHashSet<>()).addAll(names.volumes()));
         return policies;
     }
 
-    static RowTable warnings(NodeFacts node, IdleLimits limits, BackupTables.Facts backups) {
+    static RowTable warnings(NodeFacts node, StorageFacts storage, IdleLimits limits, BackupTables.Facts backups) {
         return new RowTable("warnings", WARNINGS, """
                 message String
                 message_format_string LowCardinality(String)
@@ -94,6 +132,7 @@ final class DiskTables {
             copiedDirectories(node).forEach(nodes -> sink.row(COPIED.replace("{}", nodes), COPIED));
             names(node).flatMap(names -> names.warning().stream())
                     .forEach(message -> sink.row(message, StorageNames.WARNING));
+            new ColdWarnings(node, storage).addTo(sink);
             node.shardWarnings().forEach(warning -> sink.row(warning.message(), warning.format()));
             backups.warning().get().ifPresent(why -> sink.row(NO_BACKUPS.replace("{}", why), NO_BACKUPS));
             limits.warnings().forEach(message -> sink.row(message, IdleLimits.FORMAT));
@@ -116,6 +155,6 @@ final class DiskTables {
         return node.catalog()
                 .tables()
                 .filter(table -> table.kind().has(TableKind.Feature.REPLICA))
-                .map(StorageNames::new);
+                .map(node::storageOf);
     }
 }

@@ -7,11 +7,12 @@ import io.millrace.storage.background.RunningMerge;
 import io.millrace.storage.merge.MergeProgress;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.table.VisiblePart;
+import io.millrace.storage.tier.DiskMove;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code system.merges}: the merges that run on this node. */
+/** {@code system.merges} and {@code moves}: the merges, and the moves to another disk, that run on this node. */
 final class MergeTables {
     private static final Disclosure SHOWN = Disclosure.GRANTED.rowsOfUnfilteredTables()
             .quoting("partition partition_id source_part_names result_part_name source_part_paths result_part_path");
@@ -51,6 +52,30 @@ final class MergeTables {
                         .filter(table -> table.uuid().equals(merge.tableId()))
                         .forEach(table -> row(table, merge, sourcesOf(merge, node),
                                 new PartitionValues(node, storage, table, scan), ticker.nanoTime(), sink));
+            }
+        });
+    }
+
+    static RowTable moves(NodeFacts node, StorageFacts storage, Ticker ticker) {
+        return new RowTable("moves", Disclosure.GRANTED.rowsOfUnfilteredTables().quoting("part_name"), """
+                database String
+                table String
+                elapsed Float64
+                target_disk_name String
+                target_disk_path String
+                part_name String
+                part_size UInt64
+                thread_id UInt64
+                """, (sink, _) -> {
+            for (DiskMove move : node.tiers().moves().running()) {
+                node.catalog()
+                        .tables()
+                        .filter(table -> table.uuid().equals(move.tableId()))
+                        .forEach(table -> sink.row(table.database(), table.name().name(),
+                                (ticker.nanoTime() - move.startedAtNs()) / 1e9,
+                                node.storageOf(table).diskOf(move.target().cold()),
+                                move.target().cold().map(disk -> storage.locationOf(disk, node)).orElse(node.dataDirectory() + "/"),
+                                move.part().name(), move.part().sizeBytes(), move.threadId()));
             }
         });
     }

@@ -14,6 +14,7 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.storage.replica.Fetch;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.DiskRoom;
+import io.millrace.storage.tier.Tiers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,13 @@ public interface NodeFacts {
     Path dataDirectory();
 
     DiskRoom diskRoom();
+
+    Tiers tiers();
+
+    /** What the storage that a table names means here. */
+    default StorageNames storageOf(TableEntry table) {
+        return new StorageNames(table, tiers().policies());
+    }
 
     /** What queries know of a table; empty while it cannot be used. */
     Optional<TableDefinition> definition(TableEntry table);

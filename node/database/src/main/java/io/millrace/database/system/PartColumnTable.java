@@ -94,7 +94,8 @@ final class PartColumnTable {
                         .tables()
                         .forEach(table -> {
                             PartitionValues partitions = new PartitionValues(node, storage, table, scan);
-                            forEach(node, table, each -> row(table, each, partitions, sink));
+                            StorageNames disks = node.storageOf(table);
+                            forEach(node, table, each -> row(disks, each, partitions, sink));
                         }));
     }
 
@@ -141,7 +142,8 @@ final class PartColumnTable {
         return found;
     }
 
-    private static void row(TableEntry table, PartColumn each, PartitionValues partitions, RowSink sink) {
+    private static void row(StorageNames disks, PartColumn each, PartitionValues partitions, RowSink sink) {
+        TableEntry table = disks.table();
         VisiblePart part = each.part();
         PartFact fact = part.fact();
         PartitionValues.Range range = partitions.range(part);
@@ -151,7 +153,7 @@ final class PartColumnTable {
                 fact.rowCount(), fact.sizeBytes(), fact.sizeBytes(), part.stored().valueBytes(),
                 Instant.ofEpochMilli(part.changedAtMs()), fact.tablePartition(), fact.minBlock(), fact.maxBlock(),
                 fact.level(), part.stored().markBytes(), table.database(), table.name().name(), table.engineName(),
-                "default", each.path(), each.column().name(), each.type().text(), each.position(),
+                disks.diskOf(fact), each.path(), each.column().name(), each.type().text(), each.position(),
                 written.defaultKind() == null ? "" : written.defaultKind().name(),
                 written.defaultExpression() == null ? "" : SqlText.format(written.defaultExpression()),
                 each.sizes().compressedBytes(), each.sizes().compressedBytes(), each.sizes().uncompressedBytes(), 0,

@@ -1,6 +1,7 @@
 package io.millrace.database.system;
 
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
@@ -8,8 +9,10 @@ import io.millrace.storage.background.FinishedMerge;
 import io.millrace.storage.background.RunningMerge;
 import io.millrace.storage.merge.MergeProgress;
 import io.millrace.storage.store.PartEvents;
+import io.millrace.storage.tier.DiskMove;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Comparator;
@@ -58,8 +61,8 @@ final class PartLogTable {
     private final Map<UUID, TableEntry> tables = new HashMap<>();
     private final Map<UUID, PartitionValues> partitions = new HashMap<>();
 
-    /** @param part for a merge, its result */
-    private record Line(PartEvents.Event part, Optional<FinishedMerge> merge) {}
+    /** @param part for a merge or a move, its result */
+    private record Line(PartEvents.Event part, Optional<FinishedMerge> merge, Optional<DiskMove.End> move) {}
 
     private PartLogTable(NodeFacts node, StorageFacts storage, RowSink sink, RowTable.Scan scan) {
         this.node = node;
@@ -78,8 +81,11 @@ final class PartLogTable {
                 .tables()
                 .filter(table -> table.kind().has(TableKind.Feature.PARTS))
                 .forEach(table -> tables.put(table.uuid(), table));
-        Stream.concat(storage.store().events().recent().stream().map(event -> new Line(event, Optional.empty())),
-                storage.merges().recent().stream().map(PartLogTable::lineOf))
+        Stream.of(
+                storage.store().events().recent().stream().map(event -> new Line(event, Optional.empty(), Optional.empty())),
+                storage.merges().recent().stream().map(PartLogTable::lineOf),
+                node.tiers().moves().recent().stream().map(PartLogTable::lineOf))
+                .flatMap(lines -> lines)
                 .sorted(Comparator.comparingLong(line -> line.part().atMs()))
                 .forEach(this::add);
     }
@@ -89,7 +95,16 @@ final class PartLogTable {
         return new Line(new PartEvents.Event(PartEvents.Kind.WRITTEN, merge.startedAtMs() + end.duration().toMillis(),
                 merge.tableId(), end.result().map(PartFact::name).orElseGet(merge::resultName), merge.partition(),
                 end.result().map(PartFact::rowCount).orElse(0L), end.result().map(PartFact::sizeBytes).orElse(0L),
-                merge.progress().bytesWritten()), Optional.of(end));
+                merge.progress().bytesWritten(), end.result().flatMap(PartFact::cold).map(ColdPlace::disk)),
+                Optional.of(end), Optional.empty());
+    }
+
+    private static Line lineOf(DiskMove.End end) {
+        DiskMove move = end.move();
+        PartFact part = move.part();
+        return new Line(new PartEvents.Event(PartEvents.Kind.WRITTEN, move.startedAtMs() + end.duration().toMillis(),
+                move.tableId(), part.name(), part.tablePartition(), part.rowCount(), part.sizeBytes(), 0,
+                move.target().cold()), Optional.empty(), Optional.of(end));
     }
 
     private void add(Line line) {
@@ -102,14 +117,20 @@ final class PartLogTable {
         boolean isMerge = type.equals("MergeParts");
         Instant at = Instant.ofEpochMilli(part.atMs());
         MergeProgress done = line.merge().map(end -> end.merge().progress()).orElseGet(MergeProgress::new);
-        Optional<RuntimeException> failure = line.merge().flatMap(FinishedMerge::failure);
+        Optional<RuntimeException> failure = line.merge()
+                .flatMap(FinishedMerge::failure)
+                .or(() -> line.move().flatMap(DiskMove.End::failure));
         sink.row(node.nodeName(), type, isMerge ? "RegularMerge" : "NotAMerge", isMerge ? "Horizontal" : "Undecided",
                 LocalDate.ofInstant(at, scan.context().serverZone()).toEpochDay(), at, at,
-                line.merge().map(end -> end.duration().toMillis()).orElse(0L), table.database(), table.name().name(),
+                line.merge()
+                        .map(FinishedMerge::duration)
+                        .or(() -> line.move().map(DiskMove.End::duration))
+                        .map(Duration::toMillis)
+                        .orElse(0L), table.database(), table.name().name(),
                 table.uuid(), part.partName(), part.partition(),
                 partitions.computeIfAbsent(table.uuid(), _ -> new PartitionValues(node, storage, table, scan))
                         .text(part.partition()),
-                "SST", "default", part.rowCount(), part.sizeBytes(),
+                "SST", node.storageOf(table).diskOf(part.coldDisk()), part.rowCount(), part.sizeBytes(),
                 line.merge().stream().flatMap(end -> end.merge().sources().stream()).map(PartFact::name).toList(),
                 part.valueBytes(), done.rowsRead(), done.bytesRead(), done.peakMemoryBytes(),
                 failure.map(cause -> codeOf(cause).number()).orElse(0),
@@ -120,7 +141,7 @@ final class PartLogTable {
         return switch (line.part().kind()) {
             case WRITTEN -> line.merge()
                     .map(end -> end.merge().reason() == RunningMerge.Reason.MUTATION ? "MutatePart" : "MergeParts")
-                    .orElse("NewPart");
+                    .orElse(line.move().isPresent() ? "MovePart" : "NewPart");
             case FETCHED -> "DownloadPart";
             case DELETED -> "RemovePart";
         };

@@ -19,13 +19,13 @@ import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.table.VisiblePart;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,7 +93,7 @@ final class PartTables {
                 Set<String> frozen = scan.request().columns().contains("is_frozen")
                         ? new Backups(storage.files(), t.uuid()).partNames()
                         : Set.of();
-                new PartRows(t, new PartitionValues(node, storage, t, scan), frozen, replica.get().storage().layout(),
+                new PartRows(t, node.storageOf(t), part -> storage.pathOf(part, node), new PartitionValues(node, storage, t, scan), frozen, replica.get().storage().layout(),
                         sink)
                         .addAll(replica.get().storage(), storage.store().events());
             }
@@ -174,7 +174,7 @@ final class PartTables {
         }
     }
 
-    private record PartRows(TableEntry table, PartitionValues partitions, Set<String> frozen, TableLayout layout,
+    private record PartRows(TableEntry table, StorageNames disks, Function<VisiblePart, String> paths, PartitionValues partitions, Set<String> frozen, TableLayout layout,
             RowSink sink) {
         /** Inactive parts come first: one that leaves the table in between is then left out, not listed twice. */
         void addAll(TableStorage storage, PartEvents events) {
@@ -204,9 +204,9 @@ final class PartTables {
                     PartLayout.granuleCount(f.rowCount()), f.rowCount(), f.sizeBytes(),
                     Instant.ofEpochMilli(part.changedAtMs()), f.tablePartition(), f.minBlock(), f.maxBlock(), f.level(),
                     table.database(), table.name().name(), table.engineName(),
-                    stored.file().map(Path::toString).orElse(""), f.fileChecksum(), f.contentChecksum().toString(),
+                    paths.apply(part), f.fileChecksum(), f.contentChecksum().toString(),
                     part.origin(), f.sizeBytes(), stored.valueBytes(), stored.markBytes(),
-                    Math.max(f.minBlock(), f.dataVersion()), "default", range.minDate(), range.maxDate(),
+                    Math.max(f.minBlock(), f.dataVersion()), disks.diskOf(f), range.minDate(), range.maxDate(),
                     range.minTime(), range.maxTime(), Instant.ofEpochMilli(removedAtMs), otherReferences,
                     frozen.contains(part.name()), isActive, 1, stored.markBytes(), stored.markBytes(),
                     stored.markBytes(), indexBytes, indexBytes, 0, false,

@@ -97,15 +97,16 @@ final class ProjectionTables {
                 for (VisiblePart part : snapshot.parts()) {
                     for (ProjectionRecipe each : replica.storage().layout().projections()) {
                         part.readProjection(each)
-                                .ifPresent(rows -> add(table, partitions.text(part), part, each.name(), rows, sink));
+                                .ifPresent(rows -> add(node.storageOf(table), partitions.text(part), part, each.name(), rows, sink));
                     }
                 }
             }
         })));
     }
 
-    private static void add(TableEntry table, Object partition, VisiblePart part, String name, ProjectionRows rows,
+    private static void add(StorageNames disks, Object partition, VisiblePart part, String name, ProjectionRows rows,
             RowSink sink) {
+        TableEntry table = disks.table();
         PartFact f = part.fact();
         ProjectionManifest manifest = rows.manifest();
         sink.row(partition, name, "SST", part.name(), new UUID(f.partId().high(), f.partId().low()), "SST", true,
@@ -114,6 +115,6 @@ final class ProjectionTables {
                 PartLayout.granuleCount(f.rowCount()), f.rowCount(), f.sizeBytes(),
                 Instant.ofEpochMilli(part.changedAtMs()),
                 f.tablePartition(), f.minBlock(), f.maxBlock(), f.level(), table.database(), table.name().name(),
-                table.engineName(), "default", !manifest.failure().isEmpty(), manifest.failure());
+                table.engineName(), disks.diskOf(f), !manifest.failure().isEmpty(), manifest.failure());
     }
 }

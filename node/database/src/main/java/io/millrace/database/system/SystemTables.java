@@ -36,6 +36,7 @@ public final class SystemTables {
                         CatalogTables.columns(node), PartColumnTable.of(node, storage),
                         PartTables.parts(node, storage), PartLogTable.of(node, storage),
                         MergeTables.merges(node, storage, ticker),
+                        MergeTables.moves(node, storage, ticker),
                         MutationTables.mutations(node, storage.merges()), PartTables.detachedParts(node, storage),
                         ZooKeeperTables.znodes(node, storage.zooKeeper()),
                         ZooKeeperTables.connection(storage.zooKeeper()),
@@ -50,8 +51,8 @@ public final class SystemTables {
                         ServerTables.settings(node),
                         ServerTables.macros(node), CollectionTable.of(collections),
                         ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(),
-                        DiskTables.disks(node, storage.merges()), DiskTables.storagePolicies(node),
-                        DiskTables.warnings(node, activity.idleLimits(), backups),
+                        DiskTables.disks(node, storage), DiskTables.storagePolicies(node),
+                        DiskTables.warnings(node, storage, activity.idleLimits(), backups),
                         MergeTreeSettingTable.of("merge_tree_settings", node),
                         MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
         tables.addAll(ActivityTables.of(node, activity, history));

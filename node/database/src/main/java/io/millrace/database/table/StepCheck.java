@@ -9,6 +9,7 @@ import io.millrace.database.catalog.TtlClauses;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.deadletter.ViewErrorMode;
+import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.dictionary.DictionaryDefinition;
@@ -105,6 +106,9 @@ record StepCheck(TableServices services, LiveTables tables) {
         if (entry.kind().has(TableKind.Feature.PARTS)
                 && before.map(TtlClauses::of).filter(TtlClauses.of(entry)::equals).isEmpty()) {
             new TableTtl(entry, MergeTreeDefinition.of(entry, services.storage().macros()), services.contexts());
+        }
+        if (!entry.storage().ttl().isEmpty()) {
+            new StorageNames(entry, services.storage().policies()).check(before);
         }
         if (ViewSources.of(entry).filter(DeadLetterTables::includes).isPresent()
                 && entry.query().flatMap(ViewErrorMode::of).isPresent()) {

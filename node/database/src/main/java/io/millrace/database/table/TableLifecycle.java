@@ -11,6 +11,7 @@ import io.millrace.database.catalog.TableKind;
 import io.millrace.database.ddl.TableHost;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.system.StorageNames;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.OutboxEngine;
@@ -197,10 +198,20 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
             table.open(null);
             OutboxEngine.outboxOf(table).ifPresent(Outbox::resume);
             engines.put(entry.uuid(), table);
-            new StorageNames(entry).warning().ifPresent(LOG::warn);
+            place(entry);
         } catch (UserException e) {
             tables.failures().put(entry.uuid(), e);
             throw e;
+        }
+    }
+
+    private void place(TableEntry entry) {
+        StorageServices storage = services.storage();
+        new StorageNames(entry, storage.policies()).warning().ifPresent(LOG::warn);
+        if (entry.kind().has(TableKind.Feature.PARTS)) {
+            storage.replicas()
+                    .find(entry.uuid())
+                    .ifPresent(replica -> storage.retention().place(entry, replica, services.contexts()));
         }
     }
 
@@ -236,7 +247,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
                 consumption.stopForChange(old, next);
             }
             engines.put(after.uuid(), table);
-            new StorageNames(after).warning().ifPresent(LOG::warn);
+            place(after);
             before.close();
         }
     }

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,10 +28,12 @@ public final class ConfigKeys {
     /** Keys of ClickHouse in this configuration that have no effect, in their order; {@code logger.size} for nested ones. */
     public static List<String> withoutEffect(ConfigNode root) {
         Set<String> found = new LinkedHashSet<>();
-        Set<String> ofBackups = BackupSection.parse(root).keysInForce();
+        ColdSection cold = ColdSection.parse(root);
+        Set<String> read = new HashSet<>(BackupSection.parse(root).keysInForce());
+        read.addAll(cold.keysRead());
         for (ConfigNode child : root.children()) {
             if (CLICKHOUSE.contains(child.name())) {
-                StorageSection.withoutEffect(child.name(), child, ofBackups).forEach(found::add);
+                StorageSection.withoutEffect(child.name(), child, read).forEach(found::add);
             } else {
                 List<ConfigNode> nested = NAMED_BETWEEN.contains(child.name())
                         ? child.children().stream().flatMap(user -> user.children().stream()).toList()
@@ -41,6 +44,7 @@ public final class ConfigKeys {
                         .forEach(found::add);
             }
         }
+        found.addAll(cold.problems());
         found.addAll(MergeSection.parse(root).withoutEffect());
         found.addAll(DropLimitKeys.parse(root).withoutEffect());
         return new ArrayList<>(found);
@@ -48,7 +52,8 @@ public final class ConfigKeys {
 
     /** Whether a key such as {@code listen_try} or {@code users.bob.quota} is one of ClickHouse's that has no effect here. */
     static boolean isWithoutEffect(String key) {
-        if ((StorageSection.KEEP_FREE + ".").startsWith(key + ".") || key.equals(StorageSection.MAX_TEMPORARY)) {
+        if ((key + ".").startsWith("storage_configuration.") || key.equals(ColdSectionReader.CACHES_PATH)
+                || key.equals(StorageSection.MAX_TEMPORARY)) {
             return false;
         }
         String[] steps = key.split("\\.", -1);

@@ -18,6 +18,7 @@ import java.util.Set;
  */
 public record MergeSection(Optional<Integer> threadCount, Map<String, String> tableDefaults,
         List<String> withoutEffect) {
+    static final String POLICY = "storage_policy";
     private static final String POOL = "background_pool_size";
     /** Only what may differ between replicas: these do not change the rows of a table. */
     private static final Set<String> SETTINGS = Set.of("max_bytes_to_merge_at_max_space_in_pool",
@@ -41,7 +42,9 @@ public record MergeSection(Optional<Integer> threadCount, Map<String, String> ta
         Map<String, String> defaults = new HashMap<>();
         for (ConfigNode setting : root.child("merge_tree").map(ConfigNode::children).orElse(List.of())) {
             String text = setting.text().strip();
-            if (!SETTINGS.contains(setting.name())) {
+            if (setting.name().equals(POLICY) && !text.isEmpty()) {
+                defaults.put(POLICY, text);
+            } else if (!SETTINGS.contains(setting.name())) {
                 passedOver.add("merge_tree." + setting.name());
             } else if (text.matches("\\d+")) {
                 defaults.put(setting.name(), text);

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param temporaryPath the directory that queries spill to
  * @param allowedHosts the hosts whose URLs dictionaries may read
  * @param backups where backups may lie
+ * @param cold where cold parts may lie
  * @param schedule of backups, if there is one
  * @param oidc whose bearer tokens are believed
  * @param listenHost address that all faces bind
@@ -67,7 +68,7 @@ public record NodeConfig(
         Path userFilesPath,
         Path temporaryPath,
         AllowedHosts allowedHosts,
-        BackupConfig backups,
+        BackupConfig backups, ColdSection cold,
         Optional<BackupSchedule> schedule,
         Optional<OidcSection> oidc,
         String listenHost,
@@ -116,7 +117,7 @@ public record NodeConfig(
                 userFilesPath,
                 temporaryPath,
                 next.allowedHosts,
-                next.backups,
+                next.backups, cold,
                 next.schedule,
                 next.oidc,
                 listenHost,

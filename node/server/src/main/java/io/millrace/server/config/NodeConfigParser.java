@@ -92,7 +92,7 @@ public final class NodeConfigParser {
                 directory(root, "user_files_path", path.resolve("user_files")),
                 directory(root, "tmp_path", path.resolve("tmp")),
                 AllowedHostsSection.parse(root),
-                BackupSection.parse(root).config(),
+                BackupSection.parse(root).config(), ColdSection.parse(root),
                 ScheduleSection.parse(root),
                 OidcSection.parse(root),
                 listenHost,

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** ClickHouse's keys about disk space. Of the section {@code storage_configuration}, {@link BackupSection} reads the disks for backups. */
+/** ClickHouse's keys about disk space. {@link BackupSection} and {@link ColdSection} read the rest of {@code storage_configuration}. */
 final class StorageSection {
     static final String KEEP_FREE = "storage_configuration.disks.default.keep_free_space_bytes";
     static final String MAX_TEMPORARY = "max_temporary_data_on_disk_size";

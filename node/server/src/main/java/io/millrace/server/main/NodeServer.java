@@ -36,6 +36,8 @@ import io.millrace.server.login.token.IssuerPages;
 import io.millrace.server.outbound.RareRequests;
 import io.millrace.server.tcp.TcpServer;
 import io.millrace.server.tcp.TcpServices;
+import io.millrace.storage.cold.ColdDisk;
+import io.millrace.storage.cold.ColdDisks;
 import io.millrace.storage.rocks.RocksMedium;
 import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
@@ -104,7 +106,12 @@ final class NodeServer implements AutoCloseable {
             PartStore store = PartStore.open(medium, failpoints, InstantSource.system());
             started.keep(store);
             store.room().keepFree(config.keepFreeBytes());
+            ColdDisks coldDisks = config.cold().openDisks();
+            started.keep(coldDisks);
+            store.coldParts().use(coldDisks);
             MeterList meters = new MeterList();
+            meters.gauge("millrace_cold_disks_away", "Cold disks that do not answer this node.",
+                    () -> coldDisks.all().stream().filter(ColdDisk::isAway).count());
             AuditTrail audit = AuditTrail.in(path.resolve("audit"), InstantSource.system(), meters);
 
             ProcessGauges.showIn(meters, path);

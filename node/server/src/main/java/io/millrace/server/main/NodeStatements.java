@@ -41,7 +41,7 @@ import io.millrace.database.statement.show.ShowLists;
 import io.millrace.database.statement.show.TellExistence;
 import io.millrace.database.statement.system.ControlConsumers;
 import io.millrace.database.statement.system.ControlMerges;
-import io.millrace.database.statement.system.ControlTtl;
+import io.millrace.database.statement.system.ControlWork;
 import io.millrace.database.statement.system.DropReplica;
 import io.millrace.database.statement.system.FlushAsyncInserts;
 import io.millrace.database.statement.system.FlushDistributed;
@@ -137,7 +137,9 @@ final class NodeStatements {
         tasks.add(Set.of(SystemAction.STOP_MERGES, SystemAction.START_MERGES),
                 new ControlMerges(catalog, merges));
         tasks.add(Set.of(SystemAction.STOP_TTL_MERGES, SystemAction.START_TTL_MERGES),
-                new ControlTtl(catalog, retention));
+                new ControlWork(catalog, SystemAction.STOP_TTL_MERGES, retention::setStopped));
+        tasks.add(Set.of(SystemAction.STOP_MOVES, SystemAction.START_MOVES),
+                new ControlWork(catalog, SystemAction.STOP_MOVES, retention.tiers()::setStopped));
         ControlConsumers consumers = new ControlConsumers(catalog::catalog, tables, ticker);
         tasks.add(RefreshCommands.actions(), refreshes.task(consumers));
         tasks.add(Set.of(SystemAction.SEEK), consumers);

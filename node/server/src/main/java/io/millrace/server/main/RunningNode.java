@@ -38,6 +38,7 @@ import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.DiskRoom;
 import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.tier.Tiers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,11 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     @Override
     public Path dataDirectory() {
         return inForce.get().path();
+    }
+
+    @Override
+    public Tiers tiers() {
+        return tables.services().storage().retention().tiers();
     }
 
     @Override

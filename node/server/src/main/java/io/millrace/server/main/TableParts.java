@@ -74,6 +74,7 @@ import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.Scrub;
 import io.millrace.storage.replica.ScrubLimits;
+import io.millrace.storage.tier.Tiers;
 import io.millrace.values.text.FormatSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -143,7 +144,8 @@ final class TableParts {
                 new OwnNode(config.nodeName(), cluster.fence.installationId(), macros.shard(), config.shardWeight()),
                 new ReplicaSearch(cluster.znodes, macros, catalog::catalog));
         CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
-        retention = new Retention(storage.context(), storage.merges(), current);
+        retention = new Retention(storage.context(), storage.merges(), current,
+                new Tiers(storage.context(), storage.merges(), config.cold().policies(), meters));
         live = new LiveTables(services(schemas));
         access = start.inForce().get().access();
         start.inForce().follow(next -> () -> access = next.access());
@@ -276,6 +278,7 @@ final class TableParts {
                 storage.mergeLimits().repairAfter(),
                 start.meters()));
         start.keep(retention).start();
+        start.keep(retention.tiers()).start();
         start.keep(history.start());
         start.keep(pipelines.start());
     }

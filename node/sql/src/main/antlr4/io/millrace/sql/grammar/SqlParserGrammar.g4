@@ -268,6 +268,7 @@ partitionCommand
     | DROP DETACHED partChoice # dropDetached
     | (ATTACH | REPLACE) PARTITION partition FROM qualifiedName # copyPartition
     | MOVE PARTITION partition TO TABLE qualifiedName # movePartition
+    | MOVE partChoice TO identifier STRING # moveToStorage
     | FREEZE (PARTITION partition)? (WITH NAME STRING)? # freeze
     | UNFREEZE (PARTITION partition)? WITH NAME STRING # unfreeze
     ;

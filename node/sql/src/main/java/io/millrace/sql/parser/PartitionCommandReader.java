@@ -6,12 +6,16 @@ import io.millrace.sql.grammar.SqlParserGrammar.DetachPartsContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropDetachedContext;
 import io.millrace.sql.grammar.SqlParserGrammar.FreezeContext;
 import io.millrace.sql.grammar.SqlParserGrammar.MovePartitionContext;
+import io.millrace.sql.grammar.SqlParserGrammar.MoveToStorageContext;
 import io.millrace.sql.grammar.SqlParserGrammar.PartChoiceContext;
 import io.millrace.sql.grammar.SqlParserGrammar.PartitionCommandContext;
 import io.millrace.sql.grammar.SqlParserGrammar.PartitionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.UnfreezeContext;
 import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
 import io.millrace.sql.syntax.PartitionCommand;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a {@link PartitionCommand}. */
@@ -27,12 +31,26 @@ record PartitionCommandReader(TreeReader tree, AlterReader alter) {
                 new PartitionCommand.ReplaceFrom(partition(copy.partition()), tree.name(copy.qualifiedName()));
             case MovePartitionContext move ->
                 new PartitionCommand.MoveTo(partition(move.partition()), tree.name(move.qualifiedName()));
+            case MoveToStorageContext move -> moveToStorage(move);
             case FreezeContext freeze -> new PartitionCommand.Freeze(partition(freeze.partition()),
                     freeze.STRING() == null ? "" : DdlReader.text(freeze.STRING()));
             case UnfreezeContext unfreeze ->
                 new PartitionCommand.Unfreeze(partition(unfreeze.partition()), DdlReader.text(unfreeze.STRING()));
             default -> throw LiteralReader.unknown(command);
         };
+    }
+
+    private PartitionCommand moveToStorage(MoveToStorageContext move) {
+        String kind = TreeReader.identifier(move.identifier()).toUpperCase(Locale.ROOT);
+        if (kind.equals("SHARD")) {
+            throw SyntaxErrors.notSupported("ALTER TABLE MOVE TO SHARD");
+        }
+        if (!kind.equals("DISK") && !kind.equals("VOLUME")) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR,
+                    "Syntax error: parts move TO DISK 'name' or TO VOLUME 'name', not TO " + kind);
+        }
+        return new PartitionCommand.MoveToStorage(parts(move.partChoice()), kind.equals("VOLUME"),
+                DdlReader.text(move.STRING()));
     }
 
     PartitionCommand.Parts parts(PartChoiceContext choice) {

@@ -17,8 +17,7 @@ final class Unsupported {
 
     private static final List<String> ALTERATIONS = List.of(
             "ADD STATISTICS", "DROP STATISTICS", "MODIFY STATISTICS", "MODIFY SAMPLE BY", "REMOVE SAMPLE BY",
-            "FETCH PARTITION", "MOVE PART", "TO DISK", "TO VOLUME",
-            "FORGET PARTITION");
+            "FETCH PARTITION", "FORGET PARTITION");
 
     private static final List<String> CLAUSES = List.of("INTO OUTFILE", "FROM INFILE",
             "TO INNER UUID", "CLONE AS",

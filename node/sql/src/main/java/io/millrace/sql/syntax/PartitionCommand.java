@@ -23,6 +23,8 @@ public sealed interface PartitionCommand {
 
     record MoveTo(PartitionChoice partition, QualifiedName target) implements PartitionCommand {}
 
+    record MoveToStorage(Parts parts, boolean isVolume, String name) implements PartitionCommand {}
+
     /** @param name empty: the backup gets a number */
     record Freeze(PartitionChoice partition, String name) implements PartitionCommand {}
 

@@ -14,6 +14,10 @@ record PartitionCommandText(TextWriter out, DdlText ddl) {
             case PartitionCommand.ReplaceFrom replace ->
                 withTable("REPLACE ", replace.partition(), " FROM ", replace.source());
             case PartitionCommand.MoveTo move -> withTable("MOVE ", move.partition(), " TO TABLE ", move.target());
+            case PartitionCommand.MoveToStorage move -> {
+                parts("MOVE ", move.parts());
+                out.text(move.isVolume() ? " TO VOLUME " : " TO DISK ").text(SqlText.string(move.name()));
+            }
             case PartitionCommand.Freeze freeze -> {
                 backup("FREEZE", freeze.partition());
                 out.text(freeze.name().isEmpty() ? "" : " WITH NAME " + SqlText.string(freeze.name()));

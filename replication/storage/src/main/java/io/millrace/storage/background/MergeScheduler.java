@@ -236,7 +236,7 @@ final class MergeScheduler {
                 runs.add(new ArrayList<>());
             }
             if (here.isPresent() && isWithinReach(part.fact()) && !here.get().stored().mergeNotes().isUnsorted() && claims.isFree(part.fact())
-                    && !runner.waitsForQuorum(part.fact())
+                    && !runner.waitsForQuorum(part.fact()) && !current.settings().prefersNotToMerge(part.fact())
                     && !setAside.containsKey(part.partId()) && !index.mutations().isStuck(part.fact())
                     && part.fact().schemaVersion() <= current.layout().schemaVersion()) {
                 runs.getLast().add(here.get());

@@ -1,5 +1,6 @@
 package io.millrace.storage.store;
 
+import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import java.util.ArrayDeque;
@@ -7,6 +8,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 
 /** What happened to the parts of a node lately, and the parts that left their table but are not deleted yet. In memory; for any thread. */
@@ -18,7 +20,7 @@ public final class PartEvents {
     }
 
     public record Event(Kind kind, long atMs, UUID tableId, String partName, String partition, long rowCount,
-            long sizeBytes, long valueBytes) {}
+            long sizeBytes, long valueBytes, Optional<String> coldDisk) {}
 
     /** Retain {@code stored} before use. */
     public record Outdated(PartRecord record, StoredPart stored, long sinceMs) {}
@@ -34,7 +36,7 @@ public final class PartEvents {
         }
         PartFact fact = part.fact();
         recent.addLast(new Event(kind, atMs, part.tableId(), fact.name(), fact.tablePartition(), fact.rowCount(),
-                fact.sizeBytes(), stored.valueBytes()));
+                fact.sizeBytes(), stored.valueBytes(), fact.cold().map(ColdPlace::disk)));
     }
 
     /** The part has left its table. Call it while holding a reference. */

@@ -44,17 +44,19 @@ function Shard({ shard_name, weight, nodes, are_active, are_local }) {
   );
 }
 
+const DISKS = 'SELECT name, path, free_space, total_space, is_remote, is_broken FROM system.disks';
+
 export function Disks() {
   return h(
     Card,
     { title: 'Disks' },
     h(Loaded, {
-      load: useQuery('SELECT name, path, free_space, total_space FROM system.disks', { everyMs: 30_000 }),
+      load: useQuery(DISKS, { everyMs: 30_000 }),
       show: (disks) =>
         h(
           'div',
           { class: 'stack' },
-          /** @type {any[]} */ (disks).map((disk) => h(Disk, disk)),
+          /** @type {any[]} */ (disks).map((disk) => h(disk.is_remote ? ColdDisk : Disk, disk)),
         ),
     }),
   );
@@ -68,6 +70,17 @@ function Disk({ name, path, free_space, total_space }) {
     { class: 'gauge' },
     h('div', { class: 'row' }, h('strong', null, name), `${bytes(free_space)} free of ${bytes(total_space)}`),
     h(Meter, { label: `Use of the disk ${name}`, share, tone: share > 0.95 ? 'bad' : share > 0.85 ? 'warn' : 'info' }),
+    h('small', { class: 'muted' }, path),
+  );
+}
+
+/** @param {{name: string, path: string, is_broken: number}} disk */
+function ColdDisk({ name, path, is_broken }) {
+  const state = is_broken ? h(Badge, { tone: 'bad' }, 'Away') : h(Badge, { tone: 'good' }, 'In S3');
+  return h(
+    'div',
+    { class: 'gauge' },
+    h('div', { class: 'row' }, h('strong', null, name), state),
     h('small', { class: 'muted' }, path),
   );
 }

@@ -12,6 +12,7 @@ import io.millrace.database.backup.format.BackupSite;
 import io.millrace.database.backup.job.BackupWatch;
 import io.millrace.database.backup.place.BackupPlace;
 import io.millrace.storage.cut.CutPart;
+import io.millrace.storage.object.CopyPace;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

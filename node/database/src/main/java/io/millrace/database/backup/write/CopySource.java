@@ -4,6 +4,7 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.storage.cut.HeldCuts;
 import io.millrace.storage.medium.PartFile;
+import io.millrace.storage.object.CopyPace;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.transfer.ServedFile;
 import java.util.function.LongConsumer;

@@ -13,6 +13,7 @@ import io.millrace.database.backup.place.BackupPlace;
 import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerLostException;
 import io.millrace.storage.cut.CutPart;
+import io.millrace.storage.object.CopyPace;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.ByteBuffer;

@@ -9,6 +9,7 @@ import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.backup.format.BackupSite;
 import io.millrace.database.backup.job.BackupWatch;
+import io.millrace.storage.object.CopyPace;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.object.ObjectWriter;
 import io.millrace.values.error.ErrorCode;

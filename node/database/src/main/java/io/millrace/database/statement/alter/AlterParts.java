@@ -10,6 +10,7 @@ import io.millrace.database.table.ttl.Retention;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.PartitionCommand;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
@@ -39,9 +40,12 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
         TableEntry table = TargetTables.ownRows(name, catalog);
         List<Runnable> commands = statement.actions()
                 .stream()
-                .map(action -> action instanceof AlterAction.OnPartition on
-                        ? partitions.prepare(on.command(), table, catalog, context)
-                        : prepare(action, table, context))
+                .map(action -> switch (action) {
+                    case AlterAction.OnPartition(PartitionCommand.MoveToStorage move) ->
+                        new StorageMove(targets, retention.tiers(), table, move).prepare(context);
+                    case AlterAction.OnPartition on -> partitions.prepare(on.command(), table, catalog, context);
+                    default -> prepare(action, table, context);
+                })
                 .collect(Collectors.toCollection(ArrayList::new));
         if (!onlyFreezes && TargetTables.alterSync(context) >= 2) {
             commands.add(() -> targets.awaitReplicas(table, false, 2));
@@ -59,14 +63,10 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
                         .dropPartition(partition, "DROP PARTITION", TargetTables.PATIENCE);
             }
             case AlterAction.DropPart(String part) -> {
-                if (!PART_NAME.matcher(part).matches()) {
-                    throw new UserException(ErrorCode.BAD_DATA_PART_NAME,
-                            "'" + part + "' is not the name of a part; see system.parts");
-                }
+                requirePartName(part);
                 yield () -> {
                     if (!targets.mergesOf(table).drops().dropPart(part, TargetTables.PATIENCE)) {
-                        throw new UserException(ErrorCode.NO_SUCH_DATA_PART,
-                                "Table " + table.name() + " has no part " + part + "; it may have been merged");
+                        throw noSuchPart(table, part);
                     }
                 };
             }
@@ -82,6 +82,18 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
             default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "Partition commands and MATERIALIZE TTL are not supported together with other commands: send two statements");
         };
+    }
+
+    static void requirePartName(String part) {
+        if (!PART_NAME.matcher(part).matches()) {
+            throw new UserException(ErrorCode.BAD_DATA_PART_NAME,
+                    "'" + part + "' is not the name of a part; see system.parts");
+        }
+    }
+
+    static UserException noSuchPart(TableEntry table, String part) {
+        return new UserException(ErrorCode.NO_SUCH_DATA_PART,
+                "Table " + table.name() + " has no part " + part + "; it may have been merged");
     }
 
     void materialize(TableEntry table, Optional<String> partition, QueryContext context) {

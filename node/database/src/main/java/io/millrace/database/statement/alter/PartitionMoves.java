@@ -48,7 +48,7 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, Suppli
                 Optional.of(table);
             case PartitionCommand.MoveTo move ->
                 Optional.of(catalog.require(move.target().inDatabase(context.currentDatabase())));
-            case PartitionCommand.Detach _,PartitionCommand.DropDetached _,PartitionCommand.Freeze _,PartitionCommand.Unfreeze _ ->
+            case PartitionCommand.Detach _,PartitionCommand.DropDetached _,PartitionCommand.Freeze _,PartitionCommand.Unfreeze _,PartitionCommand.MoveToStorage _ ->
                 Optional.empty();
         };
         return filled.isEmpty() ? run : () -> targets.placements().addRows(filled.get(), run);
@@ -100,6 +100,7 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, Suppli
                     String partition = onePartition(move.partition());
                     yield thenAwait(target, changes -> changes.moveTo(target, partition));
                 }
+                case PartitionCommand.MoveToStorage _ -> throw new IllegalArgumentException("StorageMove takes this");
                 case PartitionCommand.Freeze freeze -> {
                     PartChoice choice = choiceOf(freeze.partition());
                     yield changes -> changes.freeze(choice, freeze.name(),

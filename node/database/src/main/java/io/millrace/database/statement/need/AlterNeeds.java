@@ -129,6 +129,7 @@ record AlterNeeds(QualifiedName table, Asking asking) {
                 asking.require(c.target(), Privilege.INSERT);
                 asking.requireWhole(table);
             }
+            case PartitionCommand.MoveToStorage _ -> onAllRows(Privilege.ALTER_MOVE_PARTITION);
             case PartitionCommand.Freeze _ -> {
                 asking.require(table, Privilege.ALTER_FREEZE_PARTITION);
                 asking.requireWhole(table);

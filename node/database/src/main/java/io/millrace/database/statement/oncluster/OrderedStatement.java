@@ -64,7 +64,9 @@ final class OrderedStatement {
                 && alter.actions()
                         .stream()
                         .allMatch(action -> action instanceof AlterAction.Rewrite
-                                || action instanceof AlterAction.MaterializeTtl));
+                                || action instanceof AlterAction.MaterializeTtl
+                        || (action instanceof AlterAction.OnPartition on
+                                && on.command() instanceof PartitionCommand.MoveToStorage)));
     }
 
     /** Whether it looks for files, which any one replica may have. */

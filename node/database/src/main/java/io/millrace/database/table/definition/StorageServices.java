@@ -9,6 +9,7 @@ import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
+import io.millrace.storage.tier.StoragePolicies;
 
 /**
  * What a table with parts needs of the node, to open its replica, write to it and have it merged.
@@ -24,6 +25,10 @@ public record StorageServices(Replicas replicas, BlockInserter inserter, MergeSe
 
     public Orders orders() {
         return new Orders(context().znodes(), context().fence());
+    }
+
+    public StoragePolicies policies() {
+        return retention.tiers().policies();
     }
 
     public Placements placements() {

@@ -4,10 +4,11 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.tier.Tiers;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** Who applies the TTL of open tables. */
+/** Who applies the TTL and the storage policy of open tables. */
 public interface TableRetention {
 
     /**
@@ -18,6 +19,11 @@ public interface TableRetention {
      */
     Supplier<MergeRecipe> open(TableEntry entry, TableReplica replica, MergeRecipe plain, Macros macros,
             Supplier<QueryContext> contexts);
+
+    /** Has the parts of a MergeTree table moved by its storage policy. Call it for each version of the table. */
+    void place(TableEntry entry, TableReplica replica, Supplier<QueryContext> contexts);
+
+    Tiers tiers();
 
     /** The table was detached or dropped. */
     void forget(UUID table);

@@ -4,6 +4,7 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.ServerDefaults;
@@ -33,12 +34,14 @@ import io.millrace.storage.replica.ReplicaSpec;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.tier.StoragePolicy;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -150,7 +153,10 @@ final class MergeTreeEngine implements TableEngine {
     }
 
     private void startMerges(MergeTreeSource table) {
-        MergeSettings settings = MergeTreeRecipe.settingsOf(entry, storage.merging().tableDefaults());
+        MergeSettings settings = MergeTreeRecipe.settingsOf(entry, storage.merging().tableDefaults())
+                .withoutMergesOn(new StorageNames(entry, storage.policies()).policy()
+                        .map(StoragePolicy::unmergedDisks)
+                        .orElse(Set.of()));
         gate = new InsertGate(entry, table.replica(),
                 new BackPressure(entry.name().toString(), table.replica().storage().index(), settings,
                         storage.merging(), storage.ticker()));

@@ -29,8 +29,10 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -149,17 +151,32 @@ final class Expiry {
         return times;
     }
 
+    /** The time from which all these rows are expired. Rows whose expression is zero do not count, and give zero. */
+    long lastOf(Block block) {
+        long[] times = times(block);
+        ByteColumn holds = (ByteColumn) condition.apply(block).getFirst();
+        return IntStream.range(0, times.length)
+                .mapToLong(row -> holds.valueAt(row) == 0 ? NEVER : times[row])
+                .max()
+                .orElse(0);
+    }
+
     /** A time before which no row of the part expires, from its granule statistics. */
     long notBefore(PartManifest part) {
+        return endsOf(part).map(ends -> Arrays.stream(times(ends)).min().orElse(NEVER) - DISORDER_SECONDS)
+                .orElse(Long.MIN_VALUE);
+    }
+
+    /** The least and greatest values of the part's granules, if the expression rises with them. */
+    Optional<Block> endsOf(PartManifest part) {
         ManifestColumn known = risesWith == null ? null : part.column(risesWith.id());
         if (risesWith == null || known == null || known.min() == null || known.max() == null
                 || !risesWith.isCurrentIn(part)) {
-            return Long.MIN_VALUE;
+            return Optional.empty();
         }
         Schema schema = new Schema(List.of(new Field(risesWith.name(), risesWith.type())));
         // The greatest values too: they wrap around at the end of their type.
         Column ends = Columns.concat(known.type(), List.of(known.min(), known.max()));
-        return Arrays.stream(times(new Block(schema, List.of(ends), ends.rowCount()))).min().orElse(NEVER)
-                - DISORDER_SECONDS;
+        return Optional.of(new Block(schema, List.of(ends), ends.rowCount()));
     }
 }

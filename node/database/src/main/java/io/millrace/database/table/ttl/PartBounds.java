@@ -23,6 +23,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Remembers when parts are due, so that each is read at most once, and only when its statistics say that it may be. Any thread. */
 final class PartBounds {
@@ -76,17 +78,22 @@ final class PartBounds {
     }
 
     private TableTtl.Bounds read(PartSnapshot part, long nowSeconds, Allowance allowance) {
-        List<String> wanted = ttl.requiredColumns();
+        return ttl.bounds(rows(part, ttl.requiredColumns(), layout, added, allowance), nowSeconds);
+    }
+
+    /** Gives these columns of all rows of one part in order, then null. */
+    static Supplier<@Nullable Block> rows(PartSnapshot part, List<String> wanted, TableLayout layout, AddedColumns added,
+            Allowance allowance) {
         List<TableColumn> columns = added.withRequired(wanted, part.parts())
                 .stream()
                 .map(name -> Objects.requireNonNull(layout.column(name), name))
                 .toList();
         TableScan scan = part.scan(new ReadRequest(columns, GranulePruner.NONE, added.constants()));
-        return ttl.bounds(() -> {
+        return () -> {
             allowance.nextBatch();
             Block block = scan.next();
             return block == null ? null : added.complete(block, scan.part().manifest(), wanted);
-        }, nowSeconds);
+        };
     }
 
     void forgetGoneParts() {

@@ -1,11 +1,13 @@
 package io.millrace.database.table.ttl;
 
+import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TtlClauses;
 import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.TableRetention;
 import io.millrace.database.table.mergetree.AddedColumns;
@@ -16,6 +18,8 @@ import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.tier.StoragePolicies;
+import io.millrace.storage.tier.Tiers;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -40,6 +44,7 @@ public final class Retention implements TableRetention, AutoCloseable {
     private final ReplicaContext context;
     private final Merges merges;
     private final CurrentCatalog catalog;
+    private final Tiers tiers;
     private final Map<UUID, ExpiringTable> tables = new ConcurrentHashMap<>();
     private final Set<UUID> stopped = ConcurrentHashMap.newKeySet();
     private final Bell closing;
@@ -47,8 +52,14 @@ public final class Retention implements TableRetention, AutoCloseable {
     private volatile @Nullable Task thread;
     private volatile @Nullable Allowance round;
 
-    /** @param context its clock decides what is expired */
+    /** Of a node without storage policies. */
     public Retention(ReplicaContext context, Merges merges, CurrentCatalog catalog) {
+        this(context, merges, catalog, new Tiers(context, merges, StoragePolicies.NONE, Meters.NONE));
+    }
+
+    /** @param context its clock decides what is expired */
+    public Retention(ReplicaContext context, Merges merges, CurrentCatalog catalog, Tiers tiers) {
+        this.tiers = tiers;
         this.context = context;
         this.merges = merges;
         this.catalog = catalog;
@@ -76,7 +87,25 @@ public final class Retention implements TableRetention, AutoCloseable {
     }
 
     @Override
+    public void place(TableEntry entry, TableReplica replica, Supplier<QueryContext> contexts) {
+        try {
+            tiers.follow(replica, MoveTimes.rulesOf(new StorageNames(entry, tiers.policies()), replica.storage().layout(),
+                    replica.storage().index(), contexts));
+        } catch (UserException e) {
+            // An early release stored a TTL unchecked.
+            LOG.warn("The parts of table {} are not moved: {}", entry.name(), e.describe());
+            tiers.follow(replica, Optional.empty());
+        }
+    }
+
+    @Override
+    public Tiers tiers() {
+        return tiers;
+    }
+
+    @Override
     public void forget(UUID table) {
+        tiers.forget(table);
         tables.remove(table);
         stopped.remove(table);
     }

@@ -66,7 +66,7 @@ final class TtlCompiler {
         return actions;
     }
 
-    /** Moves are only checked: every part is on the one disk already. */
+    /** Also checks the expressions of moves. */
     List<TableTtl.Recompressing> recompressions() {
         List<TableTtl.Recompressing> found = new ArrayList<>();
         for (DdlStatement.TtlElement rule : table.storage().ttl()) {

@@ -1,4 +1,4 @@
-package io.millrace.database.backup.write;
+package io.millrace.storage.object;
 
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /** Holds all streams that share it to a number of bytes a second. For any thread. */
-final class CopyPace {
+public final class CopyPace {
     /** Time that was lost by oversleeping may be made up for. */
     private static final long BURST_NS = 20_000_000;
     private static final long MAX_SLEEP_NS = 100_000_000;
@@ -19,14 +19,14 @@ final class CopyPace {
     private long dueNs;
 
     /** @param bytesPerSecond 0 for no limit */
-    CopyPace(Ticker ticker, LongSupplier bytesPerSecond) {
+    public CopyPace(Ticker ticker, LongSupplier bytesPerSecond) {
         this.ticker = ticker;
         this.bytesPerSecond = bytesPerSecond;
         this.dueNs = ticker.nanoTime();
     }
 
     /** Waits until it is the turn of these bytes. {@code check} is called at least once, and throws to end the wait. */
-    void pass(long bytes, Runnable check) {
+    public void pass(long bytes, Runnable check) {
         check.run();
         long limit = bytesPerSecond.getAsLong();
         if (limit > 0) {
@@ -43,9 +43,9 @@ final class CopyPace {
         return dueNs;
     }
 
-    static void sleep(Ticker ticker, Duration pause) {
+    public static void sleep(Ticker ticker, Duration pause) {
         if (!Deadline.after(ticker, pause).sleep(pause)) {
-            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "The work on the backup was interrupted");
+            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "Copying was interrupted");
         }
     }
 }

@@ -1,0 +1,88 @@
+package io.millrace.server.config;
+
+import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.backup.place.BackupConfig;
+import io.millrace.database.table.definition.S3Endpoint;
+import io.millrace.storage.s3.S3Address;
+import io.millrace.storage.s3.S3Login;
+import io.millrace.values.error.UserException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One disk of {@code storage_configuration}, or one endpoint of the section {@code s3}. Nothing here is refused, because earlier
+ * releases started with any value.
+ */
+record DiskSection(ConfigNode node, ConfigNode macros) {
+    static final String KEY = "storage_configuration.disks.";
+    static final List<String> TYPE_KEYS = List.of("type", "object_storage_type");
+    static final List<String> S3_KEYS = List.of("endpoint", "access_key_id", "secret_access_key", "session_token",
+            "region", "use_environment_credentials", "no_sign_request");
+    private static final Pattern MACRO = Pattern.compile("\\{(\\w+)}");
+    /** ClickHouse's replicas keep their copies apart by these. Here all nodes must see the same objects. */
+    private static final Set<String> MACROS_OF_ONE_NODE = Set.of("replica", "shard");
+
+    /** By name, in the order of the file. */
+    static Map<String, DiskSection> allIn(ConfigNode root) {
+        Map<String, DiskSection> disks = new LinkedHashMap<>();
+        root.child("storage_configuration")
+                .flatMap(section -> section.child("disks"))
+                .ifPresent(all -> all.children().forEach(disk -> disks.putIfAbsent(disk.name(), of(disk, root))));
+        return disks;
+    }
+
+    static DiskSection of(ConfigNode disk, ConfigNode root) {
+        return new DiskSection(disk, root.child("macros").orElse(ConfigNode.empty("macros")));
+    }
+
+    /** For {@code object_storage}, the type of its store. */
+    String type() {
+        String type = value("type").orElse("local");
+        return type.equals("object_storage") ? value("object_storage_type").orElse(type) : type;
+    }
+
+    BackupConfig.Disk bucket() {
+        Optional<String> id = value("access_key_id");
+        Optional<String> secret = value("secret_access_key");
+        if (id.isPresent() != secret.isPresent()) {
+            return new BackupConfig.UnusableDisk("it must have both access_key_id and secret_access_key, or neither");
+        }
+        S3Login login;
+        if (is("no_sign_request", "1", "true") || (id.isEmpty() && is("use_environment_credentials", "0", "false"))) {
+            login = new S3Login.Anonymous();
+        } else if (id.isPresent()) {
+            login = new S3Login.Keys(id.get(), secret.orElseThrow(), value("session_token").orElse(""));
+        } else {
+            login = new S3Login.OfEnvironment();
+        }
+        try {
+            return new BackupConfig.S3Disk(new S3Endpoint(S3Address.parse(endpoint()), login, value("region")));
+        } catch (UserException e) {
+            return new BackupConfig.UnusableDisk("its endpoint " + e.getMessage());
+        }
+    }
+
+    private String endpoint() {
+        return MACRO.matcher(value("endpoint").orElse(""))
+                .replaceAll(macro -> Matcher.quoteReplacement(MACROS_OF_ONE_NODE.contains(macro.group(1)) ? "all"
+                        : macros.value(macro.group(1)).orElse(macro.group())));
+    }
+
+    private boolean is(String key, String... texts) {
+        return value(key).filter(List.of(texts)::contains).isPresent();
+    }
+
+    Optional<String> value(String key) {
+        return texts(node, key).stream().findFirst();
+    }
+
+    /** Those that are not blank. */
+    static List<String> texts(ConfigNode section, String key) {
+        return section.all(key).stream().map(each -> each.text().strip()).filter(text -> !text.isEmpty()).toList();
+    }
+}

@@ -1,0 +1,144 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.storage.s3.SeaweedFs;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Cold parts as users see them. All cases share the nodes and the bucket, and each has tables of its own. */
+class ColdStorageIT {
+    private static ColdNodes nodes;
+    private static TestNode first;
+    private static TestNode second;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        nodes = new ColdNodes(directory);
+        first = nodes.first;
+        second = nodes.second;
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (nodes != null) {
+            nodes.close();
+        }
+    }
+
+    private static String create(String table, String clauses) {
+        return "CREATE TABLE " + table + " (p UInt8, k UInt32, d DateTime) ENGINE = MergeTree PARTITION BY p ORDER BY k "
+                + clauses;
+    }
+
+    /** Partition 0 is of the year 2001, and partition 1 of now. */
+    private static String fill(String table) {
+        return "INSERT INTO " + table + " SELECT number % 2 AS p, number, if(p = 0, toDateTime('2001-01-01 00:00:00'),"
+                + " now()) FROM numbers(1000)";
+    }
+
+    private static String gauge(TestNode node, String name, String table) throws Exception {
+        return node.client()
+                .send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + "/metrics")).build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + "{") && line.contains("\"" + table + "\""))
+                .map(line -> line.substring(line.lastIndexOf(' ') + 1))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aStatementMovesAPartitionOnceForAllReplicasAndBack() throws Exception {
+        first.run(create("by_hand", "SETTINGS storage_policy = 'tiers'"), fill("by_hand"), "SYSTEM STOP MERGES by_hand");
+        second.run("ALTER TABLE by_hand MOVE PARTITION 0 TO VOLUME 'cold'");
+        nodes.awaitDisks("by_hand", "cached default");
+
+        String cold = " FROM system.parts WHERE active AND table = 'by_hand' AND partition = '0'";
+        assertThat(nodes.objectsOf("by_hand")).containsExactly(first.ask("SELECT path" + cold));
+        assertThat(first.ask("SELECT count(), sum(k) FROM by_hand")).isEqualTo("1000\t499500");
+        assertThat(gauge(first, "millrace_table_cold_bytes", "by_hand")).isEqualTo(first.ask("SELECT bytes" + cold));
+        assertThat(first.ask("SELECT DISTINCT disk_name FROM system.parts_columns WHERE table = 'by_hand' ORDER BY 1"))
+                .isEqualTo("cached\ndefault");
+        assertThat(second.ask("SELECT disk_name, rows, error FROM system.part_log WHERE table = 'by_hand'"
+                + " AND event_type = 'MovePart'")).isEqualTo("cached\t500\t0");
+        assertThat(first.ask("ALTER TABLE by_hand MOVE PARTITION 0 TO DISK 'cached'")).contains("479", "already on disk");
+
+        first.run("ALTER TABLE by_hand RESET SETTING storage_policy");
+        String warnings = "SELECT message FROM system.warnings WHERE message LIKE '%by_hand%'";
+        assertThat(first.ask(warnings)).contains("which its storage policy lacks");
+        first.run("ALTER TABLE by_hand MOVE PART '" + first.ask("SELECT name" + cold) + "' TO DISK 'default'");
+        nodes.awaitDisks("by_hand", "default default");
+        assertThat(second.ask("SELECT count(), sum(k) FROM by_hand")).isEqualTo("1000\t499500");
+        assertThat(first.ask(warnings)).isEmpty();
+    }
+
+    @Test
+    void aTtlMovesWhatIsDueUnlessMovesAreStopped() throws Exception {
+        first.run(create("by_age", "TTL d + INTERVAL 1 DAY TO VOLUME 'cold' SETTINGS storage_policy = 'tiers'"));
+        assertThat(first.ask("SYSTEM STOP MOVES ON CLUSTER default by_age")).doesNotContain("Exception");
+        first.run(fill("by_age"));
+        second.await("SELECT value FROM system.asynchronous_metrics WHERE metric LIKE 'millrace_table_parts_to_move%by_age%'",
+                "1");
+        assertThat(first.ask("ALTER TABLE by_age MOVE PARTITION 1 TO VOLUME 'cold'")).contains("SYSTEM START MOVES");
+        assertThat(nodes.objectsOf("by_age")).isEmpty();
+
+        assertThat(first.ask("SYSTEM START MOVES ON CLUSTER default by_age")).doesNotContain("Exception");
+        nodes.awaitDisks("by_age", "cached default");
+        assertThat(nodes.objectsOf("by_age")).hasSize(1);
+
+        // No statistics bound this expression, so the rows are read.
+        first.run("ALTER TABLE by_age MODIFY TTL toDate(k + 1) TO DISK 'cached'");
+        nodes.awaitDisks("by_age", "cached cached");
+        assertThat(second.ask("SELECT count(), sum(k) FROM by_age")).isEqualTo("1000\t499500");
+    }
+
+    @Test
+    void partsLeaveAFullDiskAndOneThatTheTableDoesNotName() throws Exception {
+        first.run(create("no_room", "SETTINGS storage_policy = 'crowded'"), create("only_s3", "SETTINGS disk = 's3'"),
+                fill("no_room"), fill("only_s3"));
+        nodes.awaitDisks("no_room", "s3 s3");
+        nodes.awaitDisks("only_s3", "s3 s3");
+        assertThat(gauge(second, "millrace_table_bytes", "only_s3")).isEqualTo("0");
+    }
+
+    @Test
+    void namesThatAConfiguredPolicyLacksAreRefused() throws Exception {
+        String tiers = " SETTINGS storage_policy = 'tiers'";
+        assertThat(first.ask(create("named", "TTL d TO VOLUME 'clod'" + tiers))).contains("450", "'hot', 'cold'");
+        first.run(create("named", "TTL d TO DISK IF EXISTS 'hdd', d + 1 TO DISK 'cached'" + tiers));
+        assertThat(first.ask("ALTER TABLE named MODIFY SETTING storage_policy = 'crowded'")).contains("450", "'cached'");
+        assertThat(first.ask("ALTER TABLE named MOVE PARTITION 0 TO VOLUME 'clod'")).contains("548");
+        assertThat(first.ask("ALTER TABLE named MOVE PARTITION 0 TO DISK 'away'")).contains("479", "No such disk");
+        assertThat(first.ask("SELECT count() FROM system.warnings WHERE message LIKE '%named%'")).isEqualTo("0");
+    }
+
+    @Test
+    void aDiskThatIsAwayIsShownAndKeepsTheRowsLocal() throws Exception {
+        first.run(create("cut_off", "SETTINGS disk = 'away'"), fill("cut_off"));
+        assertThat(first.ask("ALTER TABLE cut_off MOVE PARTITION 0 TO DISK 'away'")).contains("499");
+        assertThat(first.ask("SELECT name, is_remote, is_broken, cache_path != '' FROM system.disks"))
+                .isEqualTo("default\t0\t0\t0\naway\t1\t1\t0\ncached\t1\t0\t1\ns3\t1\t0\t1");
+        assertThat(first.ask("SELECT message FROM system.warnings")).contains("is away", "127.0.0.1:1");
+        assertThat(first.ask("SELECT count(), sum(k) FROM cut_off")).isEqualTo("1000\t499500");
+        first.run("DROP TABLE cut_off SYNC");
+    }
+
+    @Test
+    void systemTablesShowThePoliciesAndNoSecret() throws Exception {
+        assertThat(first.ask("SELECT volume_name, volume_priority, disks, move_factor, prefer_not_to_merge"
+                + " FROM system.storage_policies WHERE policy_name = 'crowded'"))
+                .isEqualTo("hot\t1\t['default']\t1\t0\ncold\t2\t['s3']\t1\t1");
+        assertThat(first.ask("SELECT * FROM system.disks WHERE name = 's3'"))
+                .contains(nodes.s3.url("cold/"), "18446744073709551615")
+                .doesNotContain(SeaweedFs.SECRET, SeaweedFs.KEY);
+    }
+}
