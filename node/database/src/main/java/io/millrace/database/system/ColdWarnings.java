@@ -4,7 +4,6 @@ import io.millrace.coordination.log.ColdPlace;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.storage.tier.MoveBacklog;
-import io.millrace.values.error.UserException;
 import java.util.stream.Stream;
 
 /** The rows of {@code system.warnings} about cold disks and the parts on them. */
@@ -18,11 +17,7 @@ record ColdWarnings(NodeFacts node, StorageFacts storage) {
 
     void addTo(RowSink sink) {
         for (String disk : node.tiers().policies().coldDisks()) {
-            try {
-                storage.coldDisk(disk).requirePresent();
-            } catch (UserException e) {
-                add(sink, AWAY, SqlText.string(disk), String.valueOf(e.getMessage()));
-            }
+            storage.coldDisk(disk).absence().ifPresent(why -> add(sink, AWAY, SqlText.string(disk), why));
         }
         node.catalog().tables().filter(table -> !table.isDetached()).forEach(table -> {
             node.tiers()

@@ -51,6 +51,7 @@ final class ColdNodes implements AutoCloseable {
                     %s
                   policies:
                     tiers: {move_factor: 0, volumes: {hot: {disk: default}, cold: {disk: cached}}}
+                    lost: {move_factor: 0, volumes: {hot: {disk: default}, cold: {disk: away}}}
                     crowded: {move_factor: 1, volumes: {hot: {disk: default}, cold: {disk: s3, prefer_not_to_merge: true}}}
                 """.formatted(s3.url("cold/"), SeaweedFs.KEY, SeaweedFs.SECRET, AWAY);
     }

@@ -8,22 +8,33 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Cold parts as users see them. All cases share the nodes and the bucket, and each has tables of its own. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ColdStorageIT {
     private static ColdNodes nodes;
     private static TestNode first;
     private static TestNode second;
+    /** The node takes seconds to give up, so this runs beside the other cases. */
+    private static FutureTask<String> failingMove;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         nodes = new ColdNodes(directory);
         first = nodes.first;
         second = nodes.second;
+        first.run(create("cut_off", "SETTINGS storage_policy = 'lost'"), fill("cut_off"));
+        failingMove = new FutureTask<>(() -> first.ask("ALTER TABLE cut_off MOVE PARTITION 0 TO DISK 'away'"));
+        Thread.startVirtualThread(failingMove);
     }
 
     @AfterAll
@@ -111,24 +122,45 @@ class ColdStorageIT {
     }
 
     @Test
+    void aVolumeThatPrefersNotToMergeKeepsItsParts() throws Exception {
+        String parts = "SELECT count(), min(disk_name != 'default') FROM system.parts WHERE active AND table = ";
+        String eager = ", min_age_to_force_merge_seconds = 1";
+        first.run(create("unmerged", "SETTINGS storage_policy = 'crowded'" + eager),
+                create("merged", "SETTINGS disk = 's3'" + eager));
+        for (String table : List.of("unmerged", "merged")) {
+            first.run("INSERT INTO " + table + " VALUES (0, 1, 0)");
+            first.await(parts + "'" + table + "'", "1\t1");
+            first.run("INSERT INTO " + table + " VALUES (0, 2, 0)");
+        }
+        first.await(parts + "'merged'", "1\t1");
+        first.await(parts + "'unmerged'", "2\t1");
+    }
+
+    @Test
     void namesThatAConfiguredPolicyLacksAreRefused() throws Exception {
         String tiers = " SETTINGS storage_policy = 'tiers'";
         assertThat(first.ask(create("named", "TTL d TO VOLUME 'clod'" + tiers))).contains("450", "'hot', 'cold'");
         first.run(create("named", "TTL d TO DISK IF EXISTS 'hdd', d + 1 TO DISK 'cached'" + tiers));
         assertThat(first.ask("ALTER TABLE named MODIFY SETTING storage_policy = 'crowded'")).contains("450", "'cached'");
+        assertThat(first.ask(create("inline", "SETTINGS disk = disk(type = s3, secret_access_key = 'hush')")))
+                .contains("Exception");
         assertThat(first.ask("ALTER TABLE named MOVE PARTITION 0 TO VOLUME 'clod'")).contains("548");
         assertThat(first.ask("ALTER TABLE named MOVE PARTITION 0 TO DISK 'away'")).contains("479", "No such disk");
         assertThat(first.ask("SELECT count() FROM system.warnings WHERE message LIKE '%named%'")).isEqualTo("0");
     }
 
     @Test
+    @Order(Integer.MAX_VALUE)
     void aDiskThatIsAwayIsShownAndKeepsTheRowsLocal() throws Exception {
-        first.run(create("cut_off", "SETTINGS disk = 'away'"), fill("cut_off"));
-        assertThat(first.ask("ALTER TABLE cut_off MOVE PARTITION 0 TO DISK 'away'")).contains("499");
+        assertThat(failingMove.get()).contains("Code: 499");
         assertThat(first.ask("SELECT name, is_remote, is_broken, cache_path != '' FROM system.disks"))
                 .isEqualTo("default\t0\t0\t0\naway\t1\t1\t0\ncached\t1\t0\t1\ns3\t1\t0\t1");
         assertThat(first.ask("SELECT message FROM system.warnings")).contains("is away", "127.0.0.1:1");
         assertThat(first.ask("SELECT count(), sum(k) FROM cut_off")).isEqualTo("1000\t499500");
+
+        first.run("ALTER TABLE cut_off MODIFY TTL d TO VOLUME 'cold' SETTINGS alter_sync = 0",
+                "INSERT INTO cut_off SELECT number, 0, 1 FROM numbers(20)"); // this node is the executor of some partition
+        first.await("SELECT count() FROM system.warnings WHERE message LIKE 'Parts of table default.cut_off cannot%'", "1");
         first.run("DROP TABLE cut_off SYNC");
     }
 
