@@ -12,7 +12,6 @@ import io.millrace.storage.replica.FetchState;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
-import io.millrace.storage.tier.MoveBacklog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,8 +47,6 @@ public final class TableGauges {
                 ofTables(t -> sum(t, part -> part.fact().isCold() ? 0 : part.fact().sizeBytes())));
         meters.gauges("millrace_table_cold_bytes", "Bytes of active parts on cold disks, which all replicas share.",
                 ofTables(t -> sum(t, part -> part.fact().isCold() ? part.fact().sizeBytes() : 0)));
-        meters.gauges("millrace_table_parts_to_move", "Settled parts that belong on another disk, and are not there yet.",
-                ofTables(t -> node.tiers().backlogOf(t.entry().uuid()).map(MoveBacklog::partCount).orElse(0)));
         meters.gauge("ClickHouseMetrics_PartsActive", "Active parts on this node, in all tables.",
                 () -> tables().mapToDouble(t -> sum(t, _ -> 1)).sum());
         meters.gauge("ClickHouseAsyncMetrics_TotalPartsOfMergeTreeTables",

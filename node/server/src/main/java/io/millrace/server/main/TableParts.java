@@ -28,6 +28,7 @@ import io.millrace.database.ddl.StagingLog;
 import io.millrace.database.file.NodeFiles;
 import io.millrace.database.gauge.KafkaGauges;
 import io.millrace.database.gauge.TableGauges;
+import io.millrace.database.gauge.TierGauges;
 import io.millrace.database.meter.MeterList;
 import io.millrace.database.pipeline.ClusterPipelines;
 import io.millrace.database.refresh.Refreshes;
@@ -185,6 +186,7 @@ final class TableParts {
                         .toList()));
         KafkaGauges.showIn(meters, running, InstantSource.system());
         TableGauges.showIn(meters, running, Ticker.SYSTEM);
+        TierGauges.showIn(meters, catalog::catalog, retention.tiers());
     }
 
     private TableServices services(NodeSchemas schemas) {
