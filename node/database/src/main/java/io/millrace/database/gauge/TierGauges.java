@@ -5,7 +5,7 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.storage.tier.Tiers;
 import java.util.function.Supplier;
 
-/** What is left to move in the tables whose policy has a cold disk. Any thread. */
+/** What is left to move in each table whose policy has a cold disk. Any thread. */
 public final class TierGauges {
     private TierGauges() {}
 
