@@ -145,7 +145,7 @@ public final class Tiers implements AutoCloseable {
             TableMerges open = table.needsVisit(nowSeconds()) ? merges.find(table.id()).orElse(null) : null;
             if (open != null && !isClosed) {
                 try (Allowance allowance = merges.newAllowance()) {
-                    hasMoved |= table.visit(open, allowance); // steps 2 and 3
+                    hasMoved |= table.visit(open, allowance);
                 }
             }
         }
@@ -156,7 +156,6 @@ public final class Tiers implements AutoCloseable {
         return hasMoved;
     }
 
-    // step 1
     private void crowdOut() {
         List<TieredTable> all = List.copyOf(tables.values());
         DiskRoom room = context.store().room();

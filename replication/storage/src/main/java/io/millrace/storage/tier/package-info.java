@@ -5,12 +5,12 @@
  * A <i>policy</i> is a list of <i>volumes</i>, and a volume is a list of disks. Every local disk means the data directory. A part is
  * <i>due</i> when a rule wants it on a cold disk that it is not on. It is <i>crowded out</i> when it has to make room on a full disk.
  *
- * <h2>Steps</h2>
- * <ol>
+ * <h2>A round of the thread</h2>
+ * <ul>
  * <li>{@link io.millrace.storage.tier.Crowding} chooses the parts that are crowded out, among those of all tables.</li>
  * <li>{@link io.millrace.storage.tier.TierChoice} chooses the due parts that have settled, for each table partition.</li>
  * <li>The replica whose turn it is moves them, one at a time.</li>
- * </ol>
+ * </ul>
  *
  * <h2>Guarantees</h2>
  * Replicas may decide differently, since their configurations and their free space differ. A part still moves once, because a move
@@ -21,3 +21,4 @@
 package io.millrace.storage.tier;
 
 import org.jspecify.annotations.NullMarked;
+
