@@ -1,139 +1,207 @@
 package io.millrace.formats.parquet;
 
-import io.millrace.formats.columnar.ColumnarCodec;
 import io.millrace.formats.columnar.ScalarBytes;
 import io.millrace.values.column.Column;
 import io.millrace.values.text.ByteSink;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.parquet.format.ColumnMetaData;
-import org.apache.parquet.format.CompressionCodec;
 import org.apache.parquet.format.DataPageHeader;
+import org.apache.parquet.format.DictionaryPageHeader;
 import org.apache.parquet.format.Encoding;
 import org.apache.parquet.format.PageHeader;
 import org.apache.parquet.format.PageType;
+import org.apache.parquet.format.SchemaElement;
 import org.apache.parquet.format.Type;
 
-/** Collects the pages of one leaf for the current row group. Values are PLAIN. */
+/** Collects the pages of one leaf for one row group. Values are PLAIN, except for byte arrays that come with a dictionary. */
 final class ParquetChunkWriter {
-    record PageOptions(CompressionCodec name, ColumnarCodec codec, int sizeBytes, boolean hasChecksum) {}
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
-    private final Type type;
-    private final List<String> path;
-    private final ScalarBytes bytes;
-    private final PageOptions options;
-    private final int maxDefinition;
-    private final boolean isRepeated;
+    /** @param maxDefinition the level of an entry with a value */
+    record Leaf(SchemaElement element, List<String> path, ScalarBytes bytes, int maxDefinition, boolean isInList) {}
+
+    private final Leaf leaf;
+    private final ParquetOptions options;
+    private final ParquetBounds bounds;
+    private final ParquetDictionary dictionary;
     // One byte for each entry of the page.
     private final ByteSink definitions = new ByteSink(64);
     private final ByteSink repetitions = new ByteSink(64);
     private final ByteSink values = new ByteSink(64);
-    private final ByteSink scratch = new ByteSink(64);
     private final List<byte[]> pages = new ArrayList<>();
-    private int booleanCount;
+    /** Once a value is PLAIN, all later ones are. */
+    private boolean mayUseDictionary;
     private long entryCount;
+    private long nullCount;
     private long unpackedBytes;
 
-    ParquetChunkWriter(Type type, List<String> path, ScalarBytes bytes, PageOptions options, int maxDefinition,
-            boolean isRepeated) {
-        this.type = type;
-        this.path = path;
-        this.bytes = bytes;
+    ParquetChunkWriter(Leaf leaf, ParquetOptions options) {
+        this.leaf = leaf;
         this.options = options;
-        this.maxDefinition = maxDefinition;
-        this.isRepeated = isRepeated;
+        this.bounds = new ParquetBounds(leaf.element());
+        this.dictionary = new ParquetDictionary(leaf.bytes());
+        this.mayUseDictionary = leaf.element().type == Type.BYTE_ARRAY;
     }
 
-    void putLevels(int definition, int repetition) {
-        if (repetition == 0 && pageBytes() > options.sizeBytes()) {
+    /**
+     * @param entries of whole rows
+     * @param isCoded whether the column is the dictionary of the rows
+     */
+    void put(Column column, ParquetEntries entries, boolean isCoded) {
+        if (pageBytes() >= options.pageBytes()) {
             endPage();
         }
-        definitions.put(definition);
-        repetitions.put(repetition);
+        if (mayUseDictionary && isCoded && dictionary.takes(column)) {
+            dictionary.put(column, entries.rows());
+        } else if (entries.hasValue()) {
+            if (dictionary.pageCount() > 0) {
+                endPage();
+            }
+            mayUseDictionary = false;
+            putPlain(column, entries.rows());
+        }
+        putLevels(entries);
     }
 
-    void putValue(Column column, int row, int repetition) {
-        putLevels(maxDefinition, repetition);
-        scratch.clear();
-        bytes.put(column, row, scratch);
-        if (type == Type.BOOLEAN) {
-            ScalarBytes.putBit(scratch.array()[0] != 0, booleanCount++, values);
-            return;
+    private void putPlain(Column column, int[] rows) {
+        ScalarBytes bytes = leaf.bytes();
+        boolean hasLength = leaf.element().type == Type.BYTE_ARRAY;
+        for (int row : rows) {
+            if (row == ParquetEntries.ABSENT) {
+                continue;
+            }
+            if (hasLength) {
+                int lengthAt = values.length();
+                values.reserve(Integer.BYTES);
+                values.advance(Integer.BYTES);
+                bytes.put(column, row, values);
+                INT.set(values.array(), lengthAt, values.length() - lengthAt - Integer.BYTES);
+            } else {
+                bytes.put(column, row, values);
+            }
         }
-        if (type == Type.BYTE_ARRAY) {
-            values.putLittleEndian(scratch.length(), Integer.BYTES);
+    }
+
+    private void putLevels(ParquetEntries entries) {
+        int at = definitions.length();
+        definitions.put(entries.definitions());
+        if (leaf.maxDefinition() > 0) {
+            byte[] levels = definitions.array();
+            int[] rows = entries.rows();
+            for (int i = 0; i < rows.length; i++) {
+                if (rows[i] == ParquetEntries.ABSENT) {
+                    nullCount++;
+                } else {
+                    levels[at + i] = (byte) leaf.maxDefinition();
+                }
+            }
         }
-        values.put(scratch.array(), 0, scratch.length());
+        if (leaf.isInList()) {
+            repetitions.put(entries.repetitions());
+        }
+        entryCount += entries.count();
     }
 
     long sizeBytes() {
-        return unpackedBytes + pageBytes();
+        return unpackedBytes + pageBytes() + dictionary.plain().length();
     }
 
     private long pageBytes() {
-        return values.length() + 2L * definitions.length();
+        return values.length() + 2L * definitions.length() + (long) Integer.BYTES * dictionary.pageCount();
     }
 
     private void endPage() {
+        if (definitions.length() == 0) {
+            return;
+        }
         ByteSink page = new ByteSink(values.length() + 64);
-        if (isRepeated) {
+        if (leaf.isInList()) {
             putRuns(repetitions, page);
         }
-        if (maxDefinition > 0) {
+        if (leaf.maxDefinition() > 0) {
             putRuns(definitions, page);
         }
-        page.put(values.array(), 0, values.length());
-        byte[] body = options.codec().pack(page.copyBytes());
-        PageHeader header = new PageHeader(PageType.DATA_PAGE, page.length(), body.length).setData_page_header(
-                new DataPageHeader(definitions.length(), Encoding.PLAIN, Encoding.RLE, Encoding.RLE));
-        if (options.hasChecksum()) {
-            header.setCrc(ParquetChunk.checksum(ByteBuffer.wrap(body)));
-        }
-        byte[] head = ParquetThrift.encode(header);
-        pages.add(head);
-        pages.add(body);
-        unpackedBytes += head.length + page.length();
-        entryCount += definitions.length();
-        clearPage();
-    }
-
-    private void putRuns(ByteSink levels, ByteSink out) {
-        scratch.clear();
-        int start = 0;
-        for (int i = 1; i <= levels.length(); i++) {
-            if (i == levels.length() || levels.array()[i] != levels.array()[start]) {
-                scratch.putVarint(2L * (i - start));
-                scratch.put(levels.array()[start]);
-                start = i;
+        Encoding encoding = dictionary.pageCount() > 0 ? Encoding.RLE_DICTIONARY : Encoding.PLAIN;
+        if (encoding == Encoding.RLE_DICTIONARY) {
+            dictionary.endPage(page);
+        } else if (leaf.element().type == Type.BOOLEAN) {
+            ByteSink bits = new ByteSink(values.length() / 8);
+            for (int i = 0; i < values.length(); i++) {
+                ScalarBytes.putBit(values.array()[i] != 0, i, bits);
             }
+            page.put(bits.array(), 0, bits.length());
+        } else {
+            page.put(values.array(), 0, values.length());
         }
-        out.putLittleEndian(scratch.length(), Integer.BYTES);
-        out.put(scratch.array(), 0, scratch.length());
-    }
-
-    /** Writes the chunk, which starts at {@code offset} in the file. */
-    ColumnMetaData flush(long offset, ByteSink out) {
-        endPage();
-        int start = out.length();
-        pages.forEach(out::put);
-        var meta = new ColumnMetaData(type, List.of(Encoding.PLAIN, Encoding.RLE), path, options.name(), entryCount,
-                unpackedBytes, out.length() - start, offset);
-        clear();
-        return meta;
-    }
-
-    void clear() {
-        clearPage();
-        pages.clear();
-        entryCount = 0;
-        unpackedBytes = 0;
-    }
-
-    private void clearPage() {
+        pages.addAll(packed(page, new PageHeader().setType(PageType.DATA_PAGE)
+                .setData_page_header(new DataPageHeader(definitions.length(), encoding, Encoding.RLE, Encoding.RLE))));
+        bound(values);
         definitions.clear();
         repetitions.clear();
         values.clear();
-        booleanCount = 0;
+    }
+
+    private void bound(ByteSink plain) {
+        if (options.hasStatistics()) {
+            bounds.addValues(plain);
+        }
+    }
+
+    /** The bytes of the header and of the body. */
+    private List<byte[]> packed(ByteSink page, PageHeader header) {
+        byte[] body = ParquetChunk.codec(options.codec()).pack(page.copyBytes());
+        header.setUncompressed_page_size(page.length()).setCompressed_page_size(body.length);
+        if (options.hasChecksums()) {
+            header.setCrc(ParquetChunk.checksum(ByteBuffer.wrap(body)));
+        }
+        byte[] head = ParquetThrift.encode(header);
+        unpackedBytes += head.length + page.length();
+        return List.of(head, body);
+    }
+
+    private static void putRuns(ByteSink levels, ByteSink out) {
+        int lengthAt = out.length();
+        out.putLittleEndian(0, Integer.BYTES);
+        byte[] b = levels.array();
+        int start = 0;
+        for (int i = 1; i <= levels.length(); i++) {
+            if (i == levels.length() || b[i] != b[start]) {
+                out.putVarint(2L * (i - start));
+                out.put(b[start]);
+                start = i;
+            }
+        }
+        INT.set(out.array(), lengthAt, out.length() - lengthAt - Integer.BYTES);
+    }
+
+    /** Writes the chunk, which starts at {@code offset} in the file. Nothing may be put afterwards. */
+    ColumnMetaData flush(long offset, ByteSink out) {
+        endPage();
+        int start = out.length();
+        List<Encoding> encodings = new ArrayList<>(List.of(Encoding.PLAIN, Encoding.RLE));
+        if (dictionary.size() > 0) {
+            encodings.add(Encoding.RLE_DICTIONARY);
+            bound(dictionary.plain());
+            packed(dictionary.plain(), new PageHeader().setType(PageType.DICTIONARY_PAGE)
+                    .setDictionary_page_header(new DictionaryPageHeader(dictionary.size(), Encoding.PLAIN)))
+                    .forEach(out::put);
+        }
+        long dataOffset = offset + out.length() - start;
+        pages.forEach(out::put);
+        var meta = new ColumnMetaData(leaf.element().type, encodings, leaf.path(), options.codec(), entryCount,
+                unpackedBytes, out.length() - start, dataOffset);
+        if (dictionary.size() > 0) {
+            meta.setDictionary_page_offset(offset);
+        }
+        return options.hasStatistics() ? meta.setStatistics(bounds.statistics(nullCount)) : meta;
+    }
+
+    ParquetBounds bounds() {
+        return bounds;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.formats.parquet;
 
+import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ScalarBytes;
 import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
@@ -8,9 +9,13 @@ import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.string.FixedStringType;
@@ -19,7 +24,9 @@ import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.time.TimeOfDayType;
+import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
+import java.util.stream.IntStream;
 import org.apache.parquet.format.ConvertedType;
 import org.apache.parquet.format.LogicalType;
 import org.apache.parquet.format.MicroSeconds;
@@ -34,22 +41,45 @@ import org.apache.parquet.format.Type;
 import org.apache.parquet.format.UUIDType;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the Parquet type that ClickHouse writes for a plain type. */
+/** Chooses the Parquet types that ClickHouse writes. */
 final class ParquetTypes {
     private final SchemaElement element;
     private final DataType type;
     private final FormatSettings settings;
     private final ValueWriter writer;
 
-    ParquetTypes(SchemaElement element, DataType type, FormatSettings settings) {
+    private ParquetTypes(SchemaElement element, DataType type, FormatSettings settings) {
         this.element = element;
         this.type = type;
         this.settings = settings;
         this.writer = type.newWriter(settings);
     }
 
+    static ParquetNode nodeOf(Field column, FormatSettings settings) {
+        return node(column.name(), column.type().valueType(), 1, column.name(), settings);
+    }
+
+    /** @param depth the length of the field's path */
+    private static ParquetNode node(String name, DataType type, int depth, String column, FormatSettings settings) {
+        if (depth > ColumnarBytes.MAX_DEPTH) {
+            throw ColumnarBytes.unsupported("Nesting deeper than " + ColumnarBytes.MAX_DEPTH + " in column " + column);
+        }
+        DataType plain = TypeTraits.plain(type);
+        SchemaElement element = ParquetNode.named(name, type.isNullable() || plain instanceof NothingType);
+        return switch (plain) {
+            case ArrayType array -> ParquetNode.list(element, node("element", array.element(), depth + 2, column, settings));
+            case MapType map -> ParquetNode.map(element, node("key", map.key(), depth + 2, column, settings),
+                    node("value", map.value(), depth + 2, column, settings));
+            case TupleType tuple when !tuple.elements().isEmpty() -> ParquetNode.struct(element,
+                    IntStream.range(0, tuple.elements().size())
+                            .mapToObj(i -> node(tuple.nameAt(i), tuple.elements().get(i), depth + 1, column, settings))
+                            .toList());
+            default -> ParquetNode.leaf(element, new ParquetTypes(element, plain, settings).describe());
+        };
+    }
+
     /** Fills in the element, and returns the writer of its values. */
-    ScalarBytes describe() {
+    private ScalarBytes describe() {
         int width = type.shape().widthBytes();
         return switch (type) {
             case BoolType _ -> as(Type.BOOLEAN, null, writer::binary);

@@ -1,199 +1,180 @@
 package io.millrace.formats.parquet;
 
-import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ColumnarWriter;
 import io.millrace.formats.columnar.ScalarBytes;
 import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ConstColumn;
+import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
-import io.millrace.values.type.DataType;
-import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
-import io.millrace.values.type.TypeTraits;
-import io.millrace.values.type.array.ArrayType;
-import io.millrace.values.type.map.MapType;
-import io.millrace.values.type.nothing.NothingType;
-import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.parquet.format.ColumnChunk;
 import org.apache.parquet.format.ColumnMetaData;
-import org.apache.parquet.format.CompressionCodec;
-import org.apache.parquet.format.ConvertedType;
-import org.apache.parquet.format.FieldRepetitionType;
+import org.apache.parquet.format.ColumnOrder;
 import org.apache.parquet.format.FileMetaData;
 import org.apache.parquet.format.RowGroup;
 import org.apache.parquet.format.SchemaElement;
+import org.apache.parquet.format.TypeDefinedOrder;
 
-/** Splits rows into the entries of leaves, and writes row groups and the footer. Owned by one thread. */
+/** Splits columns into the entries of leaves, a run of rows at a time, and writes row groups and the footer. Owned by one thread. */
 public final class ParquetWriter implements ColumnarWriter {
     /** The footer stays in memory until the end, with about 256 bytes for each chunk. */
     private static final long MAX_CHUNKS = Runtime.getRuntime().maxMemory() / 32 / 256;
+    private static final int MAX_RUN_ROWS = 4096;
 
     private interface Splitter {
-        void put(Column column, int row, int repetition);
+        void put(Column column, ParquetEntries entries);
     }
 
-    private final FormatSettings settings;
-    private final ParquetChunkWriter.PageOptions pageOptions;
+    private final ParquetOptions options;
     private final List<SchemaElement> elements = new ArrayList<>();
-    private final List<ParquetChunkWriter> leaves = new ArrayList<>();
+    private final List<ParquetChunkWriter.Leaf> leaves = new ArrayList<>();
     private final List<Splitter> splitters = new ArrayList<>();
     private final List<RowGroup> groups = new ArrayList<>();
+    private List<ParquetChunkWriter> chunks = List.of();
+    private List<ParquetBounds> fileBounds = List.of();
     private long offset;
     private int rowsInGroup;
 
+    /** With the types that ClickHouse writes. */
     public ParquetWriter(Schema schema, FormatSettings settings) {
-        this.settings = settings;
-        this.pageOptions = pageOptions(settings);
-        elements.add(new SchemaElement("schema").setNum_children(schema.size()));
-        for (Field field : schema.fields()) {
-            splitters.add(field(List.of(field.name()), field.type().valueType(), 0, 0));
+        this(schema.fields().stream().map(field -> ParquetTypes.nodeOf(field, settings)).toList(),
+                ParquetOptions.of(settings));
+    }
+
+    public ParquetWriter(List<ParquetNode> fields, ParquetOptions options) {
+        this.options = options;
+        elements.add(new SchemaElement("schema").setNum_children(fields.size()));
+        for (ParquetNode field : fields) {
+            splitters.add(splitter(field, List.of(), 0, 0));
         }
     }
 
-    private static ParquetChunkWriter.PageOptions pageOptions(FormatSettings settings) {
-        String method = settings.text(FormatSetting.OUTPUT_FORMAT_PARQUET_COMPRESSION_METHOD);
-        CompressionCodec codec = switch (method) {
-            case "none" -> CompressionCodec.UNCOMPRESSED;
-            case "snappy" -> CompressionCodec.SNAPPY;
-            case "gzip" -> CompressionCodec.GZIP;
-            case "zstd" -> CompressionCodec.ZSTD;
-            case "lz4" -> CompressionCodec.LZ4_RAW;
-            default -> throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "Parquet compression '" + method + "' is not supported. Use none, snappy, gzip, zstd or lz4");
-        };
-        return new ParquetChunkWriter.PageOptions(codec, ParquetChunk.codec(codec),
-                settings.count(FormatSetting.OUTPUT_FORMAT_PARQUET_DATA_PAGE_SIZE),
-                settings.isOn(FormatSetting.OUTPUT_FORMAT_PARQUET_WRITE_CHECKSUMS));
+    /** Fits an optional field of any type. */
+    public static Column nulls(int rowCount) {
+        return new ConstColumn(new NullableColumn(new byte[] {1}, 0, new ByteColumn(new byte[1], 0, 1)), rowCount);
     }
 
-    /** @param depth the number of lists around the field */
-    private Splitter field(List<String> path, DataType type, int outerDefinition, int depth) {
-        if (path.size() > ColumnarBytes.MAX_DEPTH) {
-            throw ColumnarBytes
-                    .unsupported("Nesting deeper than " + ColumnarBytes.MAX_DEPTH + " in column " + path.getFirst());
-        }
-        DataType plain = TypeTraits.plain(type);
-        boolean isNothing = plain instanceof NothingType;
-        boolean isOptional = type.isNullable() || isNothing;
-        int definition = outerDefinition + (isOptional ? 1 : 0);
-        SchemaElement element = add(path.getLast(),
-                isOptional ? FieldRepetitionType.OPTIONAL : FieldRepetitionType.REQUIRED);
+    /** @param outerDepth the number of lists around the field */
+    private Splitter splitter(ParquetNode node, List<String> outerPath, int outerDefinition, int outerDepth) {
+        elements.add(node.element());
+        List<String> path = Stream.concat(outerPath.stream(), Stream.of(node.element().name)).toList();
+        int definition = outerDefinition + (node.isOptional() || node.isRepeated() ? 1 : 0);
+        int depth = outerDepth + (node.isRepeated() ? 1 : 0);
         int firstLeaf = leaves.size();
-        Splitter present = switch (plain) {
-            case ArrayType array -> {
-                element.setNum_children(1).setConverted_type(ConvertedType.LIST);
-                add("list", FieldRepetitionType.REPEATED).setNum_children(1);
-                yield list(field(below(path, "list", "element"), array.element(), definition + 1, depth + 1), firstLeaf,
-                        definition, depth);
-            }
-            case MapType map -> {
-                element.setNum_children(1).setConverted_type(ConvertedType.MAP);
-                add("key_value", FieldRepetitionType.REPEATED).setNum_children(2);
-                TupleType entry = new TupleType(List.of(map.key(), map.value()), List.of("key", "value"));
-                yield list(members(below(path, "key_value"), entry, definition + 1, depth + 1), firstLeaf, definition,
-                        depth);
-            }
-            case TupleType tuple when !tuple.elements().isEmpty() -> {
-                element.setNum_children(tuple.elements().size());
-                yield members(path, tuple, definition, depth);
-            }
-            default -> {
-                ScalarBytes bytes = new ParquetTypes(element, plain, settings).describe();
-                leaves.add(new ParquetChunkWriter(element.type, path, bytes, pageOptions, definition, depth > 0));
-                yield leaves.getLast()::putValue;
-            }
-        };
-        IntConsumer putNull = absent(firstLeaf, outerDefinition);
-        return (column, row, repetition) -> {
-            if (isNothing || isOptional && column.isNull(row)) {
-                putNull.accept(repetition);
-            } else {
-                present.put(Cells.plain(column), Cells.plainRow(column, row), repetition);
-            }
-        };
-    }
-
-    private SchemaElement add(String name, FieldRepetitionType repetition) {
-        elements.add(new SchemaElement(name).setRepetition_type(repetition));
-        return elements.getLast();
-    }
-
-    private static List<String> below(List<String> path, String... names) {
-        return Stream.concat(path.stream(), Arrays.stream(names)).toList();
-    }
-
-    /** Puts an entry without a value into the leaves that were added since {@code firstLeaf}. */
-    private IntConsumer absent(int firstLeaf, int definition) {
+        ScalarBytes bytes = node.bytes();
+        if (bytes != null) {
+            leaves.add(new ParquetChunkWriter.Leaf(node.element(), path, bytes, definition, depth > 0));
+            boolean isAlwaysNull = node.element().logicalType != null && node.element().logicalType.isSetUNKNOWN();
+            return (column, entries) -> {
+                Column values = isAlwaysNull ? nulls(column.rowCount()) : column;
+                chunks.get(firstLeaf)
+                        .put(Cells.plain(values), entries.inPlain(values, node.isOptional(), outerDefinition),
+                                values instanceof DictionaryColumn);
+            };
+        }
+        List<Splitter> children = node.children().stream().map(child -> splitter(child, path, definition, depth)).toList();
         int endLeaf = leaves.size();
-        return repetition -> {
-            for (int i = firstLeaf; i < endLeaf; i++) {
-                leaves.get(i).putLevels(definition, repetition);
+        boolean isTuple = node.isRepeated() ? children.size() > 1 : !node.children().getFirst().isRepeated();
+        return (column, entries) -> {
+            ParquetEntries inner = node.isRepeated()
+                    ? entries.inElements((ArrayColumn) column, outerDefinition, depth)
+                    : entries.inPlain(column, node.isOptional(), outerDefinition);
+            Column values = node.isRepeated() ? ((ArrayColumn) column).elements() : Cells.plain(column);
+            if (!inner.hasValue()) {
+                chunks.subList(firstLeaf, endLeaf).forEach(chunk -> chunk.put(values, inner, false));
+                return;
             }
-        };
-    }
-
-    private Splitter list(Splitter element, int firstLeaf, int definition, int depth) {
-        IntConsumer putEmpty = absent(firstLeaf, definition);
-        return (column, row, repetition) -> {
-            ArrayColumn array = (ArrayColumn) column;
-            if (array.lengthAt(row) == 0) {
-                putEmpty.accept(repetition);
-            }
-            for (int i = 0; i < array.lengthAt(row); i++) {
-                element.put(array.elements(), array.startAt(row) + i, i == 0 ? repetition : depth + 1);
-            }
-        };
-    }
-
-    private Splitter members(List<String> path, TupleType type, int definition, int depth) {
-        Splitter[] members = new Splitter[type.elements().size()];
-        Arrays.setAll(members, i -> field(below(path, type.nameAt(i)), type.elements().get(i), definition, depth));
-        return (column, row, repetition) -> {
-            for (int i = 0; i < members.length; i++) {
-                members[i].put(((TupleColumn) column).elements().get(i), row, repetition);
+            for (int i = 0; i < children.size(); i++) {
+                children.get(i).put(isTuple ? ((TupleColumn) values).elements().get(i) : values, inner);
             }
         };
     }
 
     @Override
     public void begin(ByteSink out) {
-        leaves.forEach(ParquetChunkWriter::clear);
         groups.clear();
-        rowsInGroup = 0;
+        fileBounds = leaves.stream().map(leaf -> new ParquetBounds(leaf.element())).toList();
+        beginGroup();
         out.putLittleEndian(ParquetFile.MAGIC, Integer.BYTES);
         offset = Integer.BYTES;
     }
 
+    private void beginGroup() {
+        chunks = leaves.stream().map(leaf -> new ParquetChunkWriter(leaf, options)).toList();
+        rowsInGroup = 0;
+    }
+
     @Override
     public void write(List<Column> columns, int rowCount, ByteSink out) {
-        int maxRows = settings.count(FormatSetting.OUTPUT_FORMAT_PARQUET_ROW_GROUP_SIZE);
-        long maxBytes = Math.min(MAX_BATCH_BYTES,
-                settings.count(FormatSetting.OUTPUT_FORMAT_PARQUET_ROW_GROUP_SIZE_BYTES));
-        for (int row = 0; row < rowCount; row++) {
-            for (int i = 0; i < splitters.size(); i++) {
-                splitters.get(i).put(columns.get(i), row, 0);
+        int runRows = MAX_RUN_ROWS;
+        for (int row = 0; row < rowCount;) {
+            runRows = Math.min(Math.min(2 * runRows, MAX_RUN_ROWS), Math.min(rowCount - row, options.groupRows() - rowsInGroup));
+            runRows = Math.max(1, runRows);
+            while (runRows > 1 && !fits(columns, row, row + runRows)) {
+                runRows /= 2;
             }
-            if (++rowsInGroup >= maxRows || sizeBytes() >= maxBytes) {
+            ParquetEntries entries = ParquetEntries.ofRows(row, runRows);
+            for (int i = 0; i < splitters.size(); i++) {
+                splitters.get(i).put(columns.get(i), entries);
+            }
+            row += runRows;
+            rowsInGroup += runRows;
+            if (rowsInGroup >= options.groupRows() || groupBytes() >= options.groupBytes()) {
                 endGroup(out);
             }
         }
     }
 
-    private long sizeBytes() {
+    /** Pages and row groups end only between runs, so a run must be small beside them. */
+    private boolean fits(List<Column> columns, int fromRow, int endRow) {
         long total = 0;
-        for (int i = 0; i < leaves.size(); i++) {
-            total += leaves.get(i).sizeBytes();
+        for (Column column : columns) {
+            long sizeBytes = spelledOutBytes(column, fromRow, endRow);
+            if (sizeBytes > options.pageBytes() / 2) {
+                return false;
+            }
+            total += sizeBytes;
+        }
+        return total <= options.groupBytes() / 8;
+    }
+
+    /** About the size of the rows without constants and dictionaries. */
+    private static long spelledOutBytes(Column column, int fromRow, int endRow) {
+        long count = endRow - fromRow;
+        return count == 0 ? 0 : switch (column) {
+            case ConstColumn constant -> count * spelledOutBytes(constant.single(), 0, 1);
+            case NullableColumn nullable -> spelledOutBytes(nullable.values(), fromRow, endRow);
+            case ArrayColumn array -> count + spelledOutBytes(array.elements(), array.startAt(fromRow), array.endAt(endRow - 1));
+            case TupleColumn tuple -> tuple.elements().stream().mapToLong(each -> spelledOutBytes(each, fromRow, endRow)).sum();
+            case DictionaryColumn coded when coded.dictionary() instanceof StringColumn strings -> {
+                long total = Integer.BYTES * count;
+                for (int row = fromRow; row < endRow; row++) {
+                    total += strings.lengthAt(coded.codeAt(row));
+                }
+                yield total;
+            }
+            case DictionaryColumn coded -> count * spelledOutBytes(coded.dictionary(), 0, 1);
+            default -> column.slice(fromRow, endRow).sizeBytes();
+        };
+    }
+
+    private long groupBytes() {
+        long total = 0;
+        for (ParquetChunkWriter chunk : chunks) {
+            total += chunk.sizeBytes();
         }
         return total;
     }
@@ -204,15 +185,16 @@ public final class ParquetWriter implements ColumnarWriter {
                     "The Parquet footer is too large after " + groups.size()
                             + " row groups. Use larger row groups or select fewer rows");
         }
-        RowGroup group = new RowGroup(new ArrayList<>(), 0, rowsInGroup);
-        for (ParquetChunkWriter leaf : leaves) {
-            ColumnMetaData meta = leaf.flush(offset, out);
+        RowGroup group = new RowGroup(new ArrayList<>(), 0, rowsInGroup).setFile_offset(offset);
+        for (int i = 0; i < chunks.size(); i++) {
+            ColumnMetaData meta = chunks.get(i).flush(offset, out);
+            fileBounds.get(i).add(chunks.get(i).bounds());
             group.addToColumns(new ColumnChunk(0).setMeta_data(meta));
             group.total_byte_size += meta.total_uncompressed_size;
             offset += meta.total_compressed_size;
         }
-        groups.add(group);
-        rowsInGroup = 0;
+        groups.add(group.setTotal_compressed_size(offset - group.file_offset));
+        beginGroup();
     }
 
     @Override
@@ -221,9 +203,33 @@ public final class ParquetWriter implements ColumnarWriter {
             endGroup(out);
         }
         long rowCount = groups.stream().mapToLong(RowGroup::getNum_rows).sum();
-        byte[] footer = ParquetThrift.encode(new FileMetaData(2, elements, rowCount, groups).setCreated_by("Millrace"));
+        FileMetaData file = new FileMetaData(2, elements, rowCount, groups).setCreated_by("Millrace");
+        if (options.hasStatistics()) {
+            // Some readers trust the statistics of byte arrays only if they can parse a version.
+            file.setCreated_by("Millrace version 1 (build 1)");
+            file.setColumn_orders(leaves.stream().map(_ -> ColumnOrder.TYPE_ORDER(new TypeDefinedOrder())).toList());
+        }
+        byte[] footer = ParquetThrift.encode(file);
         out.put(footer);
         out.putLittleEndian(footer.length, Integer.BYTES);
         out.putLittleEndian(ParquetFile.MAGIC, Integer.BYTES);
+    }
+
+    /** Where the row groups of the file that has ended begin. */
+    public List<Long> groupOffsets() {
+        return groups.stream().map(RowGroup::getFile_offset).toList();
+    }
+
+    /** Of the file that has ended, if it has statistics. */
+    public List<ParquetLeafSummary> summaries() {
+        return IntStream.range(0, leaves.size()).mapToObj(i -> {
+            List<ColumnMetaData> metas = groups.stream().map(group -> group.columns.get(i).meta_data).toList();
+            ParquetBounds bounds = fileBounds.get(i);
+            return new ParquetLeafSummary(leaves.get(i).element().field_id, leaves.get(i).isInList(),
+                    metas.stream().mapToLong(ColumnMetaData::getTotal_compressed_size).sum(),
+                    metas.stream().mapToLong(ColumnMetaData::getNum_values).sum(),
+                    metas.stream().mapToLong(meta -> meta.statistics.null_count).sum(), bounds.nanCount(), bounds.lower(),
+                    bounds.upper());
+        }).toList();
     }
 }

@@ -1,8 +1,27 @@
 package io.millrace.values.text;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /** UTF-8 by hand: what is well formed, and how wide it looks on a terminal. */
 public final class Utf8 {
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
     private Utf8() {}
+
+    public static boolean isWellFormed(byte[] b, int from, int end) {
+        int p = from;
+        while (p < end) {
+            boolean isAsciiWord = end - p >= Long.BYTES && ((long) LONG.get(b, p) & 0x8080_8080_8080_8080L) == 0;
+            int size = isAsciiWord ? Long.BYTES : sequence(b, p, end);
+            if (size == 0) {
+                return false;
+            }
+            p += size;
+        }
+        return true;
+    }
 
     /** Length of the well-formed sequence at {@code p}, or 0. */
     static int sequence(byte[] b, int p, int end) {
