@@ -60,6 +60,7 @@
     <guava.version>33.7.1-jre</guava.version>
     <helm-java.version>0.0.19</helm-java.version>
     <housepower.version>2.7.1</housepower.version>
+    <iceberg.version>1.12.0</iceberg.version>
     <jackson.version>2.22.1</jackson.version>
     <jedis.version>5.2.0</jedis.version>
     <jline.version>3.30.13</jline.version>
@@ -469,6 +470,39 @@
             <artifactId>gson</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.iceberg</groupId>
+        <artifactId>iceberg-core</artifactId>
+        <version>${iceberg.version}</version>
+        <exclusions>
+          <!-- It asks for a later patch of the Jackson that the formats bring. -->
+          <exclusion>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <!-- Only for its REST client. -->
+          <exclusion>
+            <groupId>org.apache.httpcomponents.client5</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <!-- Only for files of statistics. -->
+          <exclusion>
+            <groupId>io.airlift</groupId>
+            <artifactId>aircompressor</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.iceberg</groupId>
+        <artifactId>iceberg-bundled-guava</artifactId>
+        <version>${iceberg.version}</version>
+      </dependency>
+      <!-- Not used here directly: the highest that Iceberg and the Kafka broker ask for. -->
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>3.2.4</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -45,7 +45,7 @@ public final class Logging {
         root.setLevel(Level.toLevel(config.level()));
         // Libraries tell of every reconnection; what matters of it we say ourselves.
         for (String noisy : new String[] {"org.apache.zookeeper", "org.apache.kafka", "io.netty", "io.grpc",
-            "software.amazon", "org.apache.hc"}) {
+            "software.amazon", "org.apache.hc", "org.apache.iceberg"}) {
             context.getLogger(noisy).setLevel(Level.WARN);
         }
         context.resetTurboFilterList();

@@ -1,0 +1,110 @@
+package io.millrace.database.lake.data;
+
+import io.millrace.database.lake.schema.MatchedColumns;
+import io.millrace.storage.object.ObjectStore;
+import io.millrace.values.type.Block;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.PartitionSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data files of one commit: one for each partition, or more where it outgrows a file. Only one is open at a time. The partition of
+ * the first row is written at once for as long as it is the only one; later rows are held until the end. Owned by one thread.
+ */
+public final class PartitionedFiles implements AutoCloseable {
+    /** Of one block; and a commit that has so many takes no further block. */
+    public static final int MAX_PARTITIONS = 10_000;
+    private static final int EXPECTED_BYTES = 1 << 16;
+    /** A file can end after so many rows. */
+    private static final int STEP_ROWS = 8192;
+
+    /**
+     * @param key      of the folder in the store, with a final {@code /}
+     * @param location of the same folder, as the table's metadata names it
+     */
+    public record Folder(ObjectStore store, String key, String location) {}
+
+    /** @param heldBytes how much may wait in memory; sorting takes as much again */
+    public record Sizes(long fileBytes, long heldBytes) {}
+
+    private final MatchedColumns columns;
+    private final PartitionSpec spec;
+    private final Folder folder;
+    private final long fileBytes;
+    private final RowPartitions partitions;
+    private final HeldRows held;
+    private final List<DataFile> finished = new ArrayList<>();
+    private @Nullable DataFileWriter open;
+
+    public PartitionedFiles(MatchedColumns columns, PartitionSpec spec, Folder folder, Sizes sizes, Path scratchDirectory) {
+        this.columns = columns;
+        this.spec = spec;
+        this.folder = folder;
+        this.fileBytes = sizes.fileBytes();
+        this.partitions = new RowPartitions(columns, spec);
+        this.held = new HeldRows(scratchDirectory, sizes.heldBytes());
+    }
+
+    public void write(Block block) {
+        int[] ofRows = partitions.assign(columns.columnsOf(block), block.rowCount());
+        if (partitions.count() == 1) {
+            write(block, 0);
+        } else if (block.rowCount() > 0) {
+            held.add(block, ofRows);
+        }
+    }
+
+    private void write(Block block, int partition) {
+        for (int row = 0; row < block.rowCount(); row += STEP_ROWS) {
+            if (open == null) {
+                open = new DataFileWriter(columns, folder.store().create(folder.key() + nextName(), EXPECTED_BYTES), fileBytes);
+            }
+            open.write(block.slice(row, Math.min(block.rowCount(), row + STEP_ROWS)));
+            if (open.sizeBytes() >= fileBytes) {
+                endFile(partition);
+            }
+        }
+    }
+
+    private String nextName() {
+        return finished.size() + ".parquet";
+    }
+
+    private void endFile(int partition) {
+        try (DataFileWriter file = open) {
+            open = null;
+            if (file != null) {
+                finished.add(file.finish(DataFiles.builder(spec)
+                        .withPath(folder.location() + nextName())
+                        .withPartition(partitions.valuesOf(partition))));
+            }
+        }
+    }
+
+    public int partitionCount() {
+        return partitions.count();
+    }
+
+    /** All files are durable afterwards. */
+    public List<DataFile> finish() {
+        for (int i = 0; i < partitions.count(); i++) {
+            int partition = i;
+            held.drain(partition, block -> write(block, partition));
+            endFile(partition);
+        }
+        folder.store().sync();
+        return List.copyOf(finished);
+    }
+
+    /** Finished files stay. */
+    @Override
+    public void close() {
+        try (held; DataFileWriter _ = open) {
+            open = null;
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package io.millrace.database.lake.place;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.database.lake.LakeAccess;
+import io.millrace.database.lake.LakePlace;
+import io.millrace.storage.s3.S3Login;
+import io.millrace.values.error.UserException;
+import java.net.URI;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.PartitionSpecParser;
+import org.apache.iceberg.SchemaParser;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableMetadataParser;
+import org.apache.iceberg.UpdateRequirements;
+import org.apache.iceberg.rest.requests.UpdateTableRequest;
+import org.apache.iceberg.rest.requests.UpdateTableRequestParser;
+import org.jspecify.annotations.Nullable;
+
+/** Versions in a REST catalog. It takes a commit only if the table's id, and its newest snapshot or schema, are still the base's. */
+final class CatalogVersions implements TableVersions {
+    private static final int NOT_FOUND = 404;
+    private static final int CONFLICT = 409;
+
+    /**
+     * What the catalog says about itself.
+     *
+     * @param namespaces the URL of all of them
+     */
+    private record Config(URI namespaces, Map<String, String> properties) {}
+
+    private record Loaded(String location, BucketAccess buckets) {}
+
+    private final LakePlace.InCatalog place;
+    private final LakeAccess access;
+    private final CatalogRequests requests;
+    private @Nullable Config config;
+    private @Nullable Loaded loaded;
+    private @Nullable LakeFiles files;
+
+    CatalogVersions(LakePlace.InCatalog place, LakeAccess access) {
+        this.place = place;
+        this.access = access;
+        this.requests = new CatalogRequests(place, access);
+    }
+
+    @Override
+    public String name() {
+        return String.join(".", place.namespace()) + "." + place.table();
+    }
+
+    private Config config() {
+        if (config == null) {
+            String query = place.warehouse().isEmpty() ? "" : "?warehouse=" + CatalogRequests.encoded(place.warehouse());
+            JsonNode answer = requests.json(requests.get(CatalogRequests.below(place.url(), "config" + query)),
+                    "read the configuration");
+            Map<String, String> properties = new HashMap<>();
+            putAll(answer.path("defaults"), properties);
+            putAll(answer.path("overrides"), properties);
+            URI url = URI.create(answer.path("overrides").path("uri").asText(place.url().toString()));
+            String prefix = properties.getOrDefault("prefix", "").replace("|", "%7C");
+            config = new Config(CatalogRequests.below(url, (prefix.isEmpty() ? "" : prefix + "/") + "namespaces"), properties);
+        }
+        return config;
+    }
+
+    private static void putAll(JsonNode object, Map<String, String> to) {
+        object.properties().stream().filter(entry -> !entry.getValue().isNull())
+                .forEach(entry -> to.put(entry.getKey(), entry.getValue().asText()));
+    }
+
+    private URI tablesUrl() {
+        String separator = config().properties().getOrDefault("namespace-separator", "%1F");
+        return URI.create(config().namespaces() + "/"
+                + place.namespace().stream().map(CatalogRequests::encoded).collect(Collectors.joining(separator)) + "/tables");
+    }
+
+    private URI tableUrl() {
+        return URI.create(tablesUrl() + "/" + CatalogRequests.encoded(place.table()));
+    }
+
+    @Override
+    public Optional<TableMetadata> current() {
+        CatalogRequests.Answer answer = requests.get(tableUrl());
+        if (answer.status() == NOT_FOUND) {
+            return Optional.empty();
+        }
+        JsonNode table = requests.json(answer, "read the table " + name());
+        TableMetadata metadata = TableMetadataParser.fromJson(table.path("metadata-location").textValue(), table.path("metadata"));
+        loaded = new Loaded(metadata.location(), bucketsOf(table, metadata.location()));
+        return Optional.of(metadata);
+    }
+
+    /** Of the credentials whose prefix has the table, the longest prefix counts. */
+    private BucketAccess bucketsOf(JsonNode table, String location) {
+        Map<String, String> properties = new HashMap<>(config().properties());
+        putAll(table.path("config"), properties);
+        table.path("storage-credentials")
+                .valueStream()
+                .filter(each -> (location + "/").startsWith(each.path("prefix").asText()))
+                .max(Comparator.comparingInt(each -> each.path("prefix").asText().length()))
+                .ifPresent(each -> putAll(each.path("config"), properties));
+        Function<String, Optional<String>> property = name -> Optional.ofNullable(properties.get(name))
+                .filter(value -> !value.isEmpty());
+        Optional<S3Login.Keys> keys = property.apply("s3.access-key-id")
+                .flatMap(id -> property.apply("s3.secret-access-key")
+                        .map(secret -> new S3Login.Keys(id, secret, property.apply("s3.session-token").orElse(""))));
+        return new BucketAccess(place.storageEndpoint().or(() -> property.apply("s3.endpoint").map(URI::create)), false, keys,
+                property.apply("client.region").or(() -> property.apply("s3.region")));
+    }
+
+    @Override
+    public void create(org.apache.iceberg.Schema schema, PartitionSpec spec, Map<String, String> properties) {
+        ObjectNode table = JsonNodeFactory.instance.objectNode().put("name", place.table());
+        table.putRawValue("schema", new RawValue(SchemaParser.toJson(schema)));
+        table.putRawValue("partition-spec", new RawValue(PartitionSpecParser.toJson(spec)));
+        properties.forEach(table.putObject("properties")::put);
+        CatalogRequests.Answer answer = requests.post(tablesUrl(), table.toString());
+        if (!answer.isSuccess() && answer.status() != CONFLICT && createNamespace()) {
+            answer = requests.post(tablesUrl(), table.toString());
+        }
+        if (!answer.isSuccess() && answer.status() != CONFLICT) {
+            throw requests.refusal(answer, "create the table " + name());
+        }
+    }
+
+    /** Whether it is there now. Catalogs differ in how they say that it is missing, so this is tried after any refusal. */
+    private boolean createNamespace() {
+        int status = 0;
+        for (int depth = 1; depth <= place.namespace().size(); depth++) {
+            ObjectNode namespace = JsonNodeFactory.instance.objectNode();
+            place.namespace().subList(0, depth).forEach(namespace.putArray("namespace")::add);
+            namespace.putObject("properties");
+            status = requests.post(config().namespaces(), namespace.toString()).status();
+        }
+        return status / 100 == 2 || status == CONFLICT;
+    }
+
+    @Override
+    public boolean commit(TableMetadata base, TableMetadata next) {
+        CatalogRequests.Answer answer = requests.post(tableUrl(), UpdateTableRequestParser
+                .toJson(new UpdateTableRequest(UpdateRequirements.forUpdateTable(base, next.changes()), next.changes())));
+        if (answer.isSuccess() || answer.status() == CONFLICT) {
+            return answer.isSuccess();
+        }
+        UserException refusal = requests.refusal(answer, "commit to the table " + name());
+        throw answer.status() >= 500 || answer.status() == 408 ? new UnknownOutcomeException(String.valueOf(refusal.getMessage())) : refusal;
+    }
+
+    @Override
+    public LakeFiles openFiles() {
+        Loaded table = Objects.requireNonNull(loaded);
+        if (files == null || !files.isAt(table.location()) || !files.uses(table.buckets())) {
+            try (LakeFiles _ = files) {
+                files = null;
+            }
+            files = new LakeFiles(access, table.location(), table.buckets());
+        }
+        return files;
+    }
+
+    /** The catalog writes and deletes the versions. */
+    @Override
+    public void tidy() {}
+
+    @Override
+    public void close() {
+        try (requests; LakeFiles _ = files) {
+            files = null;
+        }
+    }
+}
