@@ -8,7 +8,8 @@ import java.util.Optional;
  * An open Iceberg table. Owned by one thread, and safe beside any number of other writers. Calls block, and read the table's current
  * state first. Each failure is a {@link UserException} without secrets, after which the call can be repeated.
  *
- * <p>If the table is gone, or another one has taken its place, all calls fail with UNKNOWN_TABLE.
+ * <p>If the table is gone, or another one has taken its place, all calls fail with UNKNOWN_TABLE. While an append is open, make no other
+ * call: it may renew the keys that a catalog gives out, and close the store that the append writes to.
  */
 public interface LakeTable extends AutoCloseable {
     /** Iceberg's id of the table. One that was dropped and made again has another. */

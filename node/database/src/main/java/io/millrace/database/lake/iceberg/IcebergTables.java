@@ -63,7 +63,7 @@ public final class IcebergTables {
             }
             KnownTable table = KnownTable.find(versions);
             TableMetadata current = table.current();
-            new RowPartitions(new MatchedColumns(description.columns(), current.schema()), current.spec()).clear();
+            var _ = new RowPartitions(new MatchedColumns(description.columns(), current.schema()), current.spec()); // may refuse
             ObjectStore store = versions.openFiles().store();
             String probe = Attempt.begin(Attempt.writerOf(table.uuid(), ""), 0).marker();
             store.put(probe, new byte[0]);

@@ -79,10 +79,14 @@ final class CatalogVersions implements TableVersions {
                 .forEach(entry -> to.put(entry.getKey(), entry.getValue().asText()));
     }
 
-    private URI tablesUrl() {
+    private URI namespaceUrl() {
         String separator = config().properties().getOrDefault("namespace-separator", "%1F");
         return URI.create(config().namespaces() + "/"
-                + place.namespace().stream().map(CatalogRequests::encoded).collect(Collectors.joining(separator)) + "/tables");
+                + place.namespace().stream().map(CatalogRequests::encoded).collect(Collectors.joining(separator)));
+    }
+
+    private URI tablesUrl() {
+        return URI.create(namespaceUrl() + "/tables");
     }
 
     private URI tableUrl() {
@@ -125,25 +129,29 @@ final class CatalogVersions implements TableVersions {
         table.putRawValue("schema", new RawValue(SchemaParser.toJson(schema)));
         table.putRawValue("partition-spec", new RawValue(PartitionSpecParser.toJson(spec)));
         properties.forEach(table.putObject("properties")::put);
-        CatalogRequests.Answer answer = requests.post(tablesUrl(), table.toString());
-        if (!answer.isSuccess() && answer.status() != CONFLICT && createNamespace()) {
-            answer = requests.post(tablesUrl(), table.toString());
+        if (requests.get(namespaceUrl()).status() == NOT_FOUND) {
+            createNamespace();
         }
-        if (!answer.isSuccess() && answer.status() != CONFLICT) {
-            throw requests.refusal(answer, "create the table " + name());
-        }
+        requireMade(requests.post(tablesUrl(), table.toString()), "create the table " + name());
     }
 
-    /** Whether it is there now. Catalogs differ in how they say that it is missing, so this is tried after any refusal. */
-    private boolean createNamespace() {
-        int status = 0;
+    /** Some catalogs need the outer ones first, and others refuse them, so only the last answer counts. */
+    private void createNamespace() {
         for (int depth = 1; depth <= place.namespace().size(); depth++) {
             ObjectNode namespace = JsonNodeFactory.instance.objectNode();
             place.namespace().subList(0, depth).forEach(namespace.putArray("namespace")::add);
             namespace.putObject("properties");
-            status = requests.post(config().namespaces(), namespace.toString()).status();
+            CatalogRequests.Answer answer = requests.post(config().namespaces(), namespace.toString());
+            if (depth == place.namespace().size()) {
+                requireMade(answer, "create the namespace of " + name());
+            }
         }
-        return status / 100 == 2 || status == CONFLICT;
+    }
+
+    private void requireMade(CatalogRequests.Answer answer, String action) {
+        if (!answer.isSuccess() && answer.status() != CONFLICT) {
+            throw requests.refusal(answer, action);
+        }
     }
 
     @Override

@@ -1,0 +1,101 @@
+package io.millrace.database.lake.iceberg;
+
+import static io.millrace.database.lake.iceberg.TestLake.IDS;
+import static io.millrace.database.lake.iceberg.TestLake.append;
+import static io.millrace.database.lake.iceberg.TestLake.begin;
+import static io.millrace.database.lake.iceberg.TestLake.description;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.database.lake.CatalogLogin;
+import io.millrace.database.lake.LakeAppend;
+import io.millrace.database.lake.LakePlace;
+import io.millrace.database.lake.LakeProgress;
+import io.millrace.database.lake.LakeTable;
+import io.millrace.values.error.UserException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class RestCatalogIT {
+    private static final LakeProgress NEXT = new LakeProgress(9, "");
+
+    private SmallCatalog catalog;
+    private TestLake lake;
+    private LakePlace place;
+    private LakeTable table;
+
+    @BeforeEach
+    void start(@TempDir Path scratch) throws IOException {
+        catalog = new SmallCatalog("s3://lake/house");
+        lake = new TestLake(scratch);
+        place = catalog.place(new CatalogLogin.Client("id", SmallCatalog.SECRET, "", Optional.empty()), "a", "b c");
+        table = IcebergTables.create(description(place, IDS), lake);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        table.close();
+        catalog.close();
+    }
+
+    @Test
+    void refusesAZombieWhoseRequestIsLateAndRemovesItsFilesLater() {
+        try (LakeAppend zombie = begin(table, "w", 1); LakeTable successor = lake.open(place, Duration.ofHours(2))) {
+            catalog.beforeCommit = () -> append(successor, "w", 1);
+            assertThat(zombie.commit(NEXT)).isEqualTo(new LakeAppend.ProgressMoved());
+            append(successor, "w", 2);
+            successor.keepUp("w");
+        }
+        assertThat(lake.ids(place)).containsExactly(1L, 2L);
+        assertThat(lake.keys(".parquet")).hasSize(2);
+        lake.asAnotherEngine(place, foreign -> assertThat(foreign.snapshots()).hasSize(1));
+    }
+
+    /** A proxy that repeats a request gets 409 for the second. */
+    @ParameterizedTest
+    @CsvSource({"502,Unknown", "409,Committed"})
+    void survivesAnAnswerThatHidesACommit(int status, String outcome) {
+        catalog.nextCommitStatus = status;
+        try (LakeAppend append = begin(table, "w", 1)) {
+            assertThat(append.commit(NEXT).getClass().getSimpleName()).isEqualTo(outcome);
+        }
+        table.keepUp("w");
+        assertThat(table.readProgress("w")).contains(NEXT);
+        assertThat(lake.ids(place)).containsExactly(1L);
+    }
+
+    @Test
+    void renewsItsTokenAndTheKeysOfTheTable() {
+        catalog.token = "token-2";
+        catalog.tableConfig = Map.of("s3.endpoint", "http://127.0.0.1:2/", "s3.access-key-id", "vended", "s3.secret-access-key",
+                "x", "client.region", "north");
+        append(table, "w", 1);
+        assertThat(lake.opened).last().isEqualTo("http://127.0.0.1:2/lake/house/a/b c/t vended north");
+    }
+
+    @Test
+    void asksBeforeItGoesWhereTheCatalogSendsIt() {
+        catalog.overrides = Map.of("uri", "http://localhost:" + catalog.url().getPort());
+        assertThatThrownBy(() -> lake.open(place, Duration.ZERO)).hasMessage("localhost is not allowed");
+    }
+
+    @Test
+    void showsNoSecret() {
+        for (CatalogLogin login : List.of(new CatalogLogin.Bearer("hush"), new CatalogLogin.Bearer("hush\n"),
+                new CatalogLogin.Client("id", "hush+", "", Optional.empty()))) {
+            assertThatThrownBy(() -> lake.open(catalog.place(login, "a"), Duration.ZERO)).isInstanceOf(UserException.class)
+                    .hasMessageMatching(".*(status 401.*HIDDEN|one word).*")
+                    .hasMessageNotContaining("hush");
+        }
+    }
+}
