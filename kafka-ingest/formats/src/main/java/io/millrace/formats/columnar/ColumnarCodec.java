@@ -133,6 +133,11 @@ public enum ColumnarCodec {
         return in.read() < 0 ? count : -1;
     }
 
+    /** As {@link #pack}, but zstd uses its level 1. */
+    public byte[] packQuickly(byte[] data) {
+        return this == ZSTD ? Zstd.compress(data, 1) : pack(data);
+    }
+
     public byte[] pack(byte[] data) {
         try {
             return switch (this) {

@@ -1,5 +1,6 @@
 package io.millrace.formats.parquet;
 
+import io.millrace.formats.columnar.ColumnarCodec;
 import io.millrace.formats.columnar.ScalarBytes;
 import io.millrace.values.column.Column;
 import io.millrace.values.text.ByteSink;
@@ -76,15 +77,19 @@ final class ParquetChunkWriter {
                 continue;
             }
             if (hasLength) {
-                int lengthAt = values.length();
-                values.reserve(Integer.BYTES);
-                values.advance(Integer.BYTES);
-                bytes.put(column, row, values);
-                INT.set(values.array(), lengthAt, values.length() - lengthAt - Integer.BYTES);
+                putWithLength(bytes, column, row, values);
             } else {
                 bytes.put(column, row, values);
             }
         }
+    }
+
+    static void putWithLength(ScalarBytes bytes, Column column, int row, ByteSink out) {
+        int lengthAt = out.length();
+        out.reserve(Integer.BYTES);
+        out.advance(Integer.BYTES);
+        bytes.put(column, row, out);
+        INT.set(out.array(), lengthAt, out.length() - lengthAt - Integer.BYTES);
     }
 
     private void putLevels(ParquetEntries entries) {
@@ -154,7 +159,8 @@ final class ParquetChunkWriter {
 
     /** The bytes of the header and of the body. */
     private List<byte[]> packed(ByteSink page, PageHeader header) {
-        byte[] body = ParquetChunk.codec(options.codec()).pack(page.copyBytes());
+        ColumnarCodec codec = ParquetChunk.codec(options.codec());
+        byte[] body = options.isQuick() ? codec.packQuickly(page.copyBytes()) : codec.pack(page.copyBytes());
         header.setUncompressed_page_size(page.length()).setCompressed_page_size(body.length);
         if (options.hasChecksums()) {
             header.setCrc(ParquetChunk.checksum(ByteBuffer.wrap(body)));

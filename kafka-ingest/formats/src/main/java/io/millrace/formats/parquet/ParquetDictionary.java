@@ -3,11 +3,9 @@ package io.millrace.formats.parquet;
 import io.millrace.formats.columnar.ScalarBytes;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
+import io.millrace.values.hash.MurmurHash;
 import io.millrace.values.text.ByteSink;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The distinct byte arrays of a chunk whose rows come with dictionaries of their own. Each entry of those is looked up once. */
@@ -18,8 +16,11 @@ final class ParquetDictionary {
 
     private final ScalarBytes bytes;
     private final ByteSink plain = new ByteSink(64);
-    private final ByteSink scratch = new ByteSink(64);
-    private final Map<ByteBuffer, Integer> codes = new HashMap<>();
+    /** Where each entry begins in {@link #plain}, and where the last one ends. */
+    private int[] starts = new int[9];
+    /** Open addressing, at most half full: the hash in the high half, and the code plus one in the low half. */
+    private long[] slots = new long[16];
+    private int size;
     private @Nullable Column source;
     /** For each entry of the source, its code plus one; 0 before its first use. */
     private int[] known = {};
@@ -55,15 +56,37 @@ final class ParquetDictionary {
     }
 
     private int codeOf(Column entries, int row) {
-        scratch.clear();
-        bytes.put(entries, row, scratch);
-        Integer code = codes.putIfAbsent(ByteBuffer.wrap(scratch.copyBytes()), codes.size());
-        if (code != null) {
-            return code;
+        int start = plain.length();
+        ParquetChunkWriter.putWithLength(bytes, entries, row, plain);
+        byte[] b = plain.array();
+        int hash = (int) MurmurHash.second64(b, start, plain.length() - start);
+        int slot = hash & slots.length - 1;
+        for (; slots[slot] != 0; slot = slot + 1 & slots.length - 1) {
+            int code = (int) slots[slot] - 1;
+            if ((int) (slots[slot] >>> 32) == hash && Arrays.equals(b, starts[code], starts[code + 1], b, start, plain.length())) {
+                plain.truncate(start);
+                return code;
+            }
         }
-        plain.putLittleEndian(scratch.length(), Integer.BYTES);
-        plain.put(scratch.array(), 0, scratch.length());
-        return codes.size() - 1;
+        starts[++size] = plain.length();
+        slots[slot] = (long) hash << 32 | size;
+        if (2 * size == slots.length) {
+            grow();
+        }
+        return size - 1;
+    }
+
+    private void grow() {
+        long[] old = slots;
+        slots = new long[2 * old.length];
+        starts = Arrays.copyOf(starts, old.length + 1);
+        for (long entry : old) {
+            int slot = (int) (entry >>> 32) & slots.length - 1;
+            while (entry != 0 && slots[slot] != 0) {
+                slot = slot + 1 & slots.length - 1;
+            }
+            slots[slot] |= entry;
+        }
     }
 
     int pageCount() {
@@ -72,7 +95,7 @@ final class ParquetDictionary {
 
     /** Writes the codes of the page as one bit-packed run, and begins the next page. */
     void endPage(ByteSink out) {
-        int width = Math.max(1, Integer.SIZE - Integer.numberOfLeadingZeros(codes.size() - 1));
+        int width = Math.max(1, Integer.SIZE - Integer.numberOfLeadingZeros(size - 1));
         int groupCount = Math.ceilDiv(pageCount, 8);
         out.put(width);
         out.putVarint(2L * groupCount + 1);
@@ -89,7 +112,7 @@ final class ParquetDictionary {
     }
 
     int size() {
-        return codes.size();
+        return size;
     }
 
     /** The entries in the order of their codes. */

@@ -2,7 +2,6 @@ package io.millrace.database.lake.data;
 
 import io.millrace.database.lake.schema.LakeValues;
 import io.millrace.database.lake.schema.MatchedColumns;
-import io.millrace.formats.columnar.ColumnarWriter;
 import io.millrace.formats.parquet.ParquetLeafSummary;
 import io.millrace.formats.parquet.ParquetOptions;
 import io.millrace.formats.parquet.ParquetWriter;
@@ -17,13 +16,9 @@ import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.Metrics;
 import org.apache.iceberg.types.Type;
-import org.apache.parquet.format.CompressionCodec;
 
 /** One data file. Owned by one thread. */
 final class DataFileWriter implements AutoCloseable {
-    private static final int PAGE_BYTES = 1 << 20;
-    private static final int GROUP_ROWS = 1 << 20;
-
     private final MatchedColumns columns;
     private final ParquetWriter parquet;
     private final ObjectWriter object;
@@ -35,8 +30,7 @@ final class DataFileWriter implements AutoCloseable {
     DataFileWriter(MatchedColumns columns, ObjectWriter object, long fileBytes) {
         this.columns = columns;
         this.object = object;
-        this.parquet = new ParquetWriter(columns.nodes(), new ParquetOptions(CompressionCodec.ZSTD, PAGE_BYTES, GROUP_ROWS,
-                Math.min(ColumnarWriter.MAX_BATCH_BYTES, fileBytes), true, true));
+        this.parquet = new ParquetWriter(columns.nodes(), ParquetOptions.ofDataFile(fileBytes));
         parquet.begin(out);
     }
 

@@ -8,6 +8,7 @@ import java.util.Locale;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.types.Types;
 
 /** The partition spec of a new table. */
 public final class LakePartitioning {
@@ -17,6 +18,10 @@ public final class LakePartitioning {
         PartitionSpec.Builder spec = PartitionSpec.builderFor(schema);
         for (LakePartitionField field : fields) {
             String column = field.column();
+            if (field.transform() == LakePartitionField.Transform.IDENTITY && schema.findType(column) instanceof Types.FixedType) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Iceberg cannot partition by the FixedString " + column
+                        + ", because pyiceberg could not read the table. Make it a String, or use a bucket");
+            }
             try {
                 spec = switch (field.transform()) {
                     case IDENTITY -> spec.identity(column);

@@ -3,8 +3,10 @@ package io.millrace.database.lake.schema;
 import io.millrace.formats.columnar.ScalarBytes;
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
@@ -53,18 +55,45 @@ public final class ValueChecks {
     private final String name;
     private final ByteSink scratch = new ByteSink(64);
     private final @Nullable Check check;
+    private final boolean hasOnlyStrings;
     private int[] keyEnds = new int[FEW_KEYS + 1];
 
     public ValueChecks(Field column) {
         this.name = column.name();
         this.check = checkOf(column.type());
+        this.hasOnlyStrings = hasOnlyStrings(column.type());
     }
 
     /** @throws UserException for the first value that does not fit */
     public void check(Column column) {
-        for (int row = 0; check != null && row < column.rowCount(); row++) {
-            check.run(column, row);
+        if (check != null && !(hasOnlyStrings && isSurelyUtf8(column))) {
+            for (int row = 0; row < column.rowCount(); row++) {
+                check.run(column, row);
+            }
         }
+    }
+
+    /** Looks at all bytes at once, also at those that no row uses. */
+    private static boolean isSurelyUtf8(Column column) {
+        int last = column.rowCount() - 1;
+        return last < 0 || switch (column) {
+            case ArrayColumn array -> isSurelyUtf8(array.elements().slice(array.startAt(0), array.endAt(last)));
+            case DictionaryColumn coded when coded.dictionary().rowCount() > 2L * coded.rowCount() -> false;
+            case StringColumn strings -> {
+                int end = strings.endAt(last);
+                boolean isSplit = false;
+                for (int row = 0; row <= last; row++) {
+                    isSplit |= strings.startAt(row) < end && (strings.bytes()[strings.startAt(row)] & 0xC0) == 0x80;
+                }
+                yield !isSplit && Utf8.isWellFormed(strings.bytes(), strings.startAt(0), end);
+            }
+            default -> isSurelyUtf8(Cells.plain(column));
+        };
+    }
+
+    private static boolean hasOnlyStrings(DataType type) {
+        DataType plain = TypeTraits.plain(type);
+        return plain instanceof ArrayType array ? hasOnlyStrings(array.element()) : plain instanceof StringType;
     }
 
     /** Null if every value fits. */
@@ -86,6 +115,7 @@ public final class ValueChecks {
                 StringColumn strings = (StringColumn) column;
                 return Utf8.isWellFormed(strings.bytes(), strings.startAt(row), strings.endAt(row));
             }, "is not UTF-8, which Iceberg's strings must be. Repair it with toValidUTF8, or keep its bytes with base64Encode");
+            case EnumType names when names.entries().stream().allMatch(entry -> ByteText.isUtf8(entry.name())) -> null;
             case JsonType _,EnumType _ -> {
                 ScalarBytes text = LakeValues.writer(type, Types.StringType.get());
                 yield require(type, (column, row) -> {

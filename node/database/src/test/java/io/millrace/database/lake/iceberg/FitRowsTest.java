@@ -38,8 +38,8 @@ final class FitRowsTest {
                 .hasMessageContaining("same name");
         for (LakePartitionField field : List.of(new LakePartitionField("d", Transform.HOUR, 0),
                 new LakePartitionField("d", Transform.BUCKET, 0), new LakePartitionField("none", Transform.IDENTITY, 0),
-                new LakePartitionField("l", Transform.IDENTITY, 0))) {
-            assertThatThrownBy(() -> IcebergTables.check(description(BUCKET, schema("d Date", "l Array(Int8)"), field)))
+                new LakePartitionField("l", Transform.IDENTITY, 0), new LakePartitionField("f", Transform.IDENTITY, 0))) {
+            assertThatThrownBy(() -> IcebergTables.check(description(BUCKET, schema("d Date", "l Array(Int8)", "f FixedString(2)"), field)))
                     .isInstanceOf(UserException.class)
                     .hasMessageContaining("cannot partition");
         }
@@ -48,6 +48,7 @@ final class FitRowsTest {
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '"', value = {"String;long ascii é;long ascii \uDCFF;toValidUTF8",
         "Array(LowCardinality(Nullable(String)));[NULL,'é'];['a','\uDCC3'];toValidUTF8",
+        "Array(String);['é'];['\uDCC3','\uDCA9'];toValidUTF8",
         "Tuple(Int8, Map(String, Int8));(1,{'a':1,'ab':2});(1,{'a':1,'b':2,'a':3});key twice",
         "Time;23:59:59;24:00:00;time of day", "Time64(3);00:00:00;-00:00:00.001;time of day"})
     void refusesAValueWithTheRemedy(String type, String fit, String unfit, String remedy) {
