@@ -81,7 +81,7 @@ final class ArchitectureTest {
                     "analysis",
                     "execution explain"),
             new MavenModule("node/database", "coordination values storage formats ingest sql",
-                    "access file resource namedcollection", "meter session catalog", "audit definer", "limit",
+                    "access file lake resource namedcollection", "meter session catalog", "audit definer", "limit",
                     "deadletter activity",
                     "ddl system",
                     "table",
@@ -225,6 +225,7 @@ final class ArchitectureTest {
         livesOnlyIn(List.of(tree("coordination"), tree("deploy")), "org.apache.curator..",
                 "org.apache.zookeeper..");
         livesOnlyIn(List.of(tree("server.login.token")), "com.nimbusds..");
+        livesOnlyIn(List.of(tree("database.lake")), "org.apache.iceberg..", "org.apache.avro..");
         livesOnlyIn(List.of(tree("storage.rocks")), "org.rocksdb..");
         livesOnlyIn(List.of(tree("storage.s3")), "software.amazon.awssdk.services.s3..");
         livesOnlyIn(List.of(tree("ingest"), tree("deploy")), "org.apache.kafka..", "kafka..");

@@ -4,6 +4,9 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ConstColumn;
+import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.NullableColumn;
 import java.util.Arrays;
 
 /**
@@ -37,7 +40,7 @@ record ParquetEntries(int[] rows, byte[] definitions, byte[] repetitions) {
 
     /** The same entries in {@link Cells#plain}. If NULL is possible, it becomes an absent entry with that level. */
     ParquetEntries inPlain(Column column, boolean isOptional, int nullDefinition) {
-        if (Cells.plain(column) == column) {
+        if (!(column instanceof ConstColumn || column instanceof NullableColumn || column instanceof DictionaryColumn)) {
             return this;
         }
         int[] inner = new int[rows.length];

@@ -153,7 +153,7 @@ public final class ParquetWriter implements ColumnarWriter {
 
     /** About the size of the rows without constants and dictionaries. */
     private static long spelledOutBytes(Column column, int fromRow, int endRow) {
-        long count = endRow - fromRow;
+        long count = (long) endRow - fromRow;
         return count == 0 ? 0 : switch (column) {
             case ConstColumn constant -> count * spelledOutBytes(constant.single(), 0, 1);
             case NullableColumn nullable -> spelledOutBytes(nullable.values(), fromRow, endRow);

@@ -11,6 +11,9 @@
  *
  * An <i>entry</i> of a leaf has two levels. The definition level counts the optional and repeated fields on its path that are present;
  * the entry has a value if all are. The repetition level is the depth of the list that the entry continues, or 0 for a new row.
+ *
+ * <p>The writer takes its schema as {@code ParquetNode}s: those of the output format have ClickHouse's types, and others may bring their
+ * own types and field ids.
  */
 @NullMarked
 package io.millrace.formats.parquet;

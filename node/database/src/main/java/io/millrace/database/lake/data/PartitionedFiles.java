@@ -35,7 +35,7 @@ public final class PartitionedFiles implements AutoCloseable {
     private final PartitionSpec spec;
     private final Folder folder;
     private final long fileBytes;
-    private final RowPartitions partitions;
+    private final PartitionNumbers partitions;
     private final HeldRows held;
     private final List<DataFile> finished = new ArrayList<>();
     private @Nullable DataFileWriter open;
@@ -45,7 +45,7 @@ public final class PartitionedFiles implements AutoCloseable {
         this.spec = spec;
         this.folder = folder;
         this.fileBytes = sizes.fileBytes();
-        this.partitions = new RowPartitions(columns, spec);
+        this.partitions = new PartitionNumbers(columns, spec);
         this.held = new HeldRows(scratchDirectory, sizes.heldBytes());
     }
 

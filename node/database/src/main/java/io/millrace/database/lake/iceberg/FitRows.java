@@ -3,7 +3,7 @@ package io.millrace.database.lake.iceberg;
 import io.millrace.database.lake.LakeDescription;
 import io.millrace.database.lake.LakePartitionField;
 import io.millrace.database.lake.data.PartitionedFiles;
-import io.millrace.database.lake.data.RowPartitions;
+import io.millrace.database.lake.data.PartitionNumbers;
 import io.millrace.database.lake.schema.LakePartitioning;
 import io.millrace.database.lake.schema.LakeTypes;
 import io.millrace.database.lake.schema.MatchedColumns;
@@ -18,14 +18,14 @@ import java.util.List;
 public final class FitRows {
     private final MatchedColumns columns;
     private final List<ValueChecks> checks;
-    private final RowPartitions partitions;
+    private final PartitionNumbers partitions;
     private final boolean truncates;
 
     public FitRows(LakeDescription description) {
         org.apache.iceberg.Schema schema = LakeTypes.schemaOf(description.columns());
         this.columns = new MatchedColumns(description.columns(), schema);
         this.checks = description.columns().fields().stream().map(ValueChecks::new).toList();
-        this.partitions = new RowPartitions(columns, LakePartitioning.specOf(schema, description.partitioning()));
+        this.partitions = new PartitionNumbers(columns, LakePartitioning.specOf(schema, description.partitioning()));
         this.truncates = description.partitioning()
                 .stream()
                 .anyMatch(field -> field.transform() == LakePartitionField.Transform.TRUNCATE);

@@ -5,7 +5,7 @@ import io.millrace.database.lake.LakeAccess;
 import io.millrace.database.lake.LakeDescription;
 import io.millrace.database.lake.LakePlace;
 import io.millrace.database.lake.LakeTable;
-import io.millrace.database.lake.data.RowPartitions;
+import io.millrace.database.lake.data.PartitionNumbers;
 import io.millrace.database.lake.place.TableVersions;
 import io.millrace.database.lake.schema.LakePartitioning;
 import io.millrace.database.lake.schema.LakeTypes;
@@ -63,7 +63,7 @@ public final class IcebergTables {
             }
             KnownTable table = KnownTable.find(versions);
             TableMetadata current = table.current();
-            var _ = new RowPartitions(new MatchedColumns(description.columns(), current.schema()), current.spec()); // may refuse
+            var _ = new PartitionNumbers(new MatchedColumns(description.columns(), current.schema()), current.spec()); // may refuse
             ObjectStore store = versions.openFiles().store();
             String probe = Attempt.begin(Attempt.writerOf(table.uuid(), ""), 0).marker();
             store.put(probe, new byte[0]);

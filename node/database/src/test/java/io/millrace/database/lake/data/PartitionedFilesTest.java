@@ -117,7 +117,7 @@ final class PartitionedFilesTest {
             PartitionSpec spec = LakePartitioning.specOf(table,
                     List.of(new LakePartitionField("c", Transform.valueOf(transform), random.nextInt(1, 17))));
             Function<Object, ?> library = (Function<Object, ?>) spec.fields().getFirst().transform().bind(to);
-            RowPartitions partitions = new RowPartitions(new MatchedColumns(schema, table), spec);
+            PartitionNumbers partitions = new PartitionNumbers(new MatchedColumns(schema, table), spec);
             List<Object> found = Arrays.stream(partitions.assign(blockOf(schema, values).columns(), values.size()))
                     .mapToObj(partition -> partitions.valuesOf(partition).get(0, Object.class))
                     .toList();

@@ -21,7 +21,7 @@ import org.apache.iceberg.types.Type;
 import org.jspecify.annotations.Nullable;
 
 /** Numbers the partitions of rows from 0, in the order in which they first occur. Owned by one thread. */
-public final class RowPartitions {
+public final class PartitionNumbers {
     private static final int NULL_LENGTH = -1;
 
     private record Divider(MatchedColumns.Source source, PartitionTransform transform) {}
@@ -37,7 +37,7 @@ public final class RowPartitions {
     private final ByteSink key = new ByteSink(64);
     private ByteBuffer probe = ByteBuffer.wrap(key.array());
 
-    public RowPartitions(MatchedColumns columns, PartitionSpec spec) {
+    public PartitionNumbers(MatchedColumns columns, PartitionSpec spec) {
         this.spec = spec;
         this.dividers = spec.fields()
                 .stream()
