@@ -1,6 +1,7 @@
 package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.database.table.definition.S3Endpoint;
 import io.millrace.storage.cold.CacheSpace;
 import io.millrace.storage.cold.ColdDisk;
@@ -33,11 +34,11 @@ public record ColdSection(Map<String, S3Endpoint> buckets, Map<String, CacheSpac
     }
 
     /** Sends no request, so a node starts while S3 is away. The caller closes the result. */
-    public ColdDisks openDisks() {
+    public ColdDisks openDisks(Meters meters) {
         return new ColdDisks(buckets.keySet().stream().sorted().map(name -> {
             S3Endpoint at = Objects.requireNonNull(buckets.get(name));
             return ColdDisk.open(name, new S3Store(at.address(), at.login(), at.region(), S3Limits.OF_A_DISK),
-                    Optional.ofNullable(caches.get(name)));
+                    Optional.ofNullable(caches.get(name)), meters);
         }).toList());
     }
 

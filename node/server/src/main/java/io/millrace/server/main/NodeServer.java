@@ -36,7 +36,6 @@ import io.millrace.server.login.token.IssuerPages;
 import io.millrace.server.outbound.RareRequests;
 import io.millrace.server.tcp.TcpServer;
 import io.millrace.server.tcp.TcpServices;
-import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.cold.ColdDisks;
 import io.millrace.storage.rocks.RocksMedium;
 import io.millrace.storage.rocks.StoreOptions;
@@ -106,12 +105,11 @@ final class NodeServer implements AutoCloseable {
             PartStore store = PartStore.open(medium, failpoints, InstantSource.system());
             started.keep(store);
             store.room().keepFree(config.keepFreeBytes());
-            ColdDisks coldDisks = config.cold().openDisks();
+            MeterList meters = new MeterList();
+            ColdDisks coldDisks = config.cold().openDisks(meters);
             started.keep(coldDisks);
             store.coldParts().use(coldDisks);
-            MeterList meters = new MeterList();
-            meters.gauge("millrace_cold_disks_away", "Cold disks that do not answer this node.",
-                    () -> coldDisks.all().stream().filter(ColdDisk::isAway).count());
+            coldDisks.showIn(meters);
             AuditTrail audit = AuditTrail.in(path.resolve("audit"), InstantSource.system(), meters);
 
             ProcessGauges.showIn(meters, path);

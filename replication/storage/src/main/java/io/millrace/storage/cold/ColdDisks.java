@@ -46,8 +46,8 @@ public final class ColdDisks implements AutoCloseable {
                 () -> disks.stream().flatMap(disk -> disk.cacheSpace().stream()).mapToDouble(CacheSpace::maxBytes).sum());
         meters.gauge("ClickHouseMetrics_FilesystemCacheElements", "Files in the caches of cold disks.",
                 () -> disks.stream().mapToLong(ColdDisk::cachedFileCount).sum());
-        meters.gauges("millrace_cold_disk_away", "1 while the disk's S3 does not answer.",
-                to -> disks.forEach(disk -> to.value(disk.isAway() ? 1 : 0, "disk", disk.name())));
+        meters.gauge("millrace_cold_disks_away", "Cold disks that do not answer this node.",
+                () -> disks.stream().filter(ColdDisk::isAway).count());
     }
 
     @Override
