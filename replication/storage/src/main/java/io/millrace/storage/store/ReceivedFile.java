@@ -2,7 +2,7 @@ package io.millrace.storage.store;
 
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.PartFact;
-import io.millrace.storage.medium.Medium;
+import io.millrace.storage.medium.NamedPartFiles;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.medium.PartInput;
@@ -19,7 +19,7 @@ import java.util.UUID;
  *
  * @param directory where the file is
  */
-record ReceivedFile(Medium medium, PartDirectory directory) {
+record ReceivedFile(NamedPartFiles medium, PartDirectory directory) {
     /** @throws CorruptionException when it is not the part that the fact describes */
     PartManifest verify(UUID tableId, PartFact expected) {
         verifyBytes(expected);

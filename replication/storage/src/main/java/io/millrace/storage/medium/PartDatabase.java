@@ -1,0 +1,61 @@
+package io.millrace.storage.medium;
+
+import io.millrace.coordination.log.PartId;
+import io.millrace.storage.part.ChunkStarts;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The part files that a {@link Medium} has taken in, to be read chunk by chunk. */
+public interface PartDatabase {
+    /** Moves files from {@link PartDirectory#TMP} into the database: all or none, durable, their bytes as they are. */
+    void ingest(List<PartId> parts);
+
+    /**
+     * Who is to be told of a part that had to be taken out of the database because it is damaged; its name may still be there.
+     * On the thread that met it: the listener must not do more than note it.
+     */
+    void onLoss(Consumer<PartId> listener);
+
+    /** The parts in the database. Made for the start: it takes its time. */
+    Set<PartId> ingested();
+
+    /** One value of a part in the database, its checksum compared; null when there is no such pair. */
+    byte @Nullable [] chunk(PartId part, int columnId, int granule, int stream);
+
+    /** The chunk itself, which is stream 0. */
+    default byte @Nullable [] chunk(PartId part, int columnId, int granule) {
+        return chunk(part, columnId, granule, 0);
+    }
+
+    /** Of a part in the database. Opening it reads the index of the file; it needs no closing, and may outlive the medium. */
+    default ChunkStarts chunkStarts(PartId part, int columnId) {
+        return ChunkStarts.NONE;
+    }
+
+    /**
+     * About how many bytes of its file each of these columns takes. A block that columns share counts for the last of them. All zeros
+     * for a medium without blocks.
+     */
+    default long[] blockBytes(PartId part, List<Integer> columnIds) {
+        return new long[columnIds.size()];
+    }
+
+    /** Removes a part from the database; one that is not there is no failure. */
+    void deleteIngested(PartId part);
+
+    /** The same for many parts, at once where that is cheaper. */
+    default void deleteIngested(List<PartId> parts) {
+        parts.forEach(this::deleteIngested);
+    }
+
+    /** Gives a part in the database its lost name in {@link PartDirectory#PARTS} again; false when it is not there. */
+    boolean relink(PartId part);
+
+    /**
+     * Makes the names in {@link PartDirectory#PARTS} those of the parts in the database, and of the very same files: lost ones
+     * come back, others go. For the start.
+     */
+    void matchNames();
+}
