@@ -8,6 +8,7 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
@@ -90,6 +91,44 @@ class ColdStorageIT {
         nodes.awaitDisks("by_hand", "default default");
         assertThat(second.ask("SELECT count(), sum(k) FROM by_hand")).isEqualTo("1000\t499500");
         assertThat(first.ask(warnings)).isEmpty();
+    }
+
+    private static long event(String name) throws Exception {
+        return Long.parseLong(first.ask("SELECT toUInt64(sum(value)) FROM system.events WHERE event = '" + name + "'"));
+    }
+
+    @Test
+    void queriesOfColdPartsFetchWhatTheyNeedAndAnswerAsBefore() throws Exception {
+        String rows = "INSERT INTO ranges SELECT number, cityHash64(number), hex(SHA256(toString(number))), number %% 7,"
+                + " concat('{\"x\":', toString(number), ',\"y\":\"', toString(intHash32(number)), '\"}') FROM numbers(%d)";
+        first.run("CREATE TABLE ranges (k UInt32, v UInt64, s String, g UInt8, j JSON, INDEX by_v v TYPE bloom_filter"
+                + " GRANULARITY 1, PROJECTION by_g (SELECT g, sum(v) GROUP BY g)) ENGINE = ReplacingMergeTree ORDER BY k"
+                + " SETTINGS storage_policy = 'tiers', deduplicate_merge_projection_mode = 'rebuild'",
+                "SYSTEM STOP MERGES ranges");
+        second.await("SELECT count() FROM system.tables WHERE name = 'ranges'", "1");
+        second.run("SYSTEM STOP MERGES ranges");
+        first.run(rows.formatted(70_000), rows.formatted(100));
+        List<String> queries = List.of("SELECT sum(cityHash64(v)) FROM ranges", "SELECT * FROM ranges WHERE k = 40000",
+                "SELECT k, length(s) FROM ranges WHERE v = cityHash64(toUInt64(50000))",
+                "SELECT k, s FROM ranges ORDER BY k DESC LIMIT 2", "SELECT g, sum(v) FROM ranges GROUP BY g ORDER BY g",
+                "SELECT sum(j.x::UInt64), max(j.y::String) FROM ranges", "SELECT count(), max(s) FROM ranges FINAL",
+                "SELECT count(), max(arrayMap(i -> i + v, [1])) FROM ranges PREWHERE g = 3 WHERE s > '8'");
+        List<String> local = new ArrayList<>();
+        for (String query : queries) {
+            local.add(first.ask(query));
+        }
+        assertThat(local).noneMatch(answer -> answer.isEmpty() || answer.contains("Exception"));
+        first.run("ALTER TABLE ranges MOVE PARTITION tuple() TO VOLUME 'cold'");
+        nodes.awaitDisks("ranges", "cached");
+
+        long partBytes = Long.parseLong(first.ask("SELECT sum(bytes) FROM system.parts WHERE active AND table = 'ranges'"));
+        long cachedBefore = event("CachedReadBufferCacheWriteBytes");
+        assertThat(first.ask(queries.getFirst())).isEqualTo(local.getFirst());
+        assertThat(event("CachedReadBufferCacheWriteBytes") - cachedBefore).isBetween(550_000L, 650_000L)
+                .isLessThan(partBytes / 4);
+        for (int query = 0; query < queries.size(); query++) {
+            assertThat(first.ask(queries.get(query))).as(queries.get(query)).isEqualTo(local.get(query));
+        }
     }
 
     @Test
