@@ -51,6 +51,7 @@
     <clickhouse-java.version>0.11.2</clickhouse-java.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.20.0</commons-io.version>
+    <commons-lang3.version>3.21.0</commons-lang3.version>
     <curator.version>5.9.0</curator.version>
     <aws-msk.version>2.4.0</aws-msk.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
@@ -386,7 +387,7 @@
         <artifactId>xz</artifactId>
         <version>${xz.version}</version>
       </dependency>
-      <!-- For bzip2, which needs only commons-io. -->
+      <!-- For bzip2 and gzip. They need commons-io, and a gzip header with a file name needs commons-lang3. -->
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
@@ -396,11 +397,12 @@
             <groupId>commons-codec</groupId>
             <artifactId>commons-codec</artifactId>
           </exclusion>
-          <exclusion>
-            <groupId>org.apache.commons</groupId>
-            <artifactId>commons-lang3</artifactId>
-          </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>${commons-lang3.version}</version>
       </dependency>
 
       <dependency>

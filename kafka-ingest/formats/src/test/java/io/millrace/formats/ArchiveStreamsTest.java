@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.formats.compression.ArchiveStreams;
+import io.millrace.formats.compression.FileCompression;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import java.io.ByteArrayInputStream;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Random;
 import java.util.zip.CRC32;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
@@ -52,6 +54,15 @@ final class ArchiveStreamsTest {
         CRC32 crc = new CRC32();
         crc.update(xz, 12, 8);
         return ByteBuffer.wrap(xz).order(ByteOrder.LITTLE_ENDIAN).putInt(20, (int) crc.getValue()).array();
+    }
+
+    /** The command gzip stores the name, which Java's own stream never does. */
+    @Test
+    void readsAGzipFileWithItsNameInTheHeader() throws IOException {
+        byte[] packed = Base64.getDecoder().decode("H4sICPDOMGsAA2EuY3N2AEvkMuQCAAAkwYkEAAAA");
+        try (InputStream in = FileCompression.GZIP.reader(new ByteArrayInputStream(packed))) {
+            assertThat(in).hasBinaryContent("a\n1\n".getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     @ParameterizedTest
