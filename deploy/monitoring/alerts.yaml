@@ -91,6 +91,12 @@ groups:
         annotations:
           summary: "No node has a good copy of {{ $value }} parts{{ if $labels.table }} of {{ $labels.database }}.{{ $labels.table }}{{ end }}, and query results omit their rows. Put a copy from a backup into store/quarantine of a node, or read the messages again that system.replication_queue names."
 
+      - alert: MillraceIcebergLate
+        expr: millrace_iceberg_overdue_seconds > 600
+        labels: {severity: warning}
+        annotations:
+          summary: "Rows of {{ $labels.database }}.{{ $labels.table }} should have been in their Iceberg table for {{ $value | humanizeDuration }}. Look at reason in system.iceberg_outboxes; reading from Kafka stops when the outbox is full."
+
       - alert: MillraceBackupOld
         expr: millrace_backup_age_seconds{made_by="schedule"} / ignoring (made_by) millrace_backup_schedule_interval_seconds > 2
         for: 10m

@@ -249,6 +249,7 @@ public final class Rig implements AutoCloseable {
         never.removeIf(name -> name.matches("(hold|move|receive|order)[.].*")); // only several shards reach them
         never.removeIf(name -> name.matches("(restore|load)[.].*")); // only a RESTORE reaches them
         never.removeIf(name -> name.startsWith("rebuild.")); // only a recovery of ZooKeeper reaches them
+        never.removeIf(name -> name.startsWith("iceberg.")); // only an Iceberg table reaches them
         never.removeIf(name -> name.startsWith("columns.")); // only kafka_new_fields = 'add' reaches them
         never.removeIf(name -> name.matches("(cut|backup|erase)[.].*")); // only BACKUP and DROP BACKUP reach them
         never.removeIf(name -> name.matches("(relocate|upload|tail)[.].*")); // only cold parts reach them

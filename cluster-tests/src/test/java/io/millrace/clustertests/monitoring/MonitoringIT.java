@@ -62,6 +62,7 @@ class MonitoringIT {
                 + cluster.bootstrap()
                 + "', kafka_topic_list = 'watched', kafka_group_name = 'watched', kafka_format = 'JSONEachRow',"
                 + " kafka_flush_interval_ms = 200");
+        sql.run("CREATE TABLE watched_lake (id Int64) ENGINE = IcebergLocal('watched')");
         sql.run("CREATE MATERIALIZED VIEW watched_mv TO `a \"b\\\\c` AS SELECT id FROM watched_queue");
     }
 

@@ -39,6 +39,7 @@ tests:
       - {series: 'ClickHouseAsyncMetrics_DiskTotal_default{instance="b"}', values: '100x120'}
       - {series: 'millrace_replication_delay_seconds{table="x"}', values: '0+60x120'}
       - {series: 'millrace_lost_parts{table="x"}', values: '1x120'}
+      - {series: 'millrace_iceberg_overdue_seconds{table="x"}', values: '0+60x120'}
       - {series: 'millrace_cold_disks_away{instance="b"}', values: '1x120'}
       - {series: 'millrace_disk_move_failures_total{instance="b"}', values: '0+1x120'}
       - {series: 'millrace_certificate_end_seconds{side="server"}', values: '1000000x120'}
@@ -65,6 +66,7 @@ tests:
           - {labels: '{alertname="MillraceMovesFailing"}', value: 1}
           - {labels: '{alertname="MillraceReplicationBehind"}', value: 1}
           - {labels: '{alertname="MillracePartsLost"}', value: 1}
+          - {labels: '{alertname="MillraceIcebergLate"}', value: 1}
           - {labels: '{alertname="MillraceBackupOld"}', value: 1}
           - {labels: '{alertname="MillraceBackupFailing"}', value: 1}
           - {labels: '{alertname="MillraceCertificateEnds"}', value: 1}

@@ -36,7 +36,8 @@ final class ClauseAlteration {
 
     /** A setting without a value is reset. */
     static TableEntry modifySettings(TableEntry table, List<Setting> changes) {
-        if (table.kind() != TableKind.KAFKA) {
+        boolean isChangeable = Set.of(TableKind.MERGE_TREE, TableKind.KAFKA, TableKind.ICEBERG).contains(table.kind());
+        if (!isChangeable) {
             require(table, TableKind.Feature.PARTS, "MODIFY_SETTING");
         }
         DdlStatement.Storage old = table.storage();
@@ -45,7 +46,7 @@ final class ClauseAlteration {
         for (Setting change : changes) {
             String name = change.name();
             if (FIXED_SETTINGS.contains(name)
-                    || (table.kind() != TableKind.MERGE_TREE && table.kind() != TableKind.KAFKA)) {
+                    || !isChangeable) {
                 throw new UserException(ErrorCode.READONLY_SETTING,
                         "Setting " + name + " of table " + table.name() + " can be set only in CREATE TABLE");
             }

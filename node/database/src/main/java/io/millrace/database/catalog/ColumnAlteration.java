@@ -33,8 +33,17 @@ final class ColumnAlteration {
         return TableEdits.withColumns(table, columns, table.nextColumnId() + 1);
     }
 
+    private static void requireChangeable(TableEntry table, String command) {
+        ClauseAlteration.require(table, TableKind.Feature.ADD_COLUMN, command);
+        if (table.kind() == TableKind.ICEBERG) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, command.replace('_', ' ') + " is not supported for Iceberg table "
+                    + table.name() + ": columns can only be added. Drop the table, which leaves the lake as it is, change"
+                    + " the column there with another engine, and create the table again");
+        }
+    }
+
     static TableEntry dropColumn(TableEntry table, AlterAction.DropColumn a) {
-        ClauseAlteration.require(table, TableKind.Feature.ADD_COLUMN, "DROP_COLUMN");
+        requireChangeable(table, "DROP_COLUMN");
         List<CatalogColumn> dropped = named(table, a.column());
         if (dropped.isEmpty()) {
             return missing(table, a.column(), a.ifExists());
@@ -45,7 +54,7 @@ final class ColumnAlteration {
     }
 
     static TableEntry renameColumn(TableEntry table, AlterAction.RenameColumn a) {
-        ClauseAlteration.require(table, TableKind.Feature.ADD_COLUMN, "RENAME_COLUMN");
+        requireChangeable(table, "RENAME_COLUMN");
         if (named(table, a.from()).isEmpty()) {
             return missing(table, a.from(), a.ifExists());
         }
@@ -89,7 +98,7 @@ final class ColumnAlteration {
         if (given.ttl() != null) {
             TtlClauses.requireParts(table.kind(), table.name());
         }
-        ClauseAlteration.require(table, TableKind.Feature.ADD_COLUMN, "MODIFY_COLUMN");
+        requireChangeable(table, "MODIFY_COLUMN");
         CatalogColumn old = table.column(given.name()).orElse(null);
         if (old == null) {
             return missing(table, given.name(), a.ifExists());
@@ -111,7 +120,7 @@ final class ColumnAlteration {
 
     static TableEntry removeProperty(TableEntry table, AlterAction.RemoveColumnProperty a) {
         AlterAction.ColumnProperty property = a.property();
-        ClauseAlteration.require(table, TableKind.Feature.ADD_COLUMN, "MODIFY_COLUMN");
+        requireChangeable(table, "MODIFY_COLUMN");
         CatalogColumn old = table.column(a.column()).orElse(null);
         if (old == null) {
             return missing(table, a.column(), a.ifExists());

@@ -14,6 +14,8 @@ public enum TableKind {
     NULL(Feature.ADD_COLUMN),
     /** A Kafka topic: read by consumers, written by a producer. */
     KAFKA(Feature.STREAM, Feature.OUTBOX, Feature.SETTINGS, Feature.ADD_COLUMN),
+    /** An Iceberg table in a lake, to which rows are appended. */
+    ICEBERG(Feature.OUTBOX, Feature.SETTINGS, Feature.ADD_COLUMN),
     /** Rows in the order of insertion. */
     LOG(Feature.REPLICA, Feature.SETTINGS),
     /** Distinct rows, for IN. */
@@ -55,7 +57,7 @@ public enum TableKind {
         OUTBOX,
         /** Takes a SETTINGS clause. */
         SETTINGS,
-        /** Supports ADD, DROP, RENAME and MODIFY COLUMN. */
+        /** Supports ADD COLUMN. All but {@link TableKind#ICEBERG} also support DROP, RENAME and MODIFY COLUMN. */
         ADD_COLUMN
     }
 

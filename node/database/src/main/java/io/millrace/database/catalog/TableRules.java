@@ -85,6 +85,11 @@ final class TableRules {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
                         "Engine " + engine.name() + " takes a PRIMARY KEY, and no ORDER BY or PARTITION BY");
             }
+        } else if (kind == TableKind.ICEBERG) {
+            if (hasKey) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Engine " + engine.name()
+                        + " writes rows in the order of their arrival. Leave ORDER BY and PRIMARY KEY out");
+            }
         } else if (hasKey || storage.partitionBy() != null) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Engine " + engine.name()
                     + " doesn't support PARTITION_BY, PRIMARY_KEY, ORDER_BY or SAMPLE_BY clauses");

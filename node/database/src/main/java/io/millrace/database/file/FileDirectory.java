@@ -54,6 +54,16 @@ public final class FileDirectory {
         return path;
     }
 
+    /** A directory below this one, for files that others manage. It need not exist, and no link on the way leads out. */
+    public Path folder(String written) {
+        Path path = resolve(written, ErrorCode.PATH_ACCESS_DENIED);
+        if (path.equals(root)) {
+            throw new UserException(ErrorCode.PATH_ACCESS_DENIED, "The path must name a directory below " + title);
+        }
+        var _ = real(path);
+        return path;
+    }
+
     /** Refuses a path or pattern that is invalid, or whose text leads outside. It need not exist. */
     public void check(String written) {
         var _ = patterns(written);

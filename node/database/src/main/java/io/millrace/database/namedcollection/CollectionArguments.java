@@ -14,13 +14,13 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code Kafka(collection, key = value, …)}. Pure. */
+/** Reads {@code Kafka(collection, key = value, …)}, and the same of an Iceberg engine. Pure. */
 public final class CollectionArguments {
     private CollectionArguments() {}
 
     /** Empty for another engine, and for positional arguments. */
     public static Optional<String> name(DdlStatement.Engine engine) {
-        return engine.name().equals("Kafka") && !engine.argumentList().isEmpty()
+        return engine.name().matches("Kafka|Iceberg(S3|Local)?") && !engine.argumentList().isEmpty()
                 && engine.argumentList().getFirst() instanceof Expression.Identifier name ? Optional.of(name.joined())
                         : Optional.empty();
     }
@@ -55,7 +55,7 @@ public final class CollectionArguments {
             }
         }
         throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                "After the name of a collection, each argument must be key = literal. A list of brokers needs quotes");
+                "After the name of a collection, each argument must be key = literal. A list of brokers, a URL or a path needs quotes");
     }
 
     /** The engine with the secrets among its arguments and overrides hidden. */

@@ -125,7 +125,8 @@ public final class ClusterPipelines {
                 flaw(flow, consumers, now.flawless()).map(flaw -> flaw.shownTo(viewer)), consumers,
                 PipelineFacts.onceEach(shares), hindered,
                 poll.away(), PipelineFacts.lettersWaiting(table.name(), poll.answers()).filter(_ -> maySeeCounts),
-                shares.stream().mapToLong(PipelineShare::outboxDelaySeconds).max().orElse(0), poll.nodeCount() > 1),
+                shares.stream().map(PipelineShare::outboxes).reduce(OutboxShare.NONE, OutboxShare::worst),
+                poll.nodeCount() > 1),
                 shares);
     }
 

@@ -19,15 +19,17 @@ final class Diagnosis {
     /** Beyond two flush intervals, for which a message may wait in any case. */
     private static final Duration TOLERATED_LAG = Duration.ofMinutes(1);
     private static final Duration TOLERATED_OUTBOX_DELAY = Duration.ofMinutes(1);
+    /** The next try mends most errors of a lake. */
+    private static final Duration TOLERATED_LAKE_ERROR = Duration.ofSeconds(5);
 
     /** The first that finds something decides. A cause comes before what follows from it, and what stops reading before what does not. */
     private static final List<Function<PipelineFacts, Optional<PipelineVerdict>>> RULES = List.of(
             Diagnosis::stoppingFlaw,
             Diagnosis::hinderedNode, Diagnosis::brokers, Diagnosis::pause, Diagnosis::lostOffset,
             Diagnosis::brokenMessage,
-            Diagnosis::waitingPartition, Diagnosis::failingBlock, Diagnosis::stall, Diagnosis::unreadTopic,
+            Diagnosis::waitingPartition, Diagnosis::fullLake, Diagnosis::failingBlock, Diagnosis::stall, Diagnosis::unreadTopic,
             Diagnosis::lag,
-            Diagnosis::start, Diagnosis::outbox, Diagnosis::anyFlaw, Diagnosis::letters, Diagnosis::nodesAway);
+            Diagnosis::start, Diagnosis::lateLake, Diagnosis::outbox, Diagnosis::anyFlaw, Diagnosis::letters, Diagnosis::nodesAway);
 
     private Diagnosis() {}
 
@@ -149,6 +151,28 @@ final class Diagnosis {
                                 "Start a node of that shard.").because(errorAt(partition, facts))));
     }
 
+    private static Optional<PipelineVerdict> fullLake(PipelineFacts facts) {
+        return !facts.outboxes().isLakeFull()
+                ? Optional.empty()
+                : Optional.of(PipelineVerdict.of(State.BLOCKED, Severity.ERROR,
+                        "Reading waits, since an Iceberg table has not taken its rows and its outbox is full.",
+                        "Mend the lake, or raise iceberg_outbox_max_bytes or iceberg_outbox_max_blocks. Kafka keeps the messages meanwhile.")
+                        .because(facts.outboxes().lakeError()));
+    }
+
+    private static Optional<PipelineVerdict> lateLake(PipelineFacts facts) {
+        OutboxShare outboxes = facts.outboxes();
+        boolean isFailing = !outboxes.lakeError().isEmpty();
+        return outboxes.lakeOverdueSeconds() <= (isFailing ? TOLERATED_LAKE_ERROR : TOLERATED_OUTBOX_DELAY).toSeconds()
+                ? Optional.empty()
+                : Optional.of(PipelineVerdict.of(State.RUNNING, Severity.WARNING,
+                        (isFailing ? "An Iceberg table cannot be written, and its rows are " : "The rows of an Iceberg table are ")
+                                + span((double) outboxes.lakeOverdueSeconds()) + " late.",
+                        (isFailing ? "Mend what the error names. " : "")
+                                + "The rows wait in the outbox, and reading goes on until that is full: see system.iceberg_outboxes.")
+                        .because(outboxes.lakeError()));
+    }
+
     private static Optional<PipelineVerdict> failingBlock(PipelineFacts facts) {
         List<ConsumerShare> failing = facts.consumersIn(ConsumerState.BACKING_OFF);
         return failing.stream()
@@ -241,11 +265,11 @@ final class Diagnosis {
     }
 
     private static Optional<PipelineVerdict> outbox(PipelineFacts facts) {
-        return facts.outboxDelaySeconds() <= TOLERATED_OUTBOX_DELAY.toSeconds()
+        return facts.outboxes().topicDelaySeconds() <= TOLERATED_OUTBOX_DELAY.toSeconds()
                 ? Optional.empty()
                 : Optional.of(PipelineVerdict.of(State.RUNNING, Severity.WARNING,
                         "Messages that a view writes to a topic have waited for "
-                                + span((double) facts.outboxDelaySeconds()) + ".",
+                                + span((double) facts.outboxes().topicDelaySeconds()) + ".",
                         "See the reason in system.kafka_outboxes."));
     }
 

@@ -36,10 +36,10 @@ record Flow(TableEntry table, List<Edge> edges) {
         return edges.stream().anyMatch(Edge::isAttached);
     }
 
-    List<TableEntry> kafkaTargets() {
+    List<TableEntry> withOutboxes() {
         return edges.stream()
                 .flatMap(edge -> edge.found().stream())
-                .filter(each -> each.kind() == TableKind.KAFKA)
+                .filter(each -> each.kind().has(TableKind.Feature.OUTBOX))
                 .toList();
     }
 }

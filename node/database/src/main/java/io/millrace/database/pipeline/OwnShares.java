@@ -4,7 +4,6 @@ import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.system.NodeFacts;
-import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.table.Consumption;
 import io.millrace.database.table.LiveTables;
 import io.millrace.ingest.consume.ConsumerStatus;
@@ -125,14 +124,15 @@ final class OwnShares {
             Instant committed = consumer.lastCommitTime();
             lastCommitMs = Math.max(lastCommitMs, committed == null ? 0 : committed.toEpochMilli());
         }
-        long outboxDelaySeconds = 0;
-        for (TableEntry target : known.of(table.table().name()).map(Flow::kafkaTargets).orElse(List.of())) {
-            outboxDelaySeconds = Math.max(outboxDelaySeconds,
-                    node.outbox(target).map(OutboxStatus::delaySeconds).orElse(0L));
-        }
+        OutboxShare outboxes = known.of(table.table().name())
+                .map(Flow::withOutboxes)
+                .orElse(List.of())
+                .stream()
+                .flatMap(target -> node.outbox(target).map(status -> OutboxShare.of(target.name(), status)).stream())
+                .reduce(OutboxShare.NONE, OutboxShare::worst);
         ShareHistory history = historyOf(table);
         return new PipelineShare(consumers, partitions,
-                history.rate(ShareHistory.Progress.of(table.consumers(), nowMs)), lastCommitMs, outboxDelaySeconds,
+                history.rate(ShareHistory.Progress.of(table.consumers(), nowMs)), lastCommitMs, outboxes,
                 history.recentRates());
     }
 

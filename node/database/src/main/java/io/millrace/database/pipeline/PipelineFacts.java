@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 record PipelineFacts(QualifiedName table, List<String> topics, Duration flushInterval, Optional<Flaw> flaw,
         List<ConsumerShare> consumers, List<PartitionShare> partitions, Map<String, NodeShares.Condition> hindered,
-        List<String> nodesAway, Optional<Long> lettersWaiting, long outboxDelaySeconds, boolean isClustered) {
+        List<String> nodesAway, Optional<Long> lettersWaiting, OutboxShare outboxes, boolean isClustered) {
     private static final Comparator<PartitionShare> BY_NAME = Comparator.comparing(PartitionShare::topic)
             .thenComparingInt(PartitionShare::id);
     /** Who holds the ledger comes before who only watches, and the later owner before the earlier. */

@@ -8,11 +8,10 @@ import java.util.stream.Stream;
 /**
  * What the consumers of one node do for one Kafka table.
  *
- * @param lastCommitMs       Unix time; 0 before the first commit
- * @param outboxDelaySeconds the age of the oldest message that its views have not sent to their topics yet
+ * @param lastCommitMs Unix time; 0 before the first commit
  */
 record PipelineShare(List<ConsumerShare> consumers, List<PartitionShare> partitions, double messagesPerSecond,
-        long lastCommitMs, long outboxDelaySeconds, Trace recent) {
+        long lastCommitMs, OutboxShare outboxes, Trace recent) {
     PipelineShare {
         consumers = List.copyOf(consumers);
         partitions = List.copyOf(partitions);
@@ -25,13 +24,13 @@ record PipelineShare(List<ConsumerShare> consumers, List<PartitionShare> partiti
         partitions.forEach(each -> each.write(out));
         out.i64(Double.doubleToLongBits(messagesPerSecond));
         out.i64(lastCommitMs);
-        out.i64(outboxDelaySeconds);
+        outboxes.write(out);
         recent.write(out);
     }
 
     static PipelineShare read(String node, ByteReader in) {
         return new PipelineShare(Stream.generate(() -> ConsumerShare.read(node, in)).limit(in.count()).toList(),
                 Stream.generate(() -> PartitionShare.read(node, in)).limit(in.count()).toList(),
-                Double.longBitsToDouble(in.i64()), in.i64(), in.i64(), Trace.read(in));
+                Double.longBitsToDouble(in.i64()), in.i64(), OutboxShare.read(in), Trace.read(in));
     }
 }

@@ -76,7 +76,7 @@ final class ClusterSurvey {
 
     private boolean isConcerned(TableEntry table) {
         return switch (table.kind()) {
-            case KAFKA, MEMORY, FILE, NULL, UNREADABLE -> true;
+            case KAFKA, ICEBERG, MEMORY, FILE, NULL, UNREADABLE -> true;
             default ->
                 table.kind().has(TableKind.Feature.REPLICA) && !rules.isCommon(table) && !rules.isRefreshed(table);
         };

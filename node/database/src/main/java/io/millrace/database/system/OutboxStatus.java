@@ -1,6 +1,8 @@
 package io.millrace.database.system;
 
 import io.millrace.database.catalog.TableEntry;
+import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The outbox of one table, as this node sees it.
@@ -17,6 +19,41 @@ public record OutboxStatus(String delivery, boolean isSender, int unsentBlocks, 
 
     /** @param restampedMessages sent by this node with the present time, because the topic would not take their own */
     public record OfTopic(long restampedMessages, String lastRestamped) implements Details {}
+
+    /** @param lastCommit of this node, since it opened the table */
+    public record OfLake(long maxBlocks, long maxBytes, Optional<LakeCommit> lastCommit) implements Details {}
+
+    public record LakeCommit(Instant time, long snapshotId, long rowCount, int fileCount, long sizeBytes) {
+        static final LakeCommit NONE = new LakeCommit(Instant.EPOCH, 0, 0, 0, 0);
+    }
+
+    static RowTable ofLakes(NodeFacts node) {
+        return new RowTable("iceberg_outboxes", Disclosure.GRANTED.rowsOfTables().quoting("reason"), """
+                database String
+                table String
+                is_sender UInt8
+                unsent_blocks UInt64
+                unsent_rows UInt64
+                unsent_bytes UInt64
+                max_blocks UInt64
+                max_bytes UInt64
+                is_full UInt8
+                delay_seconds UInt64
+                overdue_seconds UInt64
+                reason String
+                last_commit_time DateTime
+                last_snapshot_id Int64
+                last_commit_rows UInt64
+                last_commit_files UInt64
+                last_commit_bytes UInt64
+                """, (sink, scan) -> each(node, OfLake.class, (entry, status, lake) -> {
+            LakeCommit last = lake.lastCommit().orElse(LakeCommit.NONE);
+            sink.row(entry.database(), entry.name().name(), status.isSender ? 1 : 0, status.unsentBlocks, status.unsentRows,
+                    status.unsentBytes, lake.maxBlocks(), lake.maxBytes(), status.isFull ? 1 : 0, status.delaySeconds,
+                    status.overdueSeconds, status.reason, last.time(), last.snapshotId(), last.rowCount(), last.fileCount(),
+                    last.sizeBytes());
+        }));
+    }
 
     static RowTable table(NodeFacts node) {
         return new RowTable("kafka_outboxes", Disclosure.GRANTED.rowsOfTables().quoting("reason last_restamped"), """

@@ -44,7 +44,7 @@ public final class SystemTables {
                         BackupTables.log(backups),
                         ReplicaTables.replicationQueue(node),
                         ClustersTable.of(node), KafkaTables.consumers(node), KafkaTables.ledger(node),
-                        OutboxStatus.table(node), NewFieldStatus.table(node),
+                        OutboxStatus.table(node), OutboxStatus.ofLakes(node), NewFieldStatus.table(node),
                         DictionaryStatus.table(node), RefreshStatus.table(node),
                         IndexTables.indexes(node), ProjectionTables.projections(node),
                         ProjectionTables.parts(node, storage),

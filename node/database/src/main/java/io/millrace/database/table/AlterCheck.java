@@ -8,6 +8,7 @@ import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.StoredCast;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.iceberg.IcebergDefinition;
 import io.millrace.database.table.kafka.KafkaSettingNames;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.ttl.TableTtl;
@@ -37,6 +38,9 @@ record AlterCheck(TableEntry before, TableEntry after, TableServices services, T
                     .stream()
                     .filter(name -> !KafkaSettingNames.of(before).contains(name))
                     .toList());
+        }
+        if (after.kind() == TableKind.ICEBERG) {
+            new IcebergDefinition(after).requirePlaceOf(before);
         }
         if (!after.columns().equals(before.columns()) || after.kind() == TableKind.KAFKA) {
             new ViewCheck(old, next, services, live).ofTable(before, after);

@@ -36,6 +36,10 @@ final class RefreshCheck {
             return;
         }
         TableEntry target = after.require(view.target().orElseThrow());
+        if (target.kind() == TableKind.ICEBERG) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "The rows of Iceberg table " + target.name() + " cannot be replaced. Write REFRESH … APPEND");
+        }
         if (isOnAll && target.kind() != TableKind.MEMORY) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "all_replicas = 1 needs APPEND: the nodes would replace each other's rows in " + target.name());

@@ -28,7 +28,7 @@ final class DiagnosisTest {
     private Map<String, Condition> hindered = Map.of();
     private List<String> away = List.of();
     private long letters;
-    private long outboxDelaySeconds;
+    private OutboxShare outboxes = OutboxShare.NONE;
 
     private static ConsumerShare consumer(String node, ConsumerState state, String reason) {
         return new ConsumerShare(node, state, false, reason, "the last error");
@@ -45,7 +45,7 @@ final class DiagnosisTest {
     private PipelineVerdict verdict() {
         return Diagnosis.of(
                 new PipelineFacts(TABLE, topics, Duration.ofSeconds(10), flaw, consumers, partitions, hindered, away,
-                        Optional.of(letters), outboxDelaySeconds, consumers.size() > 1));
+                        Optional.of(letters), outboxes, consumers.size() > 1));
     }
 
     @Test
@@ -80,13 +80,20 @@ final class DiagnosisTest {
         assertThat(verdict().problem()).contains("no answer from node c");
         letters = 1200;
         assertThat(verdict().problem()).startsWith("1,200 messages have failed");
-        outboxDelaySeconds = 300;
+        outboxes = new OutboxShare(300, 0, false, "");
         assertThat(verdict().advice()).contains("kafka_outboxes");
+        outboxes = outboxes.worst(new OutboxShare(0, 30, false, ""));
+        assertThat(verdict().advice()).contains("kafka_outboxes");
+        outboxes = outboxes.worst(new OutboxShare(0, 29, false, "db.lake: refused"));
+        assertThat(verdict().problem()).isEqualTo("An Iceberg table cannot be written, and its rows are 30 s late.");
+        assertThat(verdict().error()).isEqualTo("db.lake: refused");
         consumers = List.of(consumer("a", ConsumerState.STALLED, "it has no leader"));
         assertThat(verdict().error()).startsWith("it has no leader");
         consumers = List.of(consumers.getFirst(), consumer("b", ConsumerState.BACKING_OFF, ""));
         assertThat(verdict().problem()).startsWith("A block cannot be written on node b");
         assertThat(verdict().error()).isEqualTo("the last error");
+        outboxes = outboxes.worst(new OutboxShare(0, 0, true, ""));
+        assertThat(verdict().problem()).endsWith("its outbox is full.");
         hindered = Map.of("b", Condition.WITHOUT_ZOOKEEPER);
         assertThat(verdict().problem()).contains("ZooKeeper");
         flaw = Optional.of(new Flaw(Flaw.Kind.TARGET_DETACHED, Optional.of(QualifiedName.of("shop", "t")), ""));

@@ -70,7 +70,7 @@ final class SharesTest {
         return new PipelineShare(List.of(new ConsumerShare(node, ConsumerState.STALLED, true, "why", "é")),
                 List.of(new PartitionShare(node, "t", 1, PartitionPhase.FENCED, true, epoch, 2, 3, 4, 5, 6, 7,
                         Double.NaN, counters)),
-                1.5, 8, 9, history(2).recentRates());
+                1.5, 8, new OutboxShare(9, 10, true, "away"), history(2).recentRates());
     }
 
     @Test

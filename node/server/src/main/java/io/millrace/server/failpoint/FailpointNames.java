@@ -8,6 +8,7 @@ import io.millrace.database.backup.restore.RestoreFailpoints;
 import io.millrace.database.backup.write.BackupFailpoints;
 import io.millrace.database.ddl.DdlFailpoints;
 import io.millrace.database.refresh.RefreshFailpoints;
+import io.millrace.database.table.iceberg.IcebergFailpoints;
 import io.millrace.database.table.kafka.ProduceFailpoints;
 import io.millrace.database.table.newfield.NewColumnFailpoints;
 import io.millrace.database.table.outbox.topic.OutboxFailpoints;
@@ -42,7 +43,7 @@ public final class FailpointNames {
             HandoverFailpoints.class, QuorumFailpoints.class, HoldFailpoints.class,
             RecoveryFailpoints.class,
             MutationFailpoints.class, MoveFailpoints.class, LoadFailpoints.class,
-            ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class, OutboxFailpoints.class,
+            ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class, OutboxFailpoints.class, IcebergFailpoints.class,
             NewColumnFailpoints.class,
             CutFailpoints.class, BackupFailpoints.class, RestoreFailpoints.class,
             RefreshFailpoints.class, OrderFailpoints.class,

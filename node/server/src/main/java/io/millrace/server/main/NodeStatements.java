@@ -45,6 +45,7 @@ import io.millrace.database.statement.system.ControlWork;
 import io.millrace.database.statement.system.DropReplica;
 import io.millrace.database.statement.system.FlushAsyncInserts;
 import io.millrace.database.statement.system.FlushDistributed;
+import io.millrace.database.statement.system.FlushOutbox;
 import io.millrace.database.statement.system.ReloadDictionaries;
 import io.millrace.database.statement.system.ReplayDeadLetters;
 import io.millrace.database.statement.system.SyncReplica;
@@ -148,6 +149,7 @@ final class NodeStatements {
                 new ReloadDictionaries(catalog, tables));
         tasks.add(Set.of(SystemAction.FLUSH_ASYNC_INSERT_QUEUE), new FlushAsyncInserts(catalog, asyncInserts));
         tasks.add(Set.of(SystemAction.FLUSH_DISTRIBUTED), new FlushDistributed(catalog));
+        tasks.add(Set.of(SystemAction.FLUSH_OUTBOX), new FlushOutbox(catalog, tables));
     }
 
     void addNodeCommands(ConfigInForce config, NodeSchemas schemas, Replicas replicas) {

@@ -73,6 +73,7 @@ final class DocumentedStepsTest {
             new Protocol("restore", "node/database/src/main/java/io/millrace/database/backup/restore", "Steps"),
             new Protocol("load", "node/database/src/main/java/io/millrace/database/backup/load", "Steps"),
             new Protocol("outbox", "node/database/src/main/java/io/millrace/database/table/outbox/topic", "Steps"),
+            new Protocol("iceberg", "node/database/src/main/java/io/millrace/database/table/iceberg", "Steps"),
             new Protocol("columns", "node/database/src/main/java/io/millrace/database/table/newfield", "Steps"),
             new Protocol("refresh", "node/database/src/main/java/io/millrace/database/refresh", "Steps of a refresh"),
             new Protocol("order", "coordination/src/main/java/io/millrace/coordination/order", "Steps"),

@@ -545,6 +545,8 @@ public final class QuerySettings {
             "A partition of more bytes cannot be dropped, detached or replaced. 0 is no limit.");
     public static final SettingKey<Long> MAX_TABLE_SIZE_TO_DROP = unsigned("max_table_size_to_drop", 0,
             "A table of more bytes cannot be dropped or truncated. 0 is no limit.");
+    public static final SettingKey<Boolean> ICEBERG_DISCARD_UNSENT_ROWS = bool("iceberg_discard_unsent_rows", false,
+            "1: DROP does not wait until an Iceberg table has sent its rows. Those that are not in the lake are lost.");
     public static final SettingKey<Long> MUTATIONS_SYNC = unsigned("mutations_sync", 0,
             "Which replicas a mutation waits for: 0 none, 1 this one, 2 all, 3 the live ones. MATERIALIZE"
                     + " TTL always waits for this one.");

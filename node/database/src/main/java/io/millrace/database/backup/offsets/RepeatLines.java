@@ -160,6 +160,10 @@ final class RepeatLines {
                 .flatMap(target -> facts.filled(target.name()).stream())
                 .toList();
         String otherwise = "To leave the positions alone, set " + KEEP_POSITIONS;
+        List<TableEntry> lakes = doubled.stream().filter(table -> table.kind() == TableKind.ICEBERG).toList();
+        if (!lakes.isEmpty()) {
+            return "A RESTORE takes no rows out of the Iceberg table of " + facts.names(lakes) + ". " + otherwise;
+        }
         List<TableEntry> lacking = doubled.stream().filter(table -> !isInBackup(table)).toList();
         if (!lacking.isEmpty()) {
             return "The backup does not have all of " + facts.names(lacking)
@@ -204,6 +208,11 @@ final class RepeatLines {
                 tellSentAgain(table.entry(),
                         "the " + messages(count) + " that waited in its outbox at the time of the backup");
             }
+            if (count > 0 && table.loadsRows() && table.saved().kind() == TableKind.ICEBERG) {
+                lines.accept(facts.duplicates(table.name(), table.name() + " writes the " + count + " rows that waited in its"
+                        + " outbox at the time of the backup, and its Iceberg table has probably got them since",
+                        "Leave the table out of the RESTORE, and create it again"));
+            }
         }
     }
 
@@ -245,6 +254,11 @@ final class RepeatLines {
                 lines.accept(facts.duplicates(copy.name(), copy.name() + " and " + copy.saved().name()
                         + " are both fed from Kafka, and would both write to " + destination.get(),
                         "Restore that table under another name too"));
+            }
+            if (copy.entry().kind() == TableKind.ICEBERG && !facts.after().feeding(original.get().name()).isEmpty()) {
+                lines.accept(facts.duplicates(copy.name(), copy.name() + " and " + copy.saved().name()
+                        + " are both fed from Kafka, and would both write to the same Iceberg table",
+                        "Leave that table and its view out of the RESTORE"));
             }
             writerBehind(copy.entry())
                     .filter(writer -> writerBehind(original.get()).filter(writer::sharesMessagesWith).isPresent())

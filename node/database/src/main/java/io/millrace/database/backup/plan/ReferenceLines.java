@@ -60,6 +60,10 @@ record ReferenceLines(Catalog saved, Catalog after, Set<QualifiedName> restored,
             lines.add(PlanLine.notice(KIND, entry.name(),
                     "Table " + entry.name() + " reads and writes the same file as " + table.saved().name()));
         }
+        if (isRenamed && entry.kind() == TableKind.ICEBERG) {
+            lines.add(PlanLine.notice(KIND, entry.name(),
+                    "Table " + entry.name() + " writes to the same Iceberg table as " + table.saved().name()));
+        }
         if (isRenamed && entry.kind() == TableKind.REDIS) {
             lines.add(PlanLine.notice(KIND, entry.name(),
                     "Table " + entry.name() + " reads and writes the same keys in Redis as " + table.saved().name()));

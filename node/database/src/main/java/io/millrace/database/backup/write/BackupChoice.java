@@ -157,6 +157,9 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
                 lines.add("The rows of the " + table.engineName() + " table " + table.name()
                         + " are not saved, only its definition");
             }
+            if (table.kind() == TableKind.ICEBERG) {
+                lines.add("Of Iceberg table " + table.name() + ", only the rows that are not in its lake yet are saved");
+            }
             destinationOf(table).filter(other -> !tables.containsKey(other))
                     .ifPresent(
                             other -> lines.add("The rows of " + table.name() + " are in " + other

@@ -21,7 +21,13 @@ import java.util.stream.Stream;
 public record DropLimits(LiveTables tables, SettingValues settings) {
     /** Checks the tables that a statement drops or replaces. */
     void check(DdlStatement statement, Catalog catalog, String database) {
-        dropped(statement, catalog, database).forEach(this::checkTable);
+        for (TableEntry table : dropped(statement, catalog, database).toList()) {
+            if (table.kind() != TableKind.ICEBERG) {
+                checkTable(table);
+            } else if (!settings.get(QuerySettings.ICEBERG_DISCARD_UNSENT_ROWS)) {
+                new LakeStatements(tables).requireSent(table, catalog);
+            }
+        }
     }
 
     /** Whether {@link #check} may refuse the statement in some shard. */
@@ -29,7 +35,7 @@ public record DropLimits(LiveTables tables, SettingValues settings) {
         boolean hasLimit = settings.get(QuerySettings.MAX_TABLE_SIZE_TO_DROP) > 0;
         return dropped(statement, catalog, database)
                 .anyMatch(table -> (hasLimit && table.kind().has(TableKind.Feature.PARTS))
-                        || tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf).isPresent());
+                        || table.kind() == TableKind.ICEBERG || tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf).isPresent());
     }
 
     private static Stream<TableEntry> dropped(DdlStatement statement, Catalog catalog, String database) {

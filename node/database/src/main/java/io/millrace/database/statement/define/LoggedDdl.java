@@ -46,8 +46,8 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
     @Override
     public QueryResult run(DdlStatement written, StatementCall call) {
         QueryContext context = call.context();
-        DdlStatement statement = withSecurity(written, context);
         String database = context.currentDatabase();
+        DdlStatement statement = new LakeStatements(tables).named(withSecurity(written, context), database);
         if (!(statement instanceof DdlStatement.CreateDatabase) && !(statement instanceof DdlStatement.Drop)) {
             tables.requireDatabase(database);
         }
@@ -125,7 +125,8 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         Consumer<DdlStatement> run = each -> ddl.execute(
                 nested.flatten(inferred.complete(TableArguments.qualify(each, database))), database, timeout,
                 query -> columns(query, context), guard(context).andThen(step -> StatementNeeds
-                        .recheck(statement, step, new Asking(context, catalog.catalog(), tables::collections))));
+                        .recheck(statement, step, new Asking(context, catalog.catalog(), tables::collections)))
+                        .andThen(step -> new LakeStatements(tables).reach(catalog.catalog(), step)));
         Optional<TableReplacement> replacement = TableReplacement.of(statement, catalog.catalog(), database);
         if (replacement.isPresent()) {
             replacement.get().run(database, run, (table, query) -> inserts.fill(table, query, context));

@@ -6,6 +6,8 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.namedcollection.CollectionArguments;
 import io.millrace.database.table.file.FileTable;
+import io.millrace.database.table.iceberg.IcebergAddress;
+import io.millrace.database.table.iceberg.IcebergSetting;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;
@@ -40,6 +42,7 @@ public final class EngineNeeds {
         switch (kind.get()) {
             case KAFKA -> reachTopic(storage, asking);
             case FILE -> file(engine, storage, asking);
+            case ICEBERG -> lake(engine, storage, asking);
             case REDIS -> requireSource(engine, Privilege.REDIS, asking);
             case DISTRIBUTED -> {
                 requireSource(engine, Privilege.REMOTE, asking);
@@ -103,25 +106,48 @@ public final class EngineNeeds {
             SecretRoutes.checkCollection(collection,
                     written.stream().map(Setting::name).filter(key -> !key.equalsIgnoreCase(REGISTRY)), asking);
         });
-        nameRegistry(written.stream().filter(setting -> setting.value() != null).map(Setting::name), asking);
+        nameUrls(written.stream().filter(setting -> setting.value() != null).map(Setting::name), asking);
     }
 
     /** @param keys those that a table or a named collection gets a value for */
-    static void nameRegistry(Stream<String> keys, Asking asking) {
-        if (keys.anyMatch(REGISTRY::equalsIgnoreCase)) {
-            asking.principal().require(Need.source(Privilege.READ, Privilege.URL));
+    static void nameUrls(Stream<String> keys, Asking asking) {
+        keys.forEach(key -> {
+            if (key.equalsIgnoreCase(REGISTRY)) {
+                asking.principal().require(Need.source(Privilege.READ, Privilege.URL));
+            } else if (key.equals(IcebergSetting.STORAGE_CATALOG_URL.key())
+                    || key.equals(IcebergSetting.STORAGE_CATALOG_TYPE.key())) {
+                requireBoth(Privilege.URL, asking);
+            }
+        });
+    }
+
+    /** As for File, TABLE ENGINE does not open the files of others. Nor does it open a catalog, which may be any HTTP server. */
+    private static void lake(DdlStatement.Engine engine, DdlStatement.Storage storage, Asking asking) {
+        if (engine.name().equals(EngineName.ICEBERG_LOCAL.text())) {
+            requireBoth(Privilege.FILE, asking);
+        } else {
+            requireSource(engine, Privilege.S3, asking);
         }
+        CollectionArguments.name(engine)
+                .ifPresent(collection -> asking.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION));
+        if (new IcebergAddress(storage, asking.collections().get()).hasCatalog()) {
+            requireBoth(Privilege.URL, asking);
+        }
+    }
+
+    private static void requireBoth(Privilege source, Asking asking) {
+        asking.principal().require(Need.source(Privilege.READ, source));
+        asking.principal().require(Need.source(Privilege.WRITE, source));
     }
 
     /** TABLE ENGINE gives a table a file of its own, and not the files of others. */
     private static void file(DdlStatement.Engine engine, DdlStatement.Storage storage, Asking asking) {
         if (FileTable.namesPath(storage)) {
-            asking.principal().require(Need.source(Privilege.READ, Privilege.FILE));
-            asking.principal().require(Need.source(Privilege.WRITE, Privilege.FILE));
+            requireBoth(Privilege.FILE, asking);
         } else {
             requireSource(engine, Privilege.FILE, asking);
         }
-        nameRegistry(storage.settings().stream().map(Setting::name), asking);
+        nameUrls(storage.settings().stream().map(Setting::name), asking);
     }
 
     /** Such a table can be read and written. */

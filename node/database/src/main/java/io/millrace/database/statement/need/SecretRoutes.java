@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class SecretRoutes {
     /** Keys of Kafka tables, of a {@code kafka} section and of S3. */
     private static final Pattern ROUTE = Pattern.compile(
-            "(?is).*(broker.list|bootstrap|security.protocol|sasl.mechanism|ssl|region|url|endpoint|host|port$).*");
+            "(?is).*(broker.list|bootstrap|security.protocol|sasl.mechanism|ssl|region|ur[li]|endpoint|host|port$).*");
 
     private SecretRoutes() {}
 

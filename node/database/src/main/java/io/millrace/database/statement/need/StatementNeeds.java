@@ -160,14 +160,14 @@ public final class StatementNeeds {
             case DdlStatement.DropFunction _ -> asking.require(GrantTarget.ALL, Privilege.DROP_FUNCTION);
             case DdlStatement.CreateNamedCollection s -> {
                 asking.require(GrantTarget.named(s.name()), Privilege.CREATE_NAMED_COLLECTION);
-                EngineNeeds.nameRegistry(s.entries().stream().map(DdlStatement.CollectionEntry::key), asking);
+                EngineNeeds.nameUrls(s.entries().stream().map(DdlStatement.CollectionEntry::key), asking);
             }
             case DdlStatement.AlterNamedCollection s -> {
                 asking.require(GrantTarget.named(s.name()), Privilege.ALTER_NAMED_COLLECTION);
                 SecretRoutes.checkCollection(s.name(),
                         Stream.concat(s.set().stream().map(DdlStatement.CollectionEntry::key), s.deleted().stream()),
                         asking);
-                EngineNeeds.nameRegistry(s.set().stream().map(DdlStatement.CollectionEntry::key), asking);
+                EngineNeeds.nameUrls(s.set().stream().map(DdlStatement.CollectionEntry::key), asking);
                 SharedPlaces.checkCollection(s, asking);
             }
             case DdlStatement.DropNamedCollection s ->

@@ -74,6 +74,7 @@ final class SystemNeeds {
             case ENABLE_FAILPOINT, DISABLE_FAILPOINT, WAIT_FAILPOINT -> Privilege.SYSTEM_FAILPOINT;
             case FLUSH_ASYNC_INSERT_QUEUE -> Privilege.SYSTEM_FLUSH_ASYNC_INSERT_QUEUE;
             case FLUSH_DISTRIBUTED -> Privilege.SYSTEM_FLUSH_DISTRIBUTED;
+            case FLUSH_OUTBOX -> Privilege.INSERT; // which sends what waits, too
             case FLUSH_LOGS -> Privilege.SYSTEM_FLUSH_LOGS;
             case KILL, SHUTDOWN -> Privilege.SYSTEM_SHUTDOWN;
             case RELOAD_CONFIG -> Privilege.SYSTEM_RELOAD_CONFIG;

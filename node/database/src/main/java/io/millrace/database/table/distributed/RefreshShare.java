@@ -64,7 +64,7 @@ public enum RefreshShare {
 
     private static boolean isOfAllShards(TableEntry table) {
         return switch (table.kind()) {
-            case DISTRIBUTED, KEEPER_MAP, REDIS, KAFKA -> true;
+            case DISTRIBUTED, KEEPER_MAP, REDIS, KAFKA, ICEBERG -> true;
             default -> ShardPaths.isOneLog(table);
         };
     }

@@ -137,7 +137,7 @@ public enum RowOrigin {
                 case MERGE_TREE, LOG, SET, JOIN, KEY_VALUE -> found.add(isOfShard(table) ? OWN_SHARD : WHOLE_CLUSTER);
                 case MERGE -> found.add(OWN_SHARD);
                 case MEMORY, FILE -> found.add(OWN_NODE);
-                case DISTRIBUTED, DICTIONARY, KEEPER_MAP, REDIS, KAFKA -> found.add(WHOLE_CLUSTER);
+                case DISTRIBUTED, DICTIONARY, KEEPER_MAP, REDIS, KAFKA, ICEBERG -> found.add(WHOLE_CLUSTER);
                 case VIEW -> table.query().ifPresent(query -> tree(query, table.database()));
                 case MATERIALIZED_VIEW -> table.target().ifPresent(this::table);
                 case BUFFER -> TableArguments.destination(table).ifPresent(this::table);

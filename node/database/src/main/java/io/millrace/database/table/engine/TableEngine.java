@@ -47,6 +47,7 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
             case MERGE -> new MergeEngine(entry, server);
             case NULL -> new NullEngine(entry, server);
             case KAFKA -> new KafkaEngine(entry, services);
+            case ICEBERG -> new IcebergEngine(entry, services);
             case VIEW -> new ViewEngine(entry, server, resolver);
             case MATERIALIZED_VIEW -> new MaterializedViewEngine(entry, server, resolver);
             case UNREADABLE -> new UnreadableEngine(entry, server, storage);

@@ -4,6 +4,7 @@ import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.keyvalue.KeeperPut;
 import io.millrace.database.table.mergetree.InsertGate;
 import io.millrace.database.table.outbox.Outbox;
+import io.millrace.database.table.outbox.OutboxDestination;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.InsertRows;
 import java.util.function.UnaryOperator;
@@ -24,6 +25,9 @@ public sealed interface TableWrite {
 
     /** The rows become messages: in the outbox, with the same commit; or sent before the commit, at least once. */
     record Messages(KafkaAccess topic, Outbox outbox) implements TableWrite {}
+
+    /** The rows become a parcel in the outbox, with the same commit. There is no other way for them. */
+    record Outgoing(OutboxDestination destination, Outbox outbox) implements TableWrite {}
 
     /** The rows go to another system before the commit: at least once. */
     record BeforeCommit(Runnable send) implements TableWrite {}

@@ -3,6 +3,7 @@ package io.millrace.database.table.insert;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.database.table.outbox.Outbox;
+import io.millrace.database.table.outbox.OutboxKind;
 import io.millrace.storage.replica.InsertTarget;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,9 +62,12 @@ final class OutboxWrites {
         return writes.stream().map(Write::target).toList();
     }
 
+    /** Not for the rows that a view gives to a lake: each INSERT would make a snapshot, and fail while the lake is away. */
     void awaitSent(Map<String, TargetResult> results) {
-        writes.forEach(write -> Optional.ofNullable(results.get(write.target().viewPath()))
-                .ifPresent(write.outbox()::awaitSent));
+        writes.stream()
+                .filter(write -> write.outbox().kind() != OutboxKind.LAKE || write.target().viewPath().isEmpty())
+                .forEach(write -> Optional.ofNullable(results.get(write.target().viewPath()))
+                        .ifPresent(write.outbox()::awaitSent));
     }
 
     private static boolean isDuplicate(Map<String, TargetResult> results, String viewPath) {

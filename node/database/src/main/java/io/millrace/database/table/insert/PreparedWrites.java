@@ -16,6 +16,7 @@ import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.database.table.outbox.Outbox;
+import io.millrace.database.table.outbox.OutboxDestination;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.storage.hold.Holders;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -174,6 +176,10 @@ final class PreparedWrites implements PreparedInsert {
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
         List<InsertTarget> targets = new ArrayList<>();
         for (InsertPlan.Routed r : block.own()) {
+            BiConsumer<Outbox, Outbox.Admitted> toOutbox = (outbox, parcel) -> {
+                targets.add(outboxes.add(outbox, parcel, r, hashed, hashes));
+                var _ = note(r, targets.getLast().hash(), block);
+            };
             switch (r.table().write(r.block(), terms.ranges(), terms.maxPartitions())) {
                 case TableWrite.Parts write -> {
                     write.gate().admit(write.rows(), terms.limits());
@@ -186,12 +192,11 @@ final class PreparedWrites implements PreparedInsert {
                 case TableWrite.Messages(KafkaAccess topic, Outbox outbox) -> {
                     Optional<Outbox.Admitted> admitted = r.viewPath().isEmpty() ? Optional.empty()
                             : outbox.admit(topic, r.block(), terms.ranges());
-                    admitted.ifPresentOrElse(messages -> {
-                        targets.add(outboxes.add(outbox, messages, r, hashed, hashes));
-                        var _ = note(r, targets.getLast().hash(), block);
-                    }, () -> beforeCommit.add(r.viewPath().isEmpty() ? () -> topic.produce(r.block())
+                    admitted.ifPresentOrElse(parcel -> toOutbox.accept(outbox, parcel), () -> beforeCommit.add(r.viewPath().isEmpty() ? () -> topic.produce(r.block())
                             : () -> topic.deliver(r.block())));
                 }
+                case TableWrite.Outgoing(OutboxDestination destination, Outbox outbox) ->
+                    toOutbox.accept(outbox, outbox.admit(destination, r.block(), terms.ranges()).orElseThrow());
                 case TableWrite.BeforeCommit write -> beforeCommit.add(write.send());
                 case TableWrite.AfterCommit write -> afterCommit.add(write.keep());
                 case TableWrite.None write -> {
@@ -290,7 +295,7 @@ final class PreparedWrites implements PreparedInsert {
         return rejections;
     }
 
-    /** Waits until the block's messages have left their outboxes. A consumer does not wait. */
+    /** Waits until the parcels that an INSERT waits for have left their outboxes. A consumer does not wait. */
     void awaitSent(CommitOutcome outcome) {
         outboxes.awaitSent(parts.resultsByViewPath(outcome));
     }

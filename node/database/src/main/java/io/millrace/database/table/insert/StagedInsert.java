@@ -13,6 +13,7 @@ import io.millrace.database.table.engine.MemoryEngine;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.outbox.Outbox;
+import io.millrace.database.table.outbox.OutboxDestination;
 import io.millrace.storage.hold.Holders;
 import io.millrace.storage.partition.StagedParts;
 import io.millrace.values.allowance.Allowance;
@@ -92,6 +93,10 @@ public final class StagedInsert implements AutoCloseable {
             case TableWrite.Messages(KafkaAccess topic, Outbox outbox) -> outbox.admit(topic, rows, List.of())
                     .ifPresentOrElse(messages -> parts.add(messages.replica(), messages.rows()),
                             () -> topic.deliver(rows));
+            case TableWrite.Outgoing(OutboxDestination destination, Outbox outbox) -> {
+                Outbox.Admitted parcel = outbox.admit(destination, rows, List.of()).orElseThrow();
+                parts.add(parcel.replica(), parcel.rows());
+            }
             case TableWrite.BeforeCommit write -> write.send().run();
             case TableWrite.AfterCommit write -> {
                 allowance.hold(rows.sizeBytes());

@@ -5,11 +5,14 @@ import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.iceberg.IcebergDefinition;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Field;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,7 +49,7 @@ final class ColumnWay {
         this.source = source;
         stops.add(new Stop(source, followViews(source, List.of())));
         if (stops.stream()
-                .noneMatch(stop -> Set.of(TableKind.MERGE_TREE, TableKind.MEMORY).contains(stop.table().kind()))) {
+                .noneMatch(stop -> Set.of(TableKind.MERGE_TREE, TableKind.MEMORY, TableKind.ICEBERG).contains(stop.table().kind()))) {
             obstacles
                     .add("no view takes them to a table that stores rows. Write one as SELECT * FROM " + source.name());
         }
@@ -115,6 +118,19 @@ final class ColumnWay {
             }
         }
         return Optional.empty();
+    }
+
+    /** Why an Iceberg table on the way cannot get these columns. Its ALTER would fail, and the Kafka table would wait, for ever. */
+    Optional<String> faultInLakes(List<Field> added) {
+        try {
+            stops.stream()
+                    .map(Stop::table)
+                    .filter(table -> table.kind() == TableKind.ICEBERG)
+                    .forEach(table -> new IcebergDefinition(table).checkWith(added));
+            return Optional.empty();
+        } catch (UserException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Of all tables, in their order. */

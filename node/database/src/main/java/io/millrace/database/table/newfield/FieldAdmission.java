@@ -6,6 +6,7 @@ import io.millrace.values.cast.Supertype;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -33,6 +34,8 @@ final class FieldAdmission {
     private final ColumnWay way;
     private final int limit;
     private final Set<String> added = new HashSet<>();
+    /** By this object. */
+    private final Map<String, Field> admitted = new LinkedHashMap<>();
     /** Those that the tables of the way have for a name. */
     private final Map<String, Set<DataType>> types = new HashMap<>();
 
@@ -92,6 +95,13 @@ final class FieldAdmission {
             // An Avro schema can ask for it. Its ALTER would fail, and the table would wait, for ever.
             return new Verdict(State.REFUSED, "No column can have this type: " + e.getMessage(), type);
         }
+        Map<String, Field> next = new LinkedHashMap<>(admitted);
+        next.put(name, new Field(name, DataTypes.parse(type)));
+        Optional<String> fault = way.faultInLakes(List.copyOf(next.values()));
+        if (fault.isPresent()) {
+            return new Verdict(State.REFUSED, fault.get(), type);
+        }
+        admitted.putAll(next);
         added.add(name);
         return new Verdict(State.ADDING, "", type);
     }

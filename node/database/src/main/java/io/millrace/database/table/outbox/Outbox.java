@@ -115,6 +115,10 @@ public final class Outbox {
         return TablePath.of(id, storage.macros().shard());
     }
 
+    public OutboxKind kind() {
+        return destination.kind();
+    }
+
     OutboxDestination destination() {
         return destination;
     }
@@ -219,7 +223,7 @@ public final class Outbox {
                     "Table " + destination.table() + " has kafka_view_delivery = 'exactly_once', but " + obstacle.get());
         }
         if (table().filter(open -> destination.rules().isFull(open.totals())).isPresent()) {
-            throw new UserException(ErrorCode.TOO_MANY_PARTS, "The outbox is full. " + backlog());
+            throw new UserException(ErrorCode.TOO_MANY_PARTS, "The outbox is full" + destination.kind().limits + ". " + backlog());
         }
         return table();
     }

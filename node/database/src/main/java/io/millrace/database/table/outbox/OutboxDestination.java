@@ -18,16 +18,21 @@ public interface OutboxDestination {
 
     OutboxRules rules();
 
-    ViewDelivery delivery();
+    /** Whether the caller of {@link Outbox#admit} may send rows itself. */
+    default ViewDelivery delivery() {
+        return ViewDelivery.EXACTLY_ONCE;
+    }
 
     /** Why nothing can be sent there exactly once; empty if it can. Asked before the outbox is created, on its thread. */
-    Optional<String> probe(String senderId);
+    default Optional<String> probe(String senderId) {
+        return Optional.empty();
+    }
 
     /** Rows of the table as a parcel holds them. The same rows always give the same result. */
     Block pack(Block rows);
 
-    /** @throws io.millrace.values.error.UserException the destination would never take these rows */
-    void requireSendable(Block packed);
+    /** @throws io.millrace.values.error.UserException the destination, as it is set up now, would not take these rows */
+    default void requireSendable(Block packed) {}
 
     /** Does not contact the destination yet. */
     OutboxSender newSender(OutboxQueue queue, String senderId);

@@ -4,20 +4,25 @@ import java.time.Duration;
 
 /** How messages speak of an outbox, and how long statements wait for it. */
 public enum OutboxKind {
-    TOPIC("messages", "Kafka", "system.kafka_outboxes", Duration.ofSeconds(5), Duration.ofSeconds(5)),
+    TOPIC("messages", "Kafka", "system.kafka_outboxes", "", Duration.ofSeconds(5), Duration.ofSeconds(5)),
     /** A commit takes longer, and the thread {@code ddl} never waits for one. */
-    LAKE("rows", "Iceberg", "system.iceberg_outboxes", Duration.ofSeconds(15), Duration.ZERO);
+    LAKE("rows", "Iceberg", "system.iceberg_outboxes", " (iceberg_outbox_max_bytes, iceberg_outbox_max_blocks)",
+            Duration.ofSeconds(15), Duration.ZERO);
 
     final String items;
     final String receiver;
     final String statusTable;
+    /** Names the settings that bound the outbox. */
+    final String limits;
     final Duration dropPatience;
     final Duration detachPatience;
 
-    OutboxKind(String items, String receiver, String statusTable, Duration dropPatience, Duration detachPatience) {
+    OutboxKind(String items, String receiver, String statusTable, String limits, Duration dropPatience,
+            Duration detachPatience) {
         this.items = items;
         this.receiver = receiver;
         this.statusTable = statusTable;
+        this.limits = limits;
         this.dropPatience = dropPatience;
         this.detachPatience = detachPatience;
     }

@@ -57,9 +57,17 @@ public record S3Access(Supplier<S3Endpoints> endpoints, Supplier<Map<String, Nam
         boolean byDefault = context.settings().get(QuerySettings.ALLOW_NAMED_COLLECTION_OVERRIDE_BY_DEFAULT);
         overrides.keySet().forEach(key -> collection.requireOverridable(key, byDefault));
 
+        Map<String, String> keys = keysOf(collection, overrides);
+        if (leaves(collection, keys)) {
+            check(S3Place.of(keys), access, context.principal());
+        }
+        return keys;
+    }
+
+    /** The same for a stored definition, whose author has had the grants. */
+    public static Map<String, String> keysOf(NamedCollection collection, Map<String, String> overrides) {
         Map<String, String> keys = new TreeMap<>();
         collection.entries().forEach((key, entry) -> keys.put(key, Settings.text(entry.value())));
-        String ownUrl = keys.getOrDefault("url", "");
         boolean logsInItself = S3Place.isUnsigned(overrides)
                 || S3Place.CREDENTIALS.stream().anyMatch(overrides::containsKey);
         if (logsInItself) {
@@ -67,19 +75,21 @@ public record S3Access(Supplier<S3Endpoints> endpoints, Supplier<Map<String, Nam
             keys.remove(S3Place.NO_SIGN);
         }
         keys.putAll(overrides);
-        String url = keys.getOrDefault("url", "");
-        if (url.isEmpty()) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Named collection " + name + " has no key url");
+        if (keys.getOrDefault("url", "").isEmpty()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Named collection " + collection.name() + " has no key url");
         }
-        // By the text: a step '..' is refused when the URL is read.
-        if (!url.equals(ownUrl) && !(ownUrl.matches("\\w+://[^/].*") && url.startsWith(S3Place.asFolder(ownUrl)))) {
-            if (!logsInItself && S3Place.CREDENTIALS.stream().anyMatch(keys::containsKey)) {
-                throw new UserException(ErrorCode.ACCESS_DENIED, "The credentials of named collection " + name
-                        + " are used only below its own url. Give filename instead of url, or credentials of your own");
-            }
-            check(S3Place.of(keys), access, context.principal());
+        if (leaves(collection, keys) && !logsInItself && S3Place.CREDENTIALS.stream().anyMatch(keys::containsKey)) {
+            throw new UserException(ErrorCode.ACCESS_DENIED, "The credentials of named collection " + collection.name()
+                    + " are used only below its own url. Give filename instead of url, or credentials of your own");
         }
         return keys;
+    }
+
+    /** By the text: a step '..' is refused when the URL is read. */
+    private static boolean leaves(NamedCollection collection, Map<String, String> keys) {
+        String ownUrl = collection.text("url").orElse("");
+        String url = keys.getOrDefault("url", "");
+        return !url.equals(ownUrl) && !(ownUrl.matches("\\w+://[^/].*") && url.startsWith(S3Place.asFolder(ownUrl)));
     }
 
     /**

@@ -1,0 +1,89 @@
+package io.millrace.database.statement.define;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogStep;
+import io.millrace.database.catalog.EngineName;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.engine.IcebergEngine;
+import io.millrace.database.table.engine.OutboxEngine;
+import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.iceberg.IcebergAddress;
+import io.millrace.database.table.iceberg.IcebergDefinition;
+import io.millrace.database.table.iceberg.IcebergSetting;
+import io.millrace.database.table.outbox.Outbox;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Setting;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What the node that got a statement does for Iceberg tables before it logs it. No other part of DDL waits for a lake. Any thread. */
+record LakeStatements(LiveTables tables) {
+    /** Writes the name that the table has in a REST catalog into its definition, so that a RENAME or a copy keeps it. */
+    DdlStatement named(DdlStatement statement, String database) {
+        if (!(statement instanceof DdlStatement.CreateTable create) || Stream.ofNullable(create.storage().engine())
+                .noneMatch(engine -> EngineName.find(engine.name()).filter(it -> it.kind() == TableKind.ICEBERG).isPresent())) {
+            return statement;
+        }
+        DdlStatement.Storage old = create.storage();
+        IcebergAddress address = new IcebergAddress(old, tables.collections());
+        if (!address.hasCatalog() || address.namesTable()) {
+            return statement;
+        }
+        QualifiedName name = create.name().inDatabase(database);
+        // ClickHouse takes the namespace from a name with a dot.
+        Setting named = new Setting(IcebergSetting.ICEBERG_TABLE_NAME.key(),
+                new Literal.StringLiteral(name.name().contains(".") ? name.name() : name.database() + "." + name.name()));
+        return new DdlStatement.CreateTable(create.mode(), create.temporary(), create.ifNotExists(), create.name(),
+                create.uuid(), create.cluster(), create.definition(),
+                new DdlStatement.Storage(old.engine(), old.partitionBy(), old.primaryKey(), old.orderBy(), old.sampleBy(),
+                        old.ttl(), Stream.concat(old.settings().stream(), Stream.of(named)).toList()),
+                create.as(), create.comment());
+    }
+
+    /** Makes new tables in their lakes, and tries new credentials. ATTACH, UNDROP and other ALTERs work while a lake is away. */
+    void reach(Catalog before, CatalogStep step) {
+        for (CatalogStep.Effect effect : step.effects()) {
+            if (effect instanceof CatalogStep.Effect.Appeared(TableEntry table) && before.earlier(table).isEmpty()) {
+                checked(table, step, true).ifPresent(IcebergEngine::createInLake);
+            } else if (effect instanceof CatalogStep.Effect.Altered(TableEntry old, TableEntry table)
+                    && table.kind() == TableKind.ICEBERG && new IcebergDefinition(table).hasOtherLoginThan(old)) {
+                new IcebergDefinition(table).requirePlaceOf(old); // before a secret goes anywhere
+                checked(table, step, false).ifPresent(IcebergEngine::checkLogin);
+            }
+        }
+    }
+
+    private Optional<IcebergEngine> checked(TableEntry table, CatalogStep step, boolean isNew) {
+        if (!(TableEngine.of(table, tables.services().under(step.next()), tables) instanceof IcebergEngine engine)) {
+            return Optional.empty();
+        }
+        engine.check(step.next(), isNew);
+        return Optional.of(engine);
+    }
+
+    /** Before a DROP. Rows that came after the last commit would be lost, so nothing may write to the table any more. */
+    void requireSent(TableEntry table, Catalog catalog) {
+        String discard = ". To drop it with its unsent rows, add SETTINGS " + QuerySettings.ICEBERG_DISCARD_UNSENT_ROWS + " = 1";
+        if (catalog.tables()
+                .filter(each -> !each.isDetached())
+                .anyMatch(each -> each.target().or(() -> TableArguments.destination(each)).equals(Optional.of(table.name())))) {
+            throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. A view still writes to Iceberg table "
+                    + table.name() + ", and its last rows would not reach the lake. Drop or detach the view first" + discard);
+        }
+        Optional<Outbox> outbox = tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf);
+        outbox.ifPresent(Outbox::requireSent);
+        long rowCount = outbox.isPresent() ? 0 : Outbox.rowsLeftIn(table, tables.services().storage());
+        if (rowCount > 0) {
+            throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. Iceberg table " + table.name()
+                    + " is not running, and " + rowCount + " of its rows may be unsent. Attach it first" + discard);
+        }
+    }
+}

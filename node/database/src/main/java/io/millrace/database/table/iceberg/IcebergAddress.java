@@ -1,0 +1,296 @@
+package io.millrace.database.table.iceberg;
+
+import io.millrace.database.catalog.EngineName;
+import io.millrace.database.lake.CatalogLogin;
+import io.millrace.database.lake.LakePlace;
+import io.millrace.database.namedcollection.CollectionArguments;
+import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.database.table.s3.S3Access;
+import io.millrace.database.table.s3.S3Place;
+import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.SecretText;
+import io.millrace.sql.syntax.Setting;
+import io.millrace.storage.s3.S3Address;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.NearestNames;
+import io.millrace.values.error.UserException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Where an Iceberg table is and who logs in there, from the engine's arguments, a named collection and SETTINGS. Throws a UserException
+ * for what is wrong or unknown, and never quotes a secret. Pure.
+ */
+public final class IcebergAddress {
+    private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(30);
+    private static final String KEY = "access_key_id";
+    private static final String SECRET = "secret_access_key";
+    private static final String TOKEN = "session_token";
+    private static final String FORMAT = "format";
+    private static final String COMPRESSION = "compression_method";
+    private static final Set<String> S3_KEYS = Set.of("url", "filename", KEY, SECRET, TOKEN, "no_sign_request", "region",
+            FORMAT, COMPRESSION);
+    private static final Set<String> LOCAL_KEYS = Set.of("path", FORMAT, COMPRESSION);
+    /** The settings that replace an argument. */
+    private static final Map<IcebergSetting, String> AS_KEYS = Map.of(IcebergSetting.STORAGE_AWS_ACCESS_KEY_ID, KEY,
+            IcebergSetting.STORAGE_AWS_SECRET_ACCESS_KEY, SECRET, IcebergSetting.STORAGE_AWS_SESSION_TOKEN, TOKEN,
+            IcebergSetting.STORAGE_REGION, "region");
+    private static final List<IcebergSetting> CATALOG_HOSTS = List.of(IcebergSetting.STORAGE_CATALOG_URL,
+            IcebergSetting.STORAGE_OAUTH_SERVER_URI);
+    private static final List<IcebergSetting> CATALOG_SECRETS = List.of(IcebergSetting.STORAGE_CATALOG_CREDENTIAL,
+            IcebergSetting.STORAGE_AUTH_HEADER);
+
+    private final DdlStatement.Engine engine;
+    /** What the table itself says. */
+    private final Map<String, String> own;
+    private final Optional<NamedCollection> collection;
+    private final Map<String, String> keys;
+
+    /** @param storage with an Iceberg engine */
+    public IcebergAddress(DdlStatement.Storage storage, Map<String, NamedCollection> collections) {
+        this.engine = Objects.requireNonNull(storage.engine());
+        this.collection = CollectionArguments.name(engine)
+                .map(name -> Optional.ofNullable(collections.get(name)).orElseThrow(() -> NamedCollection.missing(name)));
+        this.own = collection.isPresent() ? overrides() : positional();
+        addSettings(Settings.texts(storage.settings()));
+        this.keys = collection.map(this::over).orElse(own);
+    }
+
+    public boolean isLocal() {
+        return engine.name().equals(EngineName.ICEBERG_LOCAL.text());
+    }
+
+    private Map<String, String> overrides() {
+        Map<String, String> given = Settings.texts(CollectionArguments.overrides(engine));
+        Set<String> known = isLocal() ? LOCAL_KEYS : S3_KEYS;
+        given.keySet().stream().filter(key -> !known.contains(key)).findFirst().ifPresent(key -> {
+            throw bad("The engine has no argument " + key + ". It has " + String.join(", ", new TreeSet<>(known)));
+        });
+        return given;
+    }
+
+    private Map<String, String> positional() {
+        List<String> texts = new ArrayList<>();
+        for (Expression argument : engine.argumentList()) {
+            if (!(argument instanceof Literal.StringLiteral || argument instanceof Expression.Identifier)) {
+                throw bad("Argument " + (texts.size() + 1) + " must be a string. The engine takes " + signature());
+            }
+            texts.add(Settings.text(argument));
+        }
+        List<String> names = namesOf(texts);
+        if (texts.isEmpty() || texts.size() > names.size()) {
+            throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
+                    "Engine " + engine.name() + " takes " + signature() + ", but has " + texts.size() + " arguments");
+        }
+        Map<String, String> given = new HashMap<>();
+        IntStream.range(0, texts.size()).forEach(i -> given.put(names.get(i), texts.get(i)));
+        given.replace("no_sign_request", "1");
+        return given;
+    }
+
+    /** As in ClickHouse, the name of a format ends the credentials. */
+    private List<String> namesOf(List<String> texts) {
+        if (isLocal()) {
+            return List.of("path", FORMAT, COMPRESSION);
+        }
+        if (texts.size() < 2 || SecretText.isIcebergFormat(texts.get(1))) {
+            return List.of("url", FORMAT, COMPRESSION);
+        }
+        if (texts.get(1).equalsIgnoreCase("NOSIGN")) {
+            return List.of("url", "no_sign_request", FORMAT, COMPRESSION);
+        }
+        return texts.size() > 3 && SecretText.isIcebergFormat(texts.get(3)) ? List.of("url", KEY, SECRET, FORMAT, COMPRESSION)
+                : List.of("url", KEY, SECRET, TOKEN, FORMAT, COMPRESSION);
+    }
+
+    private String signature() {
+        return isLocal() ? "(path [, 'Parquet'])"
+                : "(url [, NOSIGN | key, secret [, session_token]] [, 'Parquet']) or (collection [, key = value, …])";
+    }
+
+    private void addSettings(Map<String, String> settings) {
+        if (settings.containsKey(IcebergSetting.STORAGE_AWS_ACCESS_KEY_ID.key())) {
+            own.keySet().removeAll(List.of(SECRET, TOKEN, "no_sign_request")); // they belong to the former key
+        }
+        settings.forEach((key, value) -> {
+            IcebergSetting setting = IcebergSetting.find(key).orElseThrow(() -> unknown(key));
+            if (isLocal() ? AS_KEYS.containsKey(setting) || setting == IcebergSetting.OBJECT_STORAGE_ENDPOINT
+                    : setting == IcebergSetting.ICEBERG_SHARED_DIRECTORY) {
+                throw bad("Setting " + key + " is not for this engine");
+            }
+            own.put(AS_KEYS.getOrDefault(setting, key), value);
+        });
+    }
+
+    private UserException unknown(String key) {
+        List<String> near = NearestNames.of(key, Stream.of(IcebergSetting.values()).map(IcebergSetting::key).toList());
+        return new UserException(ErrorCode.UNKNOWN_SETTING, "Unknown setting " + key + " of engine " + engine.name()
+                + (near.isEmpty() ? "" : ". Maybe you meant " + String.join(" or ", near)));
+    }
+
+    /** The collection's secrets go only to the collection's hosts. */
+    private Map<String, String> over(NamedCollection shared) {
+        own.keySet().forEach(key -> shared.requireOverridable(key, true));
+        for (IcebergSetting setting : IcebergSetting.values()) {
+            if (shared.text(setting.key()).isPresent()
+                    && (setting.role() == IcebergSetting.Role.SENDING || AS_KEYS.containsKey(setting))) {
+                throw bad(setting.key() + " belongs into SETTINGS, not into named collection " + shared.name());
+            }
+        }
+        Map<String, String> all = new HashMap<>(isLocal() ? Settings.texts(
+                shared.entries().values().stream().map(entry -> new Setting(entry.key(), entry.value())).toList())
+                : S3Access.keysOf(shared, own));
+        if (Stream.concat(CATALOG_HOSTS.stream(), CATALOG_SECRETS.stream()).anyMatch(each -> own.containsKey(each.key()))) {
+            CATALOG_SECRETS.forEach(secret -> all.remove(secret.key()));
+        }
+        all.putAll(own);
+        return all;
+    }
+
+    public boolean hasCatalog() {
+        return !IcebergSetting.STORAGE_CATALOG_TYPE.in(keys).matches("(?i)|none");
+    }
+
+    public boolean namesTable() {
+        return !IcebergSetting.ICEBERG_TABLE_NAME.isUsualIn(keys);
+    }
+
+    /** Only for IcebergS3. */
+    S3Place bucket() {
+        return S3Place.of(keys);
+    }
+
+    /**
+     * Only for IcebergS3. Whether its credentials may be used for a folder that a catalog or the table's metadata has named: the table's
+     * own ones on the same server, and those of a collection below that one's URL.
+     */
+    boolean hasCredentialsFor(S3Address folder) {
+        return collection.filter(_ -> !own.containsKey(KEY))
+                .flatMap(shared -> shared.text("url"))
+                .filter(_ -> keys.containsKey(KEY))
+                .map(url -> S3Address.parse(url).contains(folder))
+                .orElseGet(() -> S3Address.parse(bucket().url()).endpoint().equals(folder.endpoint()));
+    }
+
+    /** @param directories finds the directory of a path */
+    LakePlace place(Function<String, Path> directories) {
+        requireSupported();
+        if (isLocal()) {
+            Path directory = directories.apply(keys.getOrDefault("path", ""));
+            return hasCatalog() ? inCatalog(Optional.empty()) : new LakePlace.OnDisk(directory);
+        }
+        String url = bucket().url();
+        if (url.matches("(?s).*[*{].*")) {
+            throw bad("The URL must name the table's folder, without wildcards or macros");
+        }
+        S3Address folder = S3Address.parse(url);
+        String endpoint = IcebergSetting.OBJECT_STORAGE_ENDPOINT.in(keys);
+        if (!endpoint.isEmpty() && !(endpoint + "/").startsWith(folder.endpoint() + "/") && !url.startsWith(endpoint)) {
+            throw bad("Setting object_storage_endpoint must name the same server as the engine's URL. It can be left out");
+        }
+        return hasCatalog() ? inCatalog(Optional.of(folder.endpoint()).filter(_ -> !url.matches("(?is)s3:.*")))
+                : new LakePlace.InBucket(folder);
+    }
+
+    private void requireSupported() {
+        if (!keys.getOrDefault(FORMAT, "auto").matches("(?i)Parquet|auto")) {
+            throw unsupported("Only Parquet files are written. Leave the format out");
+        }
+        if (!keys.getOrDefault(COMPRESSION, "auto").matches("(?i)auto|none")) {
+            throw unsupported("Parquet files are not compressed as a whole. Leave the compression method out");
+        }
+        if (!IcebergSetting.ICEBERG_FORMAT_VERSION.isUsualIn(keys)) {
+            throw unsupported("Only iceberg_format_version = 2 is written");
+        }
+        if (!IcebergSetting.ICEBERG_USE_VERSION_HINT.isUsualIn(keys)) {
+            throw unsupported("A table without a catalog always gets version-hint.text. Leave iceberg_use_version_hint out");
+        }
+        if (hasCatalog() && !IcebergSetting.STORAGE_CATALOG_TYPE.in(keys).equalsIgnoreCase("rest")) {
+            throw unsupported("The only storage_catalog_type is 'rest'");
+        }
+        Stream.of(CATALOG_HOSTS, CATALOG_SECRETS, List.of(IcebergSetting.STORAGE_WAREHOUSE,
+                IcebergSetting.STORAGE_AUTH_SCOPE, IcebergSetting.ICEBERG_TABLE_NAME))
+                .flatMap(List::stream)
+                .filter(setting -> !hasCatalog() && !setting.isUsualIn(keys))
+                .findFirst()
+                .ifPresent(setting -> {
+                    throw bad("Setting " + setting.key() + " needs storage_catalog_type = 'rest'");
+                });
+    }
+
+    private LakePlace inCatalog(Optional<URI> storageEndpoint) {
+        List<String> name = List.of(IcebergSetting.ICEBERG_TABLE_NAME.in(keys).split("\\.", -1));
+        if (name.size() < 2 || name.contains("")) {
+            throw bad("Setting iceberg_table_name must be 'namespace.table'");
+        }
+        return new LakePlace.InCatalog(url(IcebergSetting.STORAGE_CATALOG_URL, "(/v1)?/*$"),
+                IcebergSetting.STORAGE_WAREHOUSE.in(keys), name.subList(0, name.size() - 1), name.getLast(), login(),
+                storageEndpoint, CATALOG_TIMEOUT);
+    }
+
+    private CatalogLogin login() {
+        String header = IcebergSetting.STORAGE_AUTH_HEADER.in(keys);
+        String credential = IcebergSetting.STORAGE_CATALOG_CREDENTIAL.in(keys);
+        if (!header.isEmpty() && !credential.isEmpty()) {
+            throw bad("Give storage_catalog_credential or storage_auth_header, not both");
+        }
+        if (!header.isEmpty()) {
+            Matcher bearer = Pattern.compile("(?i)(?:Authorization: *)?Bearer +(\\p{Graph}+)").matcher(header.strip());
+            if (!bearer.matches()) {
+                throw bad("Setting storage_auth_header must be 'Authorization: Bearer TOKEN'");
+            }
+            return new CatalogLogin.Bearer(bearer.group(1));
+        }
+        if (credential.isEmpty()) {
+            return new CatalogLogin.None();
+        }
+        String[] idAndSecret = credential.split(":", 2);
+        if (idAndSecret.length < 2) {
+            throw bad("Setting storage_catalog_credential must be 'CLIENT_ID:CLIENT_SECRET'");
+        }
+        return new CatalogLogin.Client(idAndSecret[0], idAndSecret[1], IcebergSetting.STORAGE_AUTH_SCOPE.in(keys),
+                Optional.of(IcebergSetting.STORAGE_OAUTH_SERVER_URI)
+                        .filter(setting -> !setting.isUsualIn(keys))
+                        .map(setting -> url(setting, "$")));
+    }
+
+    /** @param ending a pattern for what is cut off */
+    private URI url(IcebergSetting setting, String ending) {
+        try {
+            URI url = new URI(setting.in(keys).replaceFirst(ending, ""));
+            if (url.getHost() != null && String.valueOf(url.getScheme()).matches("https?") && url.getUserInfo() == null
+                    && url.getQuery() == null && url.getFragment() == null) {
+                return url;
+            }
+        } catch (URISyntaxException _) {
+            // Its message would quote a password in the URL.
+        }
+        throw bad("Setting " + setting.key() + " must be a URL with http:// or https://, and without user, query or fragment");
+    }
+
+    private UserException bad(String why) {
+        return new UserException(ErrorCode.BAD_ARGUMENTS, why + " (engine " + engine.name() + ")");
+    }
+
+    private UserException unsupported(String why) {
+        return new UserException(ErrorCode.NOT_IMPLEMENTED, why + " (engine " + engine.name() + ")");
+    }
+}
