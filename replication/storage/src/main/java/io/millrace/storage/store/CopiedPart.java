@@ -25,7 +25,7 @@ import java.util.function.LongConsumer;
  *
  * @param checkpoint is told about how many bytes of the original's file are copied
  */
-record CopiedPart(PartStore store, Destination destination, PartSpec spec, PartFact original,
+record CopiedPart(PartStore store, PartDestination destination, PartSpec spec, PartFact original,
         LongConsumer checkpoint) {
     private static final int BUFFER_BYTES = 1 << 18;
 

@@ -42,7 +42,7 @@ public final class Preparation implements AutoCloseable {
     private final PartStore store;
     private final String token;
     private final Scratch scratch;
-    private final Destination destination;
+    private final PartDestination destination;
     private final List<Written> written = new ArrayList<>();
     private boolean isDone;
 
@@ -50,7 +50,7 @@ public final class Preparation implements AutoCloseable {
         this.store = store;
         this.token = token;
         this.scratch = scratch;
-        this.destination = new Destination(store, place);
+        this.destination = new PartDestination(store, place);
     }
 
     /**

@@ -23,7 +23,7 @@ public final class StreamedPart implements AutoCloseable {
     static final int MIN_ZSTD_BYTES = 1 << 20;
 
     private final PartStore store;
-    private final Destination destination;
+    private final PartDestination destination;
     private final PartSpec spec;
     private final BiConsumer<PartManifest, PartFact> onWritten;
     private final Allowance pieceMemory;
@@ -31,7 +31,7 @@ public final class StreamedPart implements AutoCloseable {
     private final ChunkSpool spool;
     private boolean hasUnfinishedFile;
 
-    StreamedPart(PartStore store, Destination destination, PartSpec spec,
+    StreamedPart(PartStore store, PartDestination destination, PartSpec spec,
             BiConsumer<PartManifest, PartFact> onWritten) {
         this.store = store;
         this.destination = destination;

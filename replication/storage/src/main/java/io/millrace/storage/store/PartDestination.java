@@ -15,12 +15,12 @@ import java.util.function.Consumer;
  * Where the files of a {@link Preparation} go that are written piece by piece: into {@code tmp}, or into objects. Its outputs are used
  * outside of the store. Owned by one thread; close it when its parts are recorded or given up.
  */
-final class Destination implements AutoCloseable {
+final class PartDestination implements AutoCloseable {
     private final PartStore store;
     private final Optional<ColdPlace> place;
     private final List<PartId> claimed = new ArrayList<>();
 
-    Destination(PartStore store, Optional<ColdPlace> place) {
+    PartDestination(PartStore store, Optional<ColdPlace> place) {
         this.store = store;
         this.place = place;
     }
