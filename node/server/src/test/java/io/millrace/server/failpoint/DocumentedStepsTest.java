@@ -104,6 +104,8 @@ final class DocumentedStepsTest {
             Map.entry("node/rebalance", "each round plans anew from what is there, and its moves have the failpoints"),
             Map.entry("node/pipeline", "it only reads, and its history is in memory"),
             Map.entry("node/file", "a start undoes what any step has left, and NodeFilesTest makes each such state"),
+            Map.entry("node/lake", "each step is one write, and IcebergTableTest fails between them"),
+            Map.entry("replication/cold", "it only reads, and its cache is checked when it is used"),
             Map.entry("node/remote", "it only reads, and nothing of it is durable"),
             Map.entry("replication/journal",
                     "each step is one write, and the planner reckons with any that is missing"),
