@@ -159,6 +159,10 @@ final class NodeStatements {
         tasks.add(Set.of(SystemAction.RELOAD_CONFIG, SystemAction.RELOAD_USERS), new ReloadConfig(config));
         tasks.add(Set.of(SystemAction.DROP_FORMAT_SCHEMA_CACHE, SystemAction.DROP_FORMAT_SCHEMA_CACHE_FOR_PROTOBUF,
                 SystemAction.CLEAR_FORMAT_SCHEMA_CACHE), new DropSchemaCache(schemas));
+        tasks.add(Set.of(SystemAction.DROP_FILESYSTEM_CACHE, SystemAction.CLEAR_FILESYSTEM_CACHE), (_, call) -> {
+            tables.services().storage().context().store().coldParts().dropCaches();
+            return call.done();
+        });
         // System tables are made when they are read, so nothing is ever waiting to be flushed.
         tasks.add(Set.of(SystemAction.FLUSH_LOGS), (_, call) -> call.done());
     }

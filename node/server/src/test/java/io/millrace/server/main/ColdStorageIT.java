@@ -129,6 +129,13 @@ class ColdStorageIT {
         for (int query = 0; query < queries.size(); query++) {
             assertThat(first.ask(queries.get(query))).as(queries.get(query)).isEqualTo(local.get(query));
         }
+
+        long fetchedBefore = event("ReadBufferFromS3Bytes");
+        assertThat(first.ask(queries.getFirst())).isEqualTo(local.getFirst());
+        assertThat(event("ReadBufferFromS3Bytes") - fetchedBefore).as("with a warm cache").isLessThan(100_000L);
+        first.run("SYSTEM DROP FILESYSTEM CACHE");
+        assertThat(first.ask(queries.getFirst())).isEqualTo(local.getFirst());
+        assertThat(event("ReadBufferFromS3Bytes") - fetchedBefore).isGreaterThan(550_000L);
     }
 
     @Test

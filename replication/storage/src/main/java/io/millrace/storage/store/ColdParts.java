@@ -44,6 +44,11 @@ public final class ColdParts {
         disks = configured;
     }
 
+    /** Empties the caches of all disks. */
+    public void dropCaches() {
+        disks.all().forEach(ColdDisk::dropCache);
+    }
+
     /** One that is not configured is always away, and says why. */
     public ColdDisk disk(String name) {
         return disks.named(name);
