@@ -14,4 +14,9 @@ public interface ColumnarWriter {
     void write(List<Column> columns, int rowCount, ByteSink out);
 
     void end(ByteSink out);
+
+    /** About the size of the rows that it holds back. */
+    default long heldBytes() {
+        return 0;
+    }
 }

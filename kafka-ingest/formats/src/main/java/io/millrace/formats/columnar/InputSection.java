@@ -78,11 +78,12 @@ public final class InputSection {
     /** Leaves the position where it is. */
     public ByteBuffer read(long from, long length) {
         ColumnarBytes.checkRange(sizeBytes, from, length);
-        return file == null ? ColumnarBytes.slice(window, from, length) : copy(file, from, budget.reserve(length));
+        return file == null ? ColumnarBytes.slice(window, from, length) : copy(file, from, budget.reserve(length), false);
     }
 
     public ByteBuffer take(long length) {
-        ByteBuffer next = read(position, length);
+        ColumnarBytes.checkRange(sizeBytes, position, length);
+        ByteBuffer next = file == null ? read(position, length) : copy(file, position, budget.reserve(length), true);
         position += length;
         return next;
     }
@@ -95,7 +96,7 @@ public final class InputSection {
     public int nextByte() {
         ColumnarBytes.checkRange(sizeBytes, position, 1);
         if (file != null && (position < windowStart || position - windowStart >= window.limit())) {
-            window = copy(file, position, (int) Math.min(remaining(), AHEAD_BYTES));
+            window = copy(file, position, (int) Math.min(remaining(), AHEAD_BYTES), true);
             windowStart = position;
         }
         return window.get((int) (position++ - windowStart)) & 0xFF;
@@ -115,9 +116,10 @@ public final class InputSection {
         budget.release(heldBytes(taken));
     }
 
-    private ByteBuffer copy(PlacedBytes source, long from, int length) {
+    /** @param isInOrder whether the position moves on. A slice is then read to its end, but of a whole file only a header may be */
+    private ByteBuffer copy(PlacedBytes source, long from, int length, boolean isInOrder) {
         byte[] bytes = new byte[length];
-        source.read(fileOffset + from, bytes);
+        source.read(fileOffset + from, bytes, fileOffset + (isInOrder && fileOffset > 0 ? sizeBytes : from + length));
         return ColumnarBytes.wrap(bytes);
     }
 }

@@ -4,4 +4,9 @@ package io.millrace.formats.columnar;
 public interface PlacedBytes {
     /** Fills the array. */
     void read(long position, byte[] into);
+
+    /** @param expectedEnd the bytes up to here are likely to be read next, for an input that is far away */
+    default void read(long position, byte[] into, long expectedEnd) {
+        read(position, into);
+    }
 }

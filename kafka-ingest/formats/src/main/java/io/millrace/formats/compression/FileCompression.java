@@ -168,6 +168,17 @@ public enum FileCompression {
         };
     }
 
+    /** About the memory of one {@link #writer}. */
+    public long writerBytes() {
+        return switch (this) {
+            case NONE -> 0;
+            case GZIP, DEFLATE, LZ4 -> 1 << 20;
+            case ZSTD -> 4 << 20;
+            case BZIP2, BROTLI -> 16 << 20;
+            case XZ -> 32 << 20;
+        };
+    }
+
     private static void requireBrotli() {
         if (!Brotli4jLoader.isAvailable()) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,

@@ -73,13 +73,14 @@ public final class OrcWriter implements ColumnarWriter {
             for (int i = 0; i < outermost.size(); i++) {
                 outermost.get(i).put(columns.get(i), row);
             }
-            if (++stripeRows == MAX_STRIPE_ROWS || stripeBytes() >= MAX_BATCH_BYTES) {
+            if (++stripeRows == MAX_STRIPE_ROWS || heldBytes() >= MAX_BATCH_BYTES) {
                 writeStripe(out);
             }
         }
     }
 
-    private long stripeBytes() {
+    @Override
+    public long heldBytes() {
         long total = 0;
         for (ByteSink buffer : buffers) {
             total += buffer.length();

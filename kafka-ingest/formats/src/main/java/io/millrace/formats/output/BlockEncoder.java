@@ -21,4 +21,9 @@ public interface BlockEncoder {
     default String contentType() {
         return "application/octet-stream";
     }
+
+    /** About the size of the rows that it holds back. */
+    default long heldBytes() {
+        return 0;
+    }
 }

@@ -20,4 +20,9 @@ record ColumnarEncoder(ColumnarWriter file) implements BlockEncoder {
     public void end(OutputStatistics statistics, ByteSink out) {
         file.end(out);
     }
+
+    @Override
+    public long heldBytes() {
+        return file.heldBytes();
+    }
 }

@@ -132,7 +132,7 @@ public final class ParquetWriter implements ColumnarWriter {
             }
             row += runRows;
             rowsInGroup += runRows;
-            if (rowsInGroup >= options.groupRows() || groupBytes() >= options.groupBytes()) {
+            if (rowsInGroup >= options.groupRows() || heldBytes() >= options.groupBytes()) {
                 endGroup(out);
             }
         }
@@ -171,7 +171,8 @@ public final class ParquetWriter implements ColumnarWriter {
         };
     }
 
-    private long groupBytes() {
+    @Override
+    public long heldBytes() {
         long total = 0;
         for (ParquetChunkWriter chunk : chunks) {
             total += chunk.sizeBytes();

@@ -28,6 +28,11 @@ public interface DataFile {
         /** Fills the range. */
         void read(long position, byte[] into, int from, int length);
 
+        /** @param expectedEnd the bytes up to here are likely to be read next */
+        default void read(long position, byte[] into, int from, int length, long expectedEnd) {
+            read(position, into, from, length);
+        }
+
         /** From the first byte on. Closing it leaves this open. */
         default InputStream stream() {
             return new InputStream() {
@@ -42,7 +47,7 @@ public interface DataFile {
                 @Override
                 public int read(byte[] into, int from, int length) {
                     int count = (int) Math.min(length, sizeBytes() - position);
-                    Content.this.read(position, into, from, count);
+                    Content.this.read(position, into, from, count, sizeBytes());
                     position += count;
                     return count == 0 && length > 0 ? -1 : count;
                 }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** A directory, and the guard that keeps the paths of statements inside it. Failures are {@code UserException}s. Any thread. */
 public final class FileDirectory {
-    private static final int MAX_FILES = 1_000_000;
+    static final int MAX_FILES = 1_000_000;
 
     private final Path root;
     private final String title;

@@ -17,8 +17,7 @@ final class NumberedFiles {
 
     /** Those that exist, by their numbers. */
     static NavigableMap<Long, Path> of(Path first) throws IOException {
-        Pattern numbered = Pattern
-                .compile(Pattern.quote(stem(first)) + "\\.([1-9]\\d{0,17})" + Pattern.quote(ending(first)));
+        Pattern numbered = pattern(first.getFileName().toString());
         NavigableMap<Long, Path> found = new TreeMap<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(Objects.requireNonNull(first.getParent()))) {
             for (Path entry : entries) {
@@ -35,14 +34,23 @@ final class NumberedFiles {
 
     static Path next(Path first) throws IOException {
         NavigableMap<Long, Path> taken = of(first);
-        return first.resolveSibling(stem(first) + "." + (taken.isEmpty() ? 1 : taken.lastKey() + 1) + ending(first));
+        return first.resolveSibling(name(first.getFileName().toString(), taken.isEmpty() ? 1 : taken.lastKey() + 1));
     }
 
-    private static String stem(Path file) {
-        return file.getFileName().toString().split("\\.", 2)[0];
+    /** Its group is the number. */
+    static Pattern pattern(String first) {
+        return Pattern.compile(Pattern.quote(stem(first)) + "\\.([1-9]\\d{0,17})" + Pattern.quote(ending(first)));
     }
 
-    private static String ending(Path file) {
-        return file.getFileName().toString().substring(stem(file).length());
+    static String name(String first, long number) {
+        return stem(first) + "." + number + ending(first);
+    }
+
+    static String stem(String name) {
+        return name.split("\\.", 2)[0];
+    }
+
+    private static String ending(String name) {
+        return name.substring(stem(name).length());
     }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * A path with ClickHouse's wildcards: {@code *}, {@code ?}, {@code {a,b}}, {@code {1..9}}, and {@code **} for any number of directories.
  * It only matches names, so it does not matter where the files are. Pure.
  */
-final class PathGlob {
+public final class PathGlob {
     private static final int MAX_CHARS = 65_536;
     private static final int MAX_DEPTH = 16;
     private static final int MAX_PATHS = 10_000;
@@ -55,7 +55,7 @@ final class PathGlob {
         BitSet ends(String name, BitSet starts);
     }
 
-    static boolean hasWildcards(String path) {
+    public static boolean hasWildcards(String path) {
         int open = path.indexOf('{');
         return path.contains("*") || path.contains("?") || (open >= 0 && path.indexOf('}', open) > 0);
     }
@@ -87,6 +87,26 @@ final class PathGlob {
             }
         }
         return paths;
+    }
+
+    /** Whether the names of a whole path match one of the results of {@link #parse}. */
+    static boolean matches(List<Name> pattern, List<String> names) {
+        BitSet places = new BitSet();
+        places.set(0);
+        for (int i = 0; i < pattern.size() && !places.isEmpty(); i++) {
+            Name name = pattern.get(i);
+            BitSet next = new BitSet();
+            if (name.isAnyDepth()) {
+                // At the end it stands for the file's name too.
+                next.set(places.nextSetBit(0) + (i + 1 == pattern.size() ? 1 : 0), names.size() + 1);
+            } else {
+                places.stream()
+                        .filter(at -> at < names.size() && name.matches(names.get(at)))
+                        .forEach(at -> next.set(at + 1));
+            }
+            places = next;
+        }
+        return places.get(names.size());
     }
 
     private static int groupWithSlash(String path) {

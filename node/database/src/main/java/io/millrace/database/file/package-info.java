@@ -1,6 +1,7 @@
 /**
  * The files on a node's disk that statements read and write: which files a path means, and how one changes as a whole. Nothing here
- * knows formats or rows.
+ * knows formats or rows. {@code ObjectSearch}, {@code ObjectFiles} and {@code StagedObject} do the same for the objects of a bucket; the
+ * rest of this text is about the disk.
  *
  * <h2>Terms</h2>
  * The <em>target</em> is the file that an INSERT is for. A <em>staged file</em> has the new bytes until they are complete. A

@@ -9,7 +9,7 @@ import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.database.table.engine.TableEngine;
-import io.millrace.database.table.file.FileFunction;
+import io.millrace.database.table.file.FileFunctions;
 import io.millrace.database.table.remote.ShardReads;
 import io.millrace.database.table.s3.S3Access;
 import io.millrace.sql.execution.SelectExecutor;
@@ -171,7 +171,7 @@ public final class LiveTables implements TableResolver {
 
     @Override
     public FileTables files() {
-        return new FileFunction(services.server());
+        return new FileFunctions(services.server(), s3());
     }
 
     @Override

@@ -219,4 +219,9 @@ class ColdStorageIT {
                 .contains(nodes.s3.url("cold/"), "18446744073709551615")
                 .doesNotContain(SeaweedFs.SECRET, SeaweedFs.KEY);
     }
+
+    @Test
+    void theTableFunctionReadsAndWritesObjects(@TempDir Path directory) throws Exception {
+        S3FunctionCases.run(nodes.s3, directory);
+    }
 }

@@ -26,7 +26,7 @@ final class ReadingCases {
             Map.entry("clusterAllReplicas", "default, seen.t"), Map.entry("remote", "'s1r1', seen.t"),
             Map.entry("remoteSecure", "'s1r1', seen.t"), Map.entry("merge", "seen, '^t$'"),
             Map.entry("view", "SELECT * FROM seen.t"), Map.entry("file", "'names.csv'"),
-            Map.entry("dictionary", "seen.names"),
+            Map.entry("s3", "'http://127.0.0.1:1/b/a.csv', NOSIGN"), Map.entry("dictionary", "seen.names"),
             Map.entry("format", "CSV, 'a String', (SELECT max(text) FROM seen.t)"),
             Map.entry("generateRandom", "(SELECT max(text) FROM seen.t)"),
             Map.entry("generateSeries", "1, (SELECT max(id) FROM seen.t)"),

@@ -105,7 +105,7 @@ systemWord: anyIdentifier | STRING | NUMBER | DOT | COMMA;
 
 // ------------------------------------------------------------------------------------------------------------ INSERT
 
-insert: INSERT INTO TABLE? (FUNCTION functionCall | qualifiedName) insertColumns? settingsClause? insertSource;
+insert: INSERT INTO TABLE? (FUNCTION functionCall (PARTITION BY expression)? | qualifiedName) insertColumns? settingsClause? insertSource;
 
 insertColumns: LPAREN insertColumn (COMMA insertColumn)* COMMA? RPAREN | LPAREN RPAREN;
 

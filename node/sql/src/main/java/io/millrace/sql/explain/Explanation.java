@@ -12,6 +12,7 @@ import io.millrace.sql.rule.Rule;
 import io.millrace.sql.rule.Rules;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.BlockStream;
@@ -113,8 +114,8 @@ public final class Explanation {
     }
 
     private Block syntax() {
-        (isOn("oneline") ? SqlText.format(query).replaceAll("\\n *", " ") : SqlText.format(query)).lines()
-                .forEach(line -> line(0, line));
+        String shown = SecretText.hideInQuery(SqlText.format(query));
+        (isOn("oneline") ? shown.replaceAll("\\n *", " ") : shown).lines().forEach(line -> line(0, line));
         return text();
     }
 

@@ -207,7 +207,8 @@ final class StatementReader {
             case InsertSelectContext select -> new InsertSource.FromQuery(tree.queries().union(select.selectUnion()));
             default -> throw LiteralReader.unknown(context.insertSource());
         };
-        return new Insert(target, columns, except, context.settingsClause() == null ? List.of()
+        Expression partitionBy = context.expression() == null ? null : tree.expressions().read(context.expression());
+        return new Insert(target, partitionBy, columns, except, context.settingsClause() == null ? List.of()
                 : TreeReader.settings(context.settingsClause().settingList()), source);
     }
 }

@@ -386,9 +386,15 @@ public final class QuerySettings {
             false, "A missing file has no rows, instead of being an error.");
     public static final SettingKey<Boolean> ENGINE_FILE_SKIP_EMPTY_FILES = bool("engine_file_skip_empty_files", false,
             "An empty Parquet, ORC or Arrow file has no rows, instead of being an error.");
+    public static final SettingKey<Boolean> S3_TRUNCATE_ON_INSERT = bool("s3_truncate_on_insert", false,
+            "An INSERT into s3() replaces an object that exists.");
+    public static final SettingKey<Boolean> S3_CREATE_NEW_FILE_ON_INSERT = bool("s3_create_new_file_on_insert", false,
+            "An INSERT into s3() whose object exists writes another, with a number in its name.");
+    public static final SettingKey<Boolean> S3_THROW_ON_ZERO_FILES_MATCH = bool("s3_throw_on_zero_files_match", false,
+            "It is an error if the wildcards of s3() match no object.");
     public static final SettingKey<Long> USE_STRUCTURE_FROM_INSERTION_TABLE_IN_TABLE_FUNCTIONS = unsigned(
             "use_structure_from_insertion_table_in_table_functions", 2,
-            "Unless it is 0, INSERT … SELECT * FROM file() or format() reads the data with the columns of the table.");
+            "Unless it is 0, INSERT … SELECT * FROM file(), s3() or format() reads the data with the columns of the table.");
     public static final SettingKey<Boolean> KEEPER_MAP_STRICT_MODE = bool("keeper_map_strict_mode", false,
             "An INSERT into a KeeperMap table fails if a key exists.");
     public static final SettingKey<Boolean> LOAD_AGAIN = bool("load_again", false,

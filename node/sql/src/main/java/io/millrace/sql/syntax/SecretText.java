@@ -37,11 +37,11 @@ public final class SecretText {
     private static final Pattern ANY_VALUE = Pattern
             .compile("(?s)((?:=|password[`\"]?)\\s*+')((?:[^'\\\\]++|\\\\.|'')++)");
 
-    private static final Pattern ABOUT_BACKUPS = Pattern.compile(
+    private static final Pattern MAY_HAVE_KEYS = Pattern.compile(
             "(?i)\\b(?:(?:BACKUP|RESTORE)\\s++(?:TABLE|VIEW|DICTIONARY|DATABASE|ALL)\\b|(?:CHECK|DROP)\\s++BACKUP\\b"
-                    + "|(?:TO|FROM)\\s++(?:S3|Disk|(?-i:File))\\s*+\\()");
+                    + "|(?:TO|FROM)\\s++(?:Disk|(?-i:File))\\s*+\\(|S3(?:Cluster)?[`\"]?\\s*+\\()");
     /** Keys have no name before them, so in a text that may be wrong nothing after these words is safe. */
-    private static final Pattern BEFORE_KEYS = Pattern.compile("(?i)\\bS3[`\"]?\\s*+(?:\\(|/[*/]|--|#)|password");
+    private static final Pattern BEFORE_KEYS = Pattern.compile("(?i)\\bS3(?:Cluster)?[`\"]?\\s*+(?:\\(|/[*/]|--|#)|password");
 
     /** The same for an engine. A table may be called {@code iceberg}. */
     private static final Pattern BEFORE_LAKE_KEYS = Pattern
@@ -80,7 +80,7 @@ public final class SecretText {
 
     private static int lengthBeforeKeys(String statement) {
         Matcher word = BEFORE_KEYS.matcher(statement);
-        return ABOUT_BACKUPS.matcher(statement).find() && word.find() ? word.end() : statement.length();
+        return MAY_HAVE_KEYS.matcher(statement).find() && word.find() ? word.end() : statement.length();
     }
 
     /** The value of a setting as anybody may see it. */
@@ -190,7 +190,7 @@ public final class SecretText {
 
     /** For formatted SQL, whose queries may have SETTINGS at any depth. All but the passwords stays readable. */
     public static String hideInUrls(String formatted) {
-        return FORMATTED_URL.matcher(formatted)
+        return FORMATTED_URL.matcher(S3Secrets.hide(formatted))
                 .replaceAll(url -> "$1 = '" + Matcher.quoteReplacement(shown(url.group(1), url.group(2))));
     }
 

@@ -16,11 +16,12 @@ public sealed interface Statement
     /**
      * The head of an INSERT.
      *
+     * @param partitionBy only for a table function
      * @param columns empty: all columns that can be inserted
      * @param exceptColumns of {@code (* EXCEPT (a, b))}; then {@code columns} is empty
      */
-    record Insert(InsertTarget target, List<String> columns, List<String> exceptColumns, List<Setting> settings,
-            InsertSource source) implements Statement {
+    record Insert(InsertTarget target, @Nullable Expression partitionBy, List<String> columns,
+            List<String> exceptColumns, List<Setting> settings, InsertSource source) implements Statement {
         public Insert {
             columns = List.copyOf(columns);
             exceptColumns = List.copyOf(exceptColumns);

@@ -144,6 +144,10 @@ final class StatementText {
                 queries.expressions().write(function.call());
             }
         }
+        if (insert.partitionBy() != null) {
+            out.text(" PARTITION BY ");
+            queries.expressions().write(insert.partitionBy());
+        }
         List<String> names = insert.columns().isEmpty() ? insert.exceptColumns() : insert.columns();
         if (!names.isEmpty()) {
             String list = String.join(", ", names.stream().map(SqlText::columnName).toList());

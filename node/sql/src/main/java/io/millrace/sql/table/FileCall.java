@@ -31,12 +31,17 @@ public record FileCall(String path, Optional<String> format, Optional<Schema> st
                         .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
                                 "Table function file takes constant strings, not " + SqlText.format(argument))))
                 .toList();
+        return of(FUNCTION, given);
+    }
+
+    /** @param given the path, and perhaps the format, the structure and the compression */
+    static FileCall of(String function, List<String> given) {
         IntFunction<Optional<String>> option = at -> given.stream()
                 .skip(at)
                 .findFirst()
                 .filter(text -> !text.equalsIgnoreCase("auto"));
         return new FileCall(given.getFirst(), option.apply(1),
-                option.apply(2).map(text -> new Schema(Structure.parse(text, FUNCTION, ErrorCode.SYNTAX_ERROR))),
+                option.apply(2).map(text -> new Schema(Structure.parse(text, function, ErrorCode.SYNTAX_ERROR))),
                 option.apply(3).flatMap(FileCompression::named));
     }
 }

@@ -7,7 +7,7 @@ public final class TableFunctionNames {
     public static final List<String> ALL = List.of("cluster", "clusterAllReplicas", "dictionary", "file", "format",
             "generateRandom", "generateSeries", "generate_series",
             "input", "kafkaMessages", "kafkaSample", "kafkaTopics", "merge", "null", "numbers", "numbers_mt", "one",
-            "proposePipeline", "remote", "remoteSecure", "values", "view",
+            "proposePipeline", "remote", "remoteSecure", "s3", "values", "view",
             "zeros", "zeros_mt");
 
     private TableFunctionNames() {}

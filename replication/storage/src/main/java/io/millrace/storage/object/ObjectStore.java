@@ -4,9 +4,12 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The objects below one directory or prefix, which need not exist yet. A key is a relative path with {@code /}. Whoever reads sees every
@@ -21,6 +24,31 @@ public interface ObjectStore extends AutoCloseable {
 
     /** @param expectedBytes about how large it will be, to choose buffers; it may become larger */
     ObjectWriter create(String key, long expectedBytes);
+
+    /** As {@link #create}, but the commit fails if the key exists by then. Only S3 also tells apart two commits of the same moment. */
+    default ObjectWriter createNew(String key, long expectedBytes) {
+        ObjectWriter writer = create(key, expectedBytes);
+        return new ObjectWriter() {
+            @Override
+            public void write(ByteBuffer bytes) {
+                writer.write(bytes);
+            }
+
+            @Override
+            public void commit() {
+                if (find(key).isPresent()) {
+                    throw new UserException(ErrorCode.CANNOT_OPEN_FILE,
+                            "Cannot write " + location() + "/" + key + ": somebody else has written it meanwhile");
+                }
+                writer.commit();
+            }
+
+            @Override
+            public void close() {
+                writer.close();
+            }
+        };
+    }
 
     /** Writes a small object, durably. Before it is visible, all that this instance has committed or deleted is durable too. */
     void put(String key, byte[] bytes);
@@ -52,6 +80,20 @@ public interface ObjectStore extends AutoCloseable {
      */
     void list(String folder, Consumer<StoredObject> visitor);
 
+    /**
+     * Visits the objects whose keys begin so, until the visitor returns false. S3 lists no others.
+     *
+     * @param isDeep whether the rest of a key may have a {@code /}
+     */
+    default void listFrom(String start, boolean isDeep, Predicate<StoredObject> visitor) {
+        AtomicBoolean goesOn = new AtomicBoolean(true);
+        list(start.substring(0, start.lastIndexOf('/') + 1), each -> {
+            if (goesOn.get() && each.key().startsWith(start) && (isDeep || each.key().indexOf('/', start.length()) < 0)) {
+                goesOn.set(visitor.test(each));
+            }
+        });
+    }
+
     /** The names directly in a folder, sorted. Those of folders end with {@code /}. */
     List<String> children(String folder);
 
@@ -80,6 +122,20 @@ public interface ObjectStore extends AutoCloseable {
                         "Cannot read " + location() + "/" + key + ": " + e.getMessage(), e);
             }
         });
+    }
+
+    /** A range within an object that was found or listed. It fails if the object has changed or gone since. */
+    default byte[] readUnchanged(StoredObject object, long offset, int lengthBytes) {
+        String name = location() + "/" + object.key();
+        try (InputStream range = open(object.key(), offset, lengthBytes).orElseGet(InputStream::nullInputStream)) {
+            byte[] bytes = range.readNBytes(lengthBytes);
+            if (bytes.length < lengthBytes || !find(object.key()).equals(Optional.of(object))) {
+                throw new IOException("it has changed or gone since it was listed");
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new UserException(ErrorCode.CANNOT_READ_ALL_DATA, "Cannot read " + name + ": " + e.getMessage(), e);
+        }
     }
 
     /** Returns the key, or refuses one that could lead out of the store. */

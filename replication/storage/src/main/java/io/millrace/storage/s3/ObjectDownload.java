@@ -1,11 +1,14 @@
 package io.millrace.storage.s3;
 
+import io.millrace.storage.object.StoredObject;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.UserException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -64,6 +67,28 @@ final class ObjectDownload extends InputStream {
         });
     }
 
+    static byte[] readUnchanged(Bucket bucket, String key, StoredObject object, long offset, int lengthBytes, int tries) {
+        try (InputStream range = open(bucket, key, offset, lengthBytes, tries).orElseGet(InputStream::nullInputStream)) {
+            byte[] bytes = new byte[lengthBytes];
+            if (!(range instanceof ObjectDownload download && version(download.tag).equals(object.version()))
+                    || range.readNBytes(bytes, 0, lengthBytes) < lengthBytes) {
+                throw changed(bucket, key);
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw bucket.failure("read", key, e);
+        }
+    }
+
+    /** Some servers quote a tag in one answer and not in another. */
+    static String version(@Nullable String tag) {
+        return tag == null ? "" : tag.replace("\"", "");
+    }
+
+    private static UserException changed(Bucket bucket, String key) {
+        return bucket.failure("read", key, new IOException("it has changed or gone meanwhile"));
+    }
+
     @Override
     public int read() {
         byte[] one = new byte[1];
@@ -90,8 +115,16 @@ final class ObjectDownload extends InputStream {
                 }
                 Allowance.checkCurrent();
                 String rest = "bytes=" + position + "-" + (endExclusive - 1);
-                body = bucket.call("read", key,
-                        s3 -> s3.getObject(of -> of.bucket(bucket.name()).key(key).range(rest).ifMatch(tag)));
+                body = bucket
+                        .callUnless(412, "read", key,
+                                s3 -> s3.getObject(of -> of.bucket(bucket.name()).key(key).range(rest).ifMatch(tag)))
+                        .orElseThrow(() -> changed(bucket, key));
+                // Not every server heeds the condition and the range.
+                if (!version(body.response().eTag()).equals(version(tag))
+                        || !Objects.equals(body.response().contentLength(), endExclusive - position)) {
+                    body.abort();
+                    throw changed(bucket, key);
+                }
             }
         }
     }

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -40,7 +41,12 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public ObjectWriter create(String key, long expectedBytes) {
-        return new Upload(bucket, whole(key), limits, expectedBytes);
+        return new Upload(bucket, whole(key), limits, expectedBytes, false);
+    }
+
+    @Override
+    public ObjectWriter createNew(String key, long expectedBytes) {
+        return new Upload(bucket, whole(key), limits, expectedBytes, true);
     }
 
     @Override
@@ -76,7 +82,8 @@ public final class S3Store implements ObjectStore {
         return bucket
                 .callUnless(404, "read", whole(key),
                         s3 -> s3.headObject(of -> of.bucket(bucket.name()).key(whole(key))))
-                .map(head -> new StoredObject(key, head.contentLength(), head.lastModified().toEpochMilli()));
+                .map(head -> new StoredObject(key, head.contentLength(), head.lastModified().toEpochMilli(),
+                        ObjectDownload.version(head.eTag())));
     }
 
     @Override
@@ -95,21 +102,35 @@ public final class S3Store implements ObjectStore {
     }
 
     @Override
+    public byte[] readUnchanged(StoredObject object, long offset, int lengthBytes) {
+        return ObjectDownload.readUnchanged(bucket, whole(object.key()), object, offset, lengthBytes, limits.tries());
+    }
+
+    @Override
     public void list(String folder, Consumer<StoredObject> visitor) {
-        pages(folder, null, page -> page.contents()
+        listFrom(ObjectStore.checkedFolder(folder), true, each -> {
+            visitor.accept(each);
+            return true;
+        });
+    }
+
+    @Override
+    public void listFrom(String start, boolean isDeep, Predicate<StoredObject> visitor) {
+        ObjectStore.checkedFolder(start.substring(0, start.lastIndexOf('/') + 1));
+        pages(start, isDeep ? null : "/", page -> page.contents()
                 .stream()
                 .filter(each -> !each.key().endsWith("/")) // consoles make such objects for folders
-                .forEach(each -> visitor.accept(
-                        new StoredObject(each.key().substring(prefix.length()), each.size(),
-                                each.lastModified().toEpochMilli()))));
+                .allMatch(each -> visitor.test(new StoredObject(each.key().substring(prefix.length()), each.size(),
+                        each.lastModified().toEpochMilli(), ObjectDownload.version(each.eTag())))));
     }
 
     @Override
     public List<String> children(String folder) {
         List<String> keys = new ArrayList<>();
-        pages(folder, "/", page -> {
+        pages(ObjectStore.checkedFolder(folder), "/", page -> {
             page.contents().forEach(each -> keys.add(each.key()));
             page.commonPrefixes().forEach(each -> keys.add(each.prefix()));
+            return true;
         });
         return keys.stream()
                 .map(key -> key.substring(prefix.length() + folder.length()))
@@ -119,14 +140,14 @@ public final class S3Store implements ObjectStore {
                 .toList();
     }
 
-    private void pages(String folder, @Nullable String delimiter, Consumer<ListObjectsV2Response> visitor) {
-        String start = prefix + ObjectStore.checkedFolder(folder);
-        bucket.call("list", start, s3 -> {
-            s3.listObjectsV2Paginator(
-                    of -> of.bucket(bucket.name()).prefix(start).delimiter(delimiter).maxKeys(limits.pageKeys()))
-                    .forEach(visitor);
-            return start;
-        });
+    /** Until the visitor returns false. */
+    private void pages(String from, @Nullable String delimiter, Predicate<ListObjectsV2Response> visitor) {
+        String start = prefix + from;
+        bucket.call("list", start,
+                s3 -> s3.listObjectsV2Paginator(
+                        of -> of.bucket(bucket.name()).prefix(start).delimiter(delimiter).maxKeys(limits.pageKeys()))
+                        .stream()
+                        .allMatch(visitor));
     }
 
     @Override

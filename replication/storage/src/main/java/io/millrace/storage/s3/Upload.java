@@ -8,9 +8,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /** An object on its way: one request if it fits into one piece, else a multipart upload. For one thread. */
@@ -23,6 +28,9 @@ final class Upload implements ObjectWriter {
     private final String key;
     private final S3Limits limits;
     private final long expectedBytes;
+    private final @Nullable String ifNoneMatch;
+    /** Tells its own object from another's, if that matters. */
+    private final Map<String, String> mark;
     private final List<CompletedPart> pieces = new ArrayList<>();
     private byte[] piece;
     private int filled;
@@ -30,11 +38,13 @@ final class Upload implements ObjectWriter {
     /** Set while S3 has an open upload. */
     private @Nullable String uploadId;
 
-    Upload(Bucket bucket, String key, S3Limits limits, long expectedBytes) {
+    Upload(Bucket bucket, String key, S3Limits limits, long expectedBytes, boolean mustBeNew) {
         this.bucket = bucket;
         this.key = key;
         this.limits = limits;
         this.expectedBytes = expectedBytes;
+        this.ifNoneMatch = mustBeNew ? "*" : null;
+        this.mark = mustBeNew ? Map.of("millrace-writer", UUID.randomUUID().toString()) : Map.of();
         this.piece = new byte[Math.clamp(expectedBytes, 1, limits.nextPieceBytes(expectedBytes, 0))];
     }
 
@@ -58,7 +68,7 @@ final class Upload implements ObjectWriter {
     private void sendPiece() {
         if (uploadId == null) {
             uploadId = bucket
-                    .call("write", key, s3 -> s3.createMultipartUpload(to -> to.bucket(bucket.name()).key(key)))
+                    .call("write", key, s3 -> s3.createMultipartUpload(to -> to.bucket(bucket.name()).key(key).metadata(mark)))
                     .uploadId();
         }
         int number = pieces.size() + 1;
@@ -77,25 +87,53 @@ final class Upload implements ObjectWriter {
     @Override
     public void commit() {
         if (uploadId == null) {
-            bucket.call("write", key, s3 -> s3.putObject(
-                    to -> to.bucket(bucket.name()).key(key).contentMD5(Bucket.md5(piece, filled)),
-                    Bucket.body(piece, filled)));
+            sentBytes = filled;
+            requireNew(bucket.callUnless(412, "write", key, s3 -> s3.putObject(
+                    to -> to.bucket(bucket.name())
+                            .key(key)
+                            .contentMD5(Bucket.md5(piece, filled))
+                            .metadata(mark)
+                            .ifNoneMatch(ifNoneMatch),
+                    Bucket.body(piece, filled))).isPresent());
             return;
         }
         sendPiece();
-        boolean isAnswered = bucket.callUnless(404, "write", key, s3 -> s3.completeMultipartUpload(
-                to -> to.bucket(bucket.name()).key(key).uploadId(uploadId).multipartUpload(all -> all.parts(pieces))))
-                .isPresent();
-        if (!isAnswered && !isThere()) {
+        Optional<Boolean> isAccepted = bucket.callUnless(404, "write", key, this::complete);
+        if (isAccepted.isEmpty() && !isThere()) {
             throw bucket.failure("write", key, new IOException("somebody has aborted its upload"));
         }
+        requireNew(isAccepted.orElse(true));
         uploadId = null;
     }
 
-    /** A completion whose reply was lost finds no upload when it is repeated. */
+    /** False if the key must be new, and is not. */
+    private boolean complete(S3Client s3) {
+        try {
+            s3.completeMultipartUpload(to -> to.bucket(bucket.name())
+                    .key(key)
+                    .uploadId(uploadId)
+                    .multipartUpload(all -> all.parts(pieces))
+                    .ifNoneMatch(ifNoneMatch));
+            return true;
+        } catch (AwsServiceException e) {
+            if (e.statusCode() == 412) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private void requireNew(boolean isAccepted) {
+        if (!isAccepted && (ifNoneMatch == null || !isThere())) {
+            throw bucket.failure("write", key, new IOException("somebody else has written it meanwhile"));
+        }
+    }
+
+    /** A request whose reply was lost finds no upload when it is repeated, or finds its own object in the way. */
     private boolean isThere() {
         return bucket.callUnless(404, "read", key, s3 -> s3.headObject(of -> of.bucket(bucket.name()).key(key)))
-                .filter(head -> head.contentLength() == sentBytes)
+                .filter(head -> head.contentLength() == sentBytes
+                        && (mark.isEmpty() || head.metadata().values().containsAll(mark.values())))
                 .isPresent();
     }
 

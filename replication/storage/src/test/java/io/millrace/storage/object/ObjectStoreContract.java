@@ -130,4 +130,30 @@ public abstract class ObjectStoreContract {
                     .hasMessageContaining("not allowed");
         }
     }
+
+    @Test
+    final void aListingMayBeginInsideANameAndEndEarly() {
+        List.of("d/a", "d/b1", "d/b2", "d/b3", "d/b4", "d/b5/x").forEach(key -> store.put(key, bytes(key)));
+        List<StoredObject> found = new ArrayList<>();
+        store.listFrom("d/b", false, found::add);
+        assertThat(found).extracting(StoredObject::key).containsExactlyInAnyOrder("d/b1", "d/b2", "d/b3", "d/b4");
+        StoredObject first = found.getFirst();
+        store.listFrom("d/b", true, each -> !found.add(each));
+        assertThat(found).hasSize(5);
+
+        assertThat(store.readUnchanged(first, 1, 2)).isEqualTo(bytes("/b"));
+        store.put(first.key(), bytes("other"));
+        assertThatThrownBy(() -> store.readUnchanged(first, 1, 2)).hasMessageContaining("has changed or gone");
+    }
+
+    @Test
+    final void ofTwoWritersOfANewKeyTheLaterFails() {
+        try (ObjectWriter early = store.createNew("a", 0); ObjectWriter late = store.createNew("a", 0)) {
+            early.write(ByteBuffer.wrap(bytes("one")));
+            late.write(ByteBuffer.wrap(bytes("two")));
+            early.commit();
+            assertThatThrownBy(late::commit).hasMessageContaining("somebody else has written it");
+        }
+        assertThat(store.get("a")).hasValue(bytes("one"));
+    }
 }

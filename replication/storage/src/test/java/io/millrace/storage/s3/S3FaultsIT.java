@@ -105,7 +105,7 @@ final class S3FaultsIT {
         script.add(exchange -> send(exchange, 200, 10, "0123"));
         answer(206, "456789");
         assertThat(store.get("a")).hasValue(TEXT);
-        assertThat(requests).containsExactly("GET /b/f/a", "GET /b/f/a bytes=4-");
+        assertThat(requests).containsExactly("GET /b/f/a", "GET /b/f/a bytes=4-9");
     }
 
     @Test
@@ -139,5 +139,25 @@ final class S3FaultsIT {
         refuse(403, "AccessDenied");
         assertThatThrownBy(() -> store.delete(List.of("a", "b")))
                 .hasMessageContaining("/b/f/b: S3 answers 403 AccessDenied");
+    }
+
+    @Test
+    void aDownloadDoesNotGoOnWithAnotherVersion() {
+        script.add(exchange -> send(exchange, 200, 10, "0123"));
+        script.add(exchange -> {
+            exchange.getResponseHeaders().add("ETag", "\"other\"");
+            send(exchange, 206, 6, "abcdef");
+        });
+        assertThatThrownBy(() -> store.get("a")).hasMessageContaining("has changed or gone");
+    }
+
+    @Test
+    void aRedirectIsNotFollowed() {
+        script.add(exchange -> {
+            exchange.getResponseHeaders().add("Location", "http://127.0.0.1:" + server.getAddress().getPort() + "/other");
+            send(exchange, 307, 0, "");
+        });
+        assertThatThrownBy(() -> store.get("a")).hasMessageContaining("307");
+        assertThat(requests).containsExactly("GET /b/f/a");
     }
 }

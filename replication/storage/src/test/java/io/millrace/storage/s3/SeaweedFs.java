@@ -112,6 +112,19 @@ public final class SeaweedFs implements AutoCloseable {
         return "http://127.0.0.1:" + port + "/backups/" + folder;
     }
 
+    /** The keys of the multipart uploads that were neither completed nor aborted. */
+    public List<String> openUploads(String prefix) {
+        try (Bucket bucket = new Bucket(S3Address.parse(url("")), new S3Login.Keys(KEY, SECRET, ""), Optional.empty(),
+                S3Limits.USUAL)) {
+            return bucket.call("list", prefix, s3 -> s3.listMultipartUploads(of -> of.bucket(bucket.name())))
+                    .uploads()
+                    .stream()
+                    .map(upload -> upload.key())
+                    .filter(key -> key.startsWith(prefix))
+                    .toList();
+        }
+    }
+
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();

@@ -7,6 +7,8 @@ import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.file.FileFunction;
 import io.millrace.database.table.file.FileOutput;
 import io.millrace.database.table.file.FileTable;
+import io.millrace.database.table.file.InsertOutput;
+import io.millrace.database.table.file.S3Function;
 import io.millrace.database.table.insert.InsertWriter;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.sql.execution.SelectExecutor;
@@ -15,6 +17,7 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.FileCall;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.S3Call;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -26,20 +29,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One INSERT into {@code file()} or a File table. The file changes once, after the last block. Owned by the statement's thread. */
-abstract sealed class FileInsert implements InsertWriter {
-    private @Nullable FileOutput output;
+/** One INSERT into {@code file()}, {@code s3()} or a File table. The file changes once, after the last block. Owned by the statement's thread. */
+abstract sealed class FileInsert<O extends InsertOutput> implements InsertWriter {
+    private @Nullable O output;
 
     /** Does the work of an INSERT. If that is for a file, the file then gets all its rows, or none if the work fails. */
     static void completing(InsertWriter writer, Runnable work) {
-        if (!(writer instanceof FileInsert insert)) {
+        if (writer instanceof FileInsert<?> insert) {
+            insert.complete(work);
+        } else {
             work.run();
-            return;
         }
-        try (FileOutput opened = insert.open()) {
-            insert.output = opened;
+    }
+
+    private void complete(Runnable work) {
+        try (O opened = open()) {
+            output = opened;
             work.run();
-            insert.commit(opened);
+            commit(opened);
         }
     }
 
@@ -50,31 +57,40 @@ abstract sealed class FileInsert implements InsertWriter {
                 : writer;
     }
 
-    /** @throws UserException NOT_IMPLEMENTED (48) for any function but {@code file} */
-    static InsertWriter ofFunction(Expression.FunctionCall call, Statement.InsertSource source, LiveTables tables,
+    /** @throws UserException NOT_IMPLEMENTED (48) for any function but {@code file} and {@code s3} */
+    static InsertWriter ofFunction(Expression.FunctionCall call, Statement.Insert insert, LiveTables tables,
             QueryContext context) {
-        if (!call.name().equals(FileCall.FUNCTION)) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "INSERT INTO FUNCTION is not supported for " + call.name() + ", only for file");
-        }
-        Supplier<Optional<Schema>> selected = () -> source instanceof Statement.InsertSource.FromQuery q
+        Supplier<Optional<Schema>> selected = () -> insert.source() instanceof Statement.InsertSource.FromQuery q
                 ? Optional.of(
                         SelectExecutor.describe(q.query(), context, new TablesWithInput(tables, (_, _) -> () -> null)))
                 : Optional.empty();
+        if (S3Call.isOne(call)) {
+            return new IntoFunction(new S3Function(tables.services().server(), tables.s3()).target(
+                    S3Function.evaluate(call, context), Optional.ofNullable(insert.partitionBy()), selected, context),
+                    context);
+        }
+        S3Call.refuseCluster(call);
+        if (!call.name().equals(FileCall.FUNCTION)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "INSERT INTO FUNCTION is not supported for " + call.name() + ", only for file and s3");
+        }
+        if (insert.partitionBy() != null) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "PARTITION BY is not supported for file, only for s3");
+        }
         return new IntoFunction(new FileFunction(tables.services().server())
                 .target(FileFunction.evaluate(call, context), selected, context), context);
     }
 
-    abstract FileOutput open();
+    abstract O open();
 
-    abstract void commit(FileOutput opened);
+    abstract void commit(O opened);
 
-    final FileOutput output() {
+    final O output() {
         return Objects.requireNonNull(output, "not within completing");
     }
 
     /** The blocks take the usual way, so that the table's views get them. */
-    private static final class IntoTable extends FileInsert {
+    private static final class IntoTable extends FileInsert<FileOutput> {
         private final FileTable table;
         private final InsertWriter writer;
         private final SettingValues settings;
@@ -116,7 +132,7 @@ abstract sealed class FileInsert implements InsertWriter {
         }
     }
 
-    private static final class IntoFunction extends FileInsert {
+    private static final class IntoFunction extends FileInsert<InsertOutput> {
         private final FileFunction.Target target;
         private final TargetColumns columns;
         private final AtomicLong rows = new AtomicLong();
@@ -128,12 +144,12 @@ abstract sealed class FileInsert implements InsertWriter {
         }
 
         @Override
-        FileOutput open() {
+        InsertOutput open() {
             return target.output().get();
         }
 
         @Override
-        void commit(FileOutput opened) {
+        void commit(InsertOutput opened) {
             opened.commit();
         }
 

@@ -9,6 +9,7 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.FileCall;
+import io.millrace.sql.table.S3Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -40,6 +41,9 @@ final class InsertedStructure {
                 arguments.add(AUTO);
             }
             arguments.set(2, structure(columns));
+        } else if (S3Call.isOne(call)) {
+            arguments.add(Expression.FunctionCall.of("equals",
+                    List.of(Expression.Identifier.of(S3Call.STRUCTURE_HINT), structure(columns))));
         } else if (call.name().equalsIgnoreCase("format") && arguments.size() == 2) {
             arguments.add(1, structure(columns));
         } else {

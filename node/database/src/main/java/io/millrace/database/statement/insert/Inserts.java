@@ -118,7 +118,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         InsertWriter writer = switch (insert.target()) {
             case Statement.InsertTarget.Table table -> writer(table.name(), insert.source(), context);
             case Statement.InsertTarget.TableFunction function ->
-                FileInsert.ofFunction(function.call(), insert.source(), tables, context);
+                FileInsert.ofFunction(function.call(), insert, tables, context);
         };
         FileInsert.completing(writer, () -> send(insert, call, spill, writer));
         return new QueryResult.Done(new QueryProgress(context.readRows(), context.readBytes(), writer.writtenRows(),

@@ -22,6 +22,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.ShowAccess;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.FileCall;
+import io.millrace.sql.table.S3Call;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -218,6 +219,8 @@ public final class StatementNeeds {
         switch (insert.target()) {
             case Statement.InsertTarget.TableFunction(var call) when call.name().equals(FileCall.FUNCTION) ->
                 asking.principal().require(Need.source(Privilege.WRITE, Privilege.FILE));
+            case Statement.InsertTarget.TableFunction(var call) when S3Call.isOne(call) ->
+                asking.principal().require(Need.source(Privilege.WRITE, Privilege.S3));
             case Statement.InsertTarget.TableFunction _ -> asking.require(GrantTarget.ALL, Privilege.INSERT);
             case Statement.InsertTarget.Table(QualifiedName name) when asking.context()
                     .temporaryTable(name)

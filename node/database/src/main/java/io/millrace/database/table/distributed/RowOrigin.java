@@ -11,6 +11,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.FileCall;
+import io.millrace.sql.table.S3Call;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -89,7 +90,7 @@ public enum RowOrigin {
 
         private void tableFunction(FromItem.Function function, String database) {
             String name = function.call().name();
-            if (OVER_CLUSTER.contains(name) || name.equals("dictionary")) {
+            if (OVER_CLUSTER.contains(name) || name.equals("dictionary") || S3Call.isOne(function.call())) {
                 found.add(WHOLE_CLUSTER);
             } else if (name.equals("merge")) {
                 found.add(OWN_SHARD);

@@ -33,6 +33,10 @@ record FileEncoding(String format, Optional<FileCompression> compression, Format
         return SchemaInference.isColumnar(format);
     }
 
+    FileCompression compressionOfNew(String path) {
+        return compression.or(() -> FileCompression.ofEnding(path)).orElse(FileCompression.NONE);
+    }
+
     FileCompression compressionOf(DataFile file, DataFile.Content content) {
         return compression.or(() -> FileCompression.ofEnding(file.name())).orElseGet(() -> {
             byte[] head = new byte[(int) Math.min(content.sizeBytes(), FileCompression.HEAD_BYTES)];

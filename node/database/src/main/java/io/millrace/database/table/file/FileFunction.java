@@ -2,6 +2,7 @@ package io.millrace.database.table.file;
 
 import io.millrace.database.file.DataFile;
 import io.millrace.database.file.FileDirectory;
+import io.millrace.database.file.FileSet;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.execution.CompiledExpressions;
@@ -30,31 +31,34 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The table function {@code file}: files below {@code user_files_path} on this node. Any thread. */
-public record FileFunction(ServerDefaults server) implements FileTables {
+public record FileFunction(ServerDefaults server) {
     /** Other statements take any value, as they did before there was this function. */
     private static final String RENAME_FILES = "rename_files_after_processing";
 
     /** What an INSERT writes to. */
-    public record Target(TableDefinition definition, Supplier<FileOutput> output) {}
+    public record Target(TableDefinition definition, Supplier<InsertOutput> output) {}
 
     /** For a statement that has no query around the call. */
     public static FileCall evaluate(Expression.FunctionCall call, QueryContext context) {
-        Block oneRow = new Block(new Schema(List.of()), List.of(), 1);
-        return FileCall.of(call, argument -> {
-            if (argument instanceof Expression.Identifier word) {
-                return Optional.of(word.joined());
-            }
-            if (argument instanceof Literal && !(argument instanceof Literal.StringLiteral)) {
-                return Optional.empty();
-            }
-            List<Column> value = CompiledExpressions
-                    .compile(List.of(argument), List.of(StringType.STRING), oneRow.schema(), () -> context)
-                    .apply(oneRow);
-            return Optional.of(new Argument(StringType.STRING, value.getFirst()).string());
-        });
+        return FileCall.of(call, argument -> text(argument, context));
     }
 
-    @Override
+    /** Empty for a literal that is no string. */
+    static Optional<String> text(Expression argument, QueryContext context) {
+        if (argument instanceof Expression.Identifier word) {
+            return Optional.of(word.joined());
+        }
+        if (argument instanceof Literal && !(argument instanceof Literal.StringLiteral)) {
+            return Optional.empty();
+        }
+        Block oneRow = new Block(new Schema(List.of()), List.of(), 1);
+        List<Column> value = CompiledExpressions
+                .compile(List.of(argument), List.of(StringType.STRING), oneRow.schema(), () -> context)
+                .apply(oneRow);
+        return Optional.of(new Argument(StringType.STRING, value.getFirst()).string());
+    }
+
+    /** See {@link FileTables#open(FileCall, SettingValues, QueryContext)}. */
     public TableSource open(FileCall call, SettingValues settings, QueryContext context) {
         context.principal().require(Need.source(Privilege.READ, Privilege.FILE));
         if (!settings.texts().getOrDefault(RENAME_FILES, "").isEmpty()) {
@@ -65,7 +69,8 @@ public record FileFunction(ServerDefaults server) implements FileTables {
         FileShape shape = shape(call, formats(settings, context), context);
         FileEncoding encoding = shape.encoding(call.format());
         return new FileSource(definition(call.structure().orElseGet(() -> shape.columns(encoding))), encoding,
-                scan -> list(server.files().user(), call.path(), encoding, settings, scan), Optional.empty());
+                scan -> FileSet.of(list(server.files().user(), call.path(), encoding, settings, scan)),
+                Optional.empty());
     }
 
     /**
@@ -100,11 +105,11 @@ public record FileFunction(ServerDefaults server) implements FileTables {
                         + ", so its format and columns cannot be found. For a new file, name them: file(path, format, structure)");
             }
             return files;
-        });
+        }, FileShape.Wording.FILE);
     }
 
     /** A subquery can name a schema registry that the statement as a whole was not asked about. */
-    private FormatSettings formats(SettingValues settings, QueryContext context) {
+    FormatSettings formats(SettingValues settings, QueryContext context) {
         FormatSetting registry = FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL;
         if (!settings.text(registry).isEmpty()
                 && !settings.text(registry).equals(context.rights().profile().values().text(registry))) {
@@ -114,7 +119,11 @@ public record FileFunction(ServerDefaults server) implements FileTables {
     }
 
     private static TableDefinition definition(Schema schema) {
-        return TableDefinition.plain("_table_function", FileCall.FUNCTION, "File",
+        return definition(FileCall.FUNCTION, "File", schema);
+    }
+
+    static TableDefinition definition(String function, String engine, Schema schema) {
+        return TableDefinition.plain("_table_function", function, engine,
                 schema.fields().stream().map(field -> new Field(field.name(), field.declaredType())).toList());
     }
 

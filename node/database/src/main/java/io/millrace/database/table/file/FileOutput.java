@@ -16,20 +16,15 @@ import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The rows of one insert on their way into a file. The file gets all of them at the commit, or none. Owned by one thread. */
-public final class FileOutput implements AutoCloseable {
-    /** Bounds the text that is in memory at once. */
-    private static final int SLICE_ROWS = 4096;
+public final class FileOutput implements InsertOutput {
     private static final int HEADER_BYTES = 64 << 10;
     /** They write no end, and still cannot go on after one. */
     private static final Pattern SINGLE = Pattern.compile("(?i)Avro|Protobuf(Single|List)");
@@ -41,11 +36,9 @@ public final class FileOutput implements AutoCloseable {
     private final String path;
     private final String format;
     private final FileCompression compression;
-    private final BlockEncoder encoder;
+    private final EncodedFile rows;
     private final IfFilled ifFilled;
     private final StagedFile staged;
-    private final ByteSink text = new ByteSink(4096);
-    private @Nullable OutputStream out;
 
     /**
      * Writes nothing yet.
@@ -56,27 +49,24 @@ public final class FileOutput implements AutoCloseable {
         this.path = path;
         this.format = encoding.format();
         this.staged = directory.stage(path);
-        this.encoder = OutputFormats.encoder(format, schema, encoding.settings());
+        BlockEncoder encoder = OutputFormats.encoder(format, schema, encoding.settings());
         boolean replaces = settings.get(QuerySettings.ENGINE_FILE_TRUNCATE_ON_INSERT);
-        FileCompression ofNew = encoding.compression()
-                .or(() -> FileCompression.ofEnding(path))
-                .orElse(FileCompression.NONE);
         try (OpenedFile old = directory.find(path)
                 .filter(file -> !replaces && file.sizeBytes() > 0)
                 .flatMap(file -> OpenedFile.of(file, encoding, Allowance::checkCurrent))
                 .orElse(null)) {
-            this.compression = old == null ? ofNew : old.compression();
+            this.compression = old == null ? encoding.compressionOfNew(path) : old.compression();
             this.ifFilled = replaces ? IfFilled.REPLACE
                     : !isAppendable(encoding, schema) || !compression.isAppendable() ? otherFile(settings)
                             : compression == FileCompression.NONE && LINES.matcher(format).matches()
                                     ? IfFilled.APPEND_LINES
                                     : IfFilled.APPEND;
-            encoder.begin(text);
+            this.rows = new EncodedFile(path, encoder, compression, staged.stream());
             if (old != null && ifFilled == IfFilled.REFUSE) {
                 throw cannotAppend();
             }
             if (old != null && isAppending() && NAMES_IN_FIRST_LINE.matcher(format).matches()) {
-                requireSamePlaces(names(old.take(HEADER_BYTES), encoding), names(text.copyBytes(), encoding));
+                requireSamePlaces(names(old.take(HEADER_BYTES), encoding), names(rows.header(), encoding));
             }
         }
     }
@@ -138,74 +128,33 @@ public final class FileOutput implements AutoCloseable {
                 + " with engine_file_allow_create_multiple_files = 1 (for a table with a path, in the table's SETTINGS)");
     }
 
-    public void write(Block rows) {
-        for (int from = 0; from < rows.rowCount(); from += SLICE_ROWS) {
-            Allowance.checkCurrent();
-            OutputStream to = afterHeader();
-            encoder.write(rows.slice(from, Math.min(rows.rowCount(), from + SLICE_ROWS)), text);
-            flush(to);
+    @Override
+    public void write(Block block) {
+        if (block.rowCount() > 0) {
+            afterHeader().write(block);
         }
     }
 
+    @Override
     public void commit() {
-        OutputStream to = afterHeader();
-        encoder.end(OutputStatistics.NONE, text);
-        flush(to);
-        endStream();
+        afterHeader().finish();
         if (!staged.commit(ifFilled, Allowance::checkCurrent)) {
             throw cannotAppend();
         }
     }
 
     /** The header is compressed by itself, since only the commit knows whether the file needs it. */
-    private OutputStream afterHeader() {
-        if (out == null && isAppending() && text.length() > 0) {
-            flush(beginStream());
-            endStream();
+    private EncodedFile afterHeader() {
+        if (isAppending() && rows.writeHeaderApart()) {
             staged.endHeader();
         }
-        return out == null ? beginStream() : out;
-    }
-
-    private OutputStream beginStream() {
-        try {
-            out = compression.writer(staged.stream());
-            return out;
-        } catch (IOException e) {
-            throw uncompressible(e);
-        }
-    }
-
-    private void flush(OutputStream to) {
-        try {
-            to.write(text.array(), 0, text.length());
-            text.clear();
-        } catch (IOException e) {
-            throw uncompressible(e);
-        }
-    }
-
-    private void endStream() {
-        OutputStream open = out;
-        out = null;
-        try {
-            if (open != null) {
-                open.close();
-            }
-        } catch (IOException e) {
-            throw uncompressible(e);
-        }
-    }
-
-    private UserException uncompressible(IOException e) {
-        return new UserException(ErrorCode.CANNOT_WRITE_TO_FILE_DESCRIPTOR,
-                "Cannot compress file " + path + " as " + compression.text() + ": " + e.getMessage(), e);
+        return rows;
     }
 
     @Override
     public void close() {
         try (staged) {
-            endStream();
+            rows.close();
         }
     }
 }

@@ -23,8 +23,19 @@ import java.util.function.Supplier;
  * @param files is asked only if the path does not tell enough
  */
 record FileShape(String path, Optional<FileCompression> compression, FormatSettings settings, QueryContext context,
-        Supplier<List<DataFile>> files) {
+        Supplier<List<DataFile>> files, Wording wording) {
     private static final int HEAD_BYTES = 1 << 20;
+
+    /** What a message says if there is nothing to look at. */
+    record Wording(String noMatch, String call) {
+        static final Wording FILE = new Wording("no file on this node matches it", "file(path, format, structure)");
+        static final Wording S3 = new Wording("no object with data matches it", "s3(url, …, format, structure)");
+    }
+
+    /** Whether the columns are those of all files, and not of the first. */
+    static boolean readsAll(FormatSettings settings) {
+        return settings.text(FormatSetting.SCHEMA_INFERENCE_MODE).equals("union");
+    }
 
     FileEncoding encoding(Optional<String> format) {
         return encoding(format.map(FileEncoding::requireKnown)
@@ -41,7 +52,7 @@ record FileShape(String path, Optional<FileCompression> compression, FormatSetti
 
     Schema columns(FileEncoding encoding) {
         SchemaUnion union = new SchemaUnion(encoding.format(), settings);
-        boolean readsAll = settings.text(FormatSetting.SCHEMA_INFERENCE_MODE).equals("union");
+        boolean readsAll = readsAll(settings);
         DataFile last = look("structure", encoding, readsAll, (file, bytes) -> Allowance.leaving(_ -> 0, () -> {
             sample(bytes, encoding, union);
             return file;
@@ -74,8 +85,8 @@ record FileShape(String path, Optional<FileCompression> compression, FormatSetti
         }
         return last.orElseThrow(() -> new UserException(ErrorCode.CANNOT_EXTRACT_TABLE_STRUCTURE,
                 "The " + what + " of '" + path + "' cannot be found: "
-                        + (all.isEmpty() ? "no file on this node matches it" : "there are no data")
-                        + ". Name it: file(path, format, structure)"));
+                        + (all.isEmpty() ? wording.noMatch() : "there are no data")
+                        + ". Name it: " + wording.call()));
     }
 
     private <T> Optional<T> with(DataFile file, FileEncoding encoding, BiFunction<DataFile, OpenedFile, T> look) {

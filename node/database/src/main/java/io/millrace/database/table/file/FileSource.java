@@ -1,6 +1,7 @@
 package io.millrace.database.table.file;
 
 import io.millrace.database.file.DataFile;
+import io.millrace.database.file.FileSet;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.OmittedMask;
@@ -44,11 +45,11 @@ final class FileSource implements TableSource {
 
     private final TableDefinition definition;
     private final FileEncoding encoding;
-    private final Function<QueryContext, List<DataFile>> files;
+    private final Function<QueryContext, FileSet> files;
     private final Optional<TargetColumns> defaults;
 
     /** @param defaults computes the DEFAULT of a field that a row lacks; empty if no column has one */
-    FileSource(TableDefinition table, FileEncoding encoding, Function<QueryContext, List<DataFile>> files,
+    FileSource(TableDefinition table, FileEncoding encoding, Function<QueryContext, FileSet> files,
             Optional<TargetColumns> defaults) {
         this.definition = withVirtualColumns(table);
         this.encoding = encoding;
@@ -70,9 +71,15 @@ final class FileSource implements TableSource {
 
     @Override
     public BlockStream scan(ScanRequest request, QueryContext context) {
-        List<DataFile> all = files.apply(context);
-        return new Scan(request.columns(),
-                request.predicate().map(predicate -> wanted(all, predicate)).orElse(all).iterator(), context);
+        FileSet all = files.apply(context);
+        try {
+            List<DataFile> read = request.predicate().map(predicate -> wanted(all.files(), predicate)).orElseGet(all::files);
+            all.expect(read, encoding.isColumnar());
+            return new Scan(request.columns(), all, read.iterator(), context);
+        } catch (RuntimeException e) {
+            all.close();
+            throw e;
+        }
     }
 
     /** Leaves out the files that a condition on the virtual columns excludes. */
@@ -112,12 +119,13 @@ final class FileSource implements TableSource {
         private final Schema schema;
         /** The columns that are decoded. */
         private final List<ColumnDefinition> read;
+        private final FileSet all;
         private final Iterator<DataFile> rest;
         private final QueryContext context;
         private @Nullable DataFile file;
         private @Nullable DecodedFile rows;
 
-        Scan(List<String> wanted, Iterator<DataFile> files, QueryContext context) {
+        Scan(List<String> wanted, FileSet all, Iterator<DataFile> files, QueryContext context) {
             Map<String, DataType> types = new HashMap<>();
             definition.virtualColumns().forEach(field -> types.put(field.name(), field.type()));
             definition.columns().forEach(column -> types.put(column.name(), column.type()));
@@ -128,6 +136,7 @@ final class FileSource implements TableSource {
                     .filter(column -> !encoding.isColumnar() || defaults.isPresent() || wanted.contains(column.name()))
                     .toList();
             this.read = needed.isEmpty() ? definition.columns().subList(0, 1) : needed;
+            this.all = all;
             this.rest = files;
             this.context = context;
         }
@@ -147,7 +156,7 @@ final class FileSource implements TableSource {
                     context.addRead(block.get().rowCount(), block.get().sizeBytes());
                     return shown(block.get(), current);
                 }
-                close();
+                closeFile();
             }
             return null;
         }
@@ -191,6 +200,12 @@ final class FileSource implements TableSource {
 
         @Override
         public void close() {
+            try (all) {
+                closeFile();
+            }
+        }
+
+        private void closeFile() {
             DecodedFile open = rows;
             rows = null;
             if (open != null) {

@@ -5,6 +5,7 @@ import io.millrace.database.catalog.EngineName;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.file.DataFile;
 import io.millrace.database.file.FileDirectory;
+import io.millrace.database.file.FileSet;
 import io.millrace.database.file.StagedFile;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
@@ -107,7 +108,7 @@ public final class FileTable {
 
     public TableSource rows() {
         boolean hasDefaults = definition.columns().stream().anyMatch(column -> column.expression() != null);
-        return new FileSource(definition, encoding, this::files,
+        return new FileSource(definition, encoding, scan -> FileSet.of(files(scan)),
                 hasDefaults ? Optional.of(new TargetColumns(definition, server.zone(), server.contexts()))
                         : Optional.empty());
     }

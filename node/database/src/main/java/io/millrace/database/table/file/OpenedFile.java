@@ -2,6 +2,7 @@ package io.millrace.database.table.file;
 
 import io.millrace.database.file.DataFile;
 import io.millrace.formats.columnar.InputSection;
+import io.millrace.formats.columnar.PlacedBytes;
 import io.millrace.formats.columnar.SpilledBytes;
 import io.millrace.formats.columnar.UnpackBudget;
 import io.millrace.formats.compression.FileCompression;
@@ -59,9 +60,17 @@ final class OpenedFile extends InputStream {
     InputSection section(SpilledBytes spill, Allowance statement) {
         UnpackBudget budget = new UnpackBudget(statement);
         if (compression == FileCompression.NONE) {
-            return InputSection.of((position, into) -> content.read(position, into, 0, into.length),
-                    content.sizeBytes(),
-                    budget);
+            return InputSection.of(new PlacedBytes() {
+                @Override
+                public void read(long position, byte[] into) {
+                    content.read(position, into, 0, into.length);
+                }
+
+                @Override
+                public void read(long position, byte[] into, long expectedEnd) {
+                    content.read(position, into, 0, into.length, expectedEnd);
+                }
+            }, content.sizeBytes(), budget);
         }
         long sizeBytes = 0;
         for (byte[] chunk = take(CHUNK_BYTES); chunk.length > 0; chunk = take(CHUNK_BYTES)) {

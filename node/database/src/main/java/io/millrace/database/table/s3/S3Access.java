@@ -99,7 +99,16 @@ public record S3Access(Supplier<S3Endpoints> endpoints, Supplier<Map<String, Nam
      * @throws UserException the URL is malformed; see also {@link S3Endpoints#resolve}
      */
     public ObjectStore open(S3Place place) {
+        return endpoint(place).open();
+    }
+
+    /** Throws what {@link #open} would. */
+    public void requireAllowed(S3Place place) {
+        var _ = endpoint(place);
+    }
+
+    private S3Endpoint endpoint(S3Place place) {
         S3Endpoint allowed = endpoints.get().resolve(S3Address.parse(place.url()), place.credentials());
-        return new S3Endpoint(allowed.address(), allowed.login(), place.region().or(allowed::region)).open();
+        return new S3Endpoint(allowed.address(), allowed.login(), place.region().or(allowed::region));
     }
 }

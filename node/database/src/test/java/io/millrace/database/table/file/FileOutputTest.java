@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.database.file.FileDirectory;
+import io.millrace.database.file.FileSet;
 import io.millrace.database.file.NodeFiles;
 import io.millrace.formats.compression.FileCompression;
 import io.millrace.formats.input.InputFormats;
@@ -70,7 +71,7 @@ class FileOutputTest {
 
     private BlockStream scan(String path, String format) {
         return new FileSource(TableDefinition.plain("d", "t", "File", SCHEMA.fields()),
-                new FileEncoding(format, Optional.empty(), FORMATS), _ -> directory.listNumbered(path),
+                new FileEncoding(format, Optional.empty(), FORMATS), _ -> FileSet.of(directory.listNumbered(path)),
                 Optional.empty())
                 .scan(ScanRequest.of(List.of("n")), context);
     }

@@ -8,6 +8,7 @@ import io.millrace.sql.analysis.scope.FromClause;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.GrantTarget;
@@ -17,6 +18,7 @@ import io.millrace.sql.table.BuiltInTables;
 import io.millrace.sql.table.ClusterCall;
 import io.millrace.sql.table.ClusterTables;
 import io.millrace.sql.table.FileCall;
+import io.millrace.sql.table.S3Call;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.sql.table.TopicCall;
@@ -48,12 +50,14 @@ final class TableFunctionCalls {
         if (ofTopics.isPresent()) {
             return topic(f, ofTopics.get());
         }
+        S3Call.refuseCluster(f.call());
         String name = f.call().name();
         return switch (name) {
             case "cluster", "clusterAllReplicas" -> cluster(f);
             case "remote", "remoteSecure" -> isView(f) ? function(f) : cluster(f);
             case "dictionary" -> dictionary(new Lookups(binder).behindDictionary(f));
             case FileCall.FUNCTION -> f.hasNamedArguments() ? function(f) : file(f);
+            case S3Call.FUNCTION -> S3Call.isOne(f.call()) ? s3(f) : function(f);
             case "merge" -> from.newMerge().ofFunction(f);
             default -> function(f);
         };
@@ -65,17 +69,26 @@ final class TableFunctionCalls {
     }
 
     private FromClause file(FromItem.Function f) {
-        FileCall call = FileCall.of(f.call(), argument -> {
-            if (argument instanceof Expression.Identifier word && scope.aliasOf(word.joined()) == null) {
-                return Optional.of(word.joined());
-            }
-            return ConstantValues.of(binder.bind(argument), f.call()) instanceof String text ? Optional.of(text)
-                    : Optional.empty();
-        });
-        TableSource rows = analyzer.resolver()
-                .files()
-                .open(call, analyzer.context().settings().with(analyzer.clauseSettings()), analyzer.context());
-        return rowsOf(f, rows);
+        FileCall call = FileCall.of(f.call(), argument -> text(argument, f));
+        return rowsOf(f, analyzer.resolver().files().open(call, settings(), analyzer.context()));
+    }
+
+    private FromClause s3(FromItem.Function f) {
+        S3Call call = S3Call.of(f.call(), name -> scope.aliasOf(name) != null, argument -> text(argument, f));
+        return rowsOf(f, analyzer.resolver().files().open(call, settings(), analyzer.context()));
+    }
+
+    /** A word that is no alias stands for itself. */
+    private Optional<String> text(Expression argument, FromItem.Function f) {
+        if (argument instanceof Expression.Identifier word && scope.aliasOf(word.joined()) == null) {
+            return Optional.of(word.joined());
+        }
+        return ConstantValues.of(binder.bind(argument), f.call()) instanceof String text ? Optional.of(text)
+                : Optional.empty();
+    }
+
+    private SettingValues settings() {
+        return analyzer.context().settings().with(analyzer.clauseSettings());
     }
 
     private FromClause dictionary(FromItem.Table t) {
