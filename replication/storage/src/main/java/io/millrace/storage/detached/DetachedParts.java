@@ -1,5 +1,7 @@
 package io.millrace.storage.detached;
 
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.values.error.UserException;
 import java.nio.file.Files;
@@ -38,7 +40,7 @@ public final class DetachedParts {
     }
 
     /**
-     * Detaches parts without a commit. Harmless to repeat, also under other names: no file is linked twice.
+     * Detaches hot parts without a commit. Harmless to repeat, also under other names: no file is linked twice.
      *
      * @param isOverlapping the table has some of their rows too, so they go where no statement lists or attaches them
      * @return the folder that has them
@@ -51,13 +53,32 @@ public final class DetachedParts {
                 .filter(part -> Files.exists(part.data()))
                 .forEach(part -> linked.put(fileKey(part.data()), part.path()));
         for (PartFolder.Source part : parts) {
-            Path earlier = linked.get(fileKey(part.file()));
+            Path earlier = linked.get(fileKey(part.part().file().orElseThrow()));
             if (earlier != null) {
                 Folders.delete(earlier); // it may lack its label
             }
             part.linkAs(earlier != null ? earlier : freeName(parent, part.name()));
         }
         return parent;
+    }
+
+    /** Notes a cold part whose object must stay although its table may lose it. Harmless to repeat. */
+    public void keepCold(PartFact part, PartLabel label) {
+        PartFolder.noteObject(coldFolder().resolve(part.partId().toString()).resolve(part.at(0).name()), part, label);
+    }
+
+    public Path coldFolder() {
+        return folder.resolve("cold");
+    }
+
+    /** The parts of {@link #keepCold}, until somebody deletes their folders. */
+    public List<PartId> keptCold() {
+        return Folders.list(coldFolder())
+                .stream()
+                .map(Folders::name)
+                .filter(TOKEN.asMatchPredicate())
+                .map(PartId::parse)
+                .toList();
     }
 
     private static Object fileKey(Path file) {

@@ -1,11 +1,16 @@
 package io.millrace.storage.detached;
 
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.log.ColdPlace;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.part.FileHash;
+import io.millrace.storage.store.StoredPart;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,10 +27,12 @@ public record PartFolder(Path path, String partition, long minBlock, long maxBlo
             .compile("([-a-zA-Z0-9]+)_(\\d{1,18})_(\\d{1,18})_(\\d{1,9})(_\\d+)?(_try\\d+)?");
     private static final String DATA = "data.sst";
     private static final String LABEL = "part.txt";
+    private static final String OBJECT = "object.txt";
+    private static final int BUFFER_BYTES = 1 << 18;
     private static final int MAX_LABEL_BYTES = 16 << 20;
 
-    /** A part of a table. The caller holds a reference to it. */
-    public record Source(String name, Path file, PartLabel label) {
+    /** A part of a table. The caller holds a reference to it. A cold part is downloaded instead of linked. */
+    public record Source(String name, StoredPart part, PartLabel label) {
         void linkInto(Path parent) {
             linkAs(parent.resolve(name));
         }
@@ -33,9 +40,44 @@ public record PartFolder(Path path, String partition, long minBlock, long maxBlo
         void linkAs(Path folder) {
             Allowance.checkCurrent();
             Folders.create(folder);
-            Folders.access(file, () -> Files.createLink(folder.resolve(DATA), file));
+            Path data = folder.resolve(DATA);
+            part.file()
+                    .ifPresentOrElse(file -> Folders.access(file, () -> Files.createLink(data, file)),
+                            () -> download(data));
             Folders.write(folder.resolve(LABEL), label.encode());
         }
+
+        private void download(Path data) {
+            String checksum = Folders.access(data, () -> {
+                FileHash hash = new FileHash();
+                byte[] buffer = new byte[BUFFER_BYTES];
+                try (PartFile object = part.openFile(); OutputStream out = Files.newOutputStream(data)) {
+                    for (long offset = 0; offset < object.sizeBytes();) {
+                        Allowance.checkCurrent();
+                        int count = object.read(offset, buffer, 0, buffer.length);
+                        hash.update(buffer, 0, count);
+                        out.write(buffer, 0, count);
+                        offset += count;
+                    }
+                }
+                return hash.finish();
+            });
+            if (!checksum.equals(label.fileChecksum())) {
+                throw part.cold()
+                        .orElseThrow()
+                        .damaged(new CorruptionException("its checksum is " + checksum + ", expected " + label.fileChecksum()));
+            }
+            Folders.sync(data);
+        }
+    }
+
+    /** Writes a part's folder that says where its file is, instead of having it. */
+    static void noteObject(Path folder, PartFact part, PartLabel label) {
+        ColdPlace place = part.cold().orElseThrow();
+        Folders.create(folder);
+        Folders.write(folder.resolve(LABEL), label.encode());
+        Folders.write(folder.resolve(OBJECT), "To get " + DATA + ", download " + place.key(part.partId()) + " from disk "
+                + place.disk() + ".\n");
     }
 
     public static boolean isName(String name) {

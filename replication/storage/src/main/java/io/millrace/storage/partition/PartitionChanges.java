@@ -72,7 +72,7 @@ public final class PartitionChanges {
         try (PartSnapshot held = table.hold(parts)) {
             for (VisiblePart part : held.parts()) {
                 command.allowance().checkRunning();
-                if (verified.add(part.partId())) {
+                if (!part.fact().isCold() && verified.add(part.partId())) { // a download is checked anyway
                     part.stored().verifyFile(); // the other replicas are about to delete theirs
                 }
             }

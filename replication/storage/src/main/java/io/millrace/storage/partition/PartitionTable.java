@@ -73,10 +73,17 @@ public record PartitionTable(String name, TableReplica replica, TableMerges merg
         return replica.tableId() + "/" + root.writtenTxn() + "/" + root.writtenAtMs();
     }
 
+    /** @throws UserException NOT_ENOUGH_SPACE to download the cold ones */
     List<PartFolder.Source> label(List<VisiblePart> parts, String origin) {
+        long coldBytes = parts.stream().map(VisiblePart::fact).filter(PartFact::isCold).mapToLong(PartFact::sizeBytes).sum();
+        if (coldBytes > 0) {
+            replica.changes().context().store().room().refusal(coldBytes, 0).ifPresent(why -> {
+                throw new UserException(ErrorCode.NOT_ENOUGH_SPACE, "Cannot download the cold parts of " + name + ". " + why);
+            });
+        }
         Map<String, Integer> columns = columnIds();
         return parts.stream()
-                .map(part -> new PartFolder.Source(part.name(), part.stored().file().orElseThrow(),
+                .map(part -> new PartFolder.Source(part.name(), part.stored(),
                         new PartLabel(origin, part.partId(), part.fact().fileChecksum(), columns)))
                 .toList();
     }

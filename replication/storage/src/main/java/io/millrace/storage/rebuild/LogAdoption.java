@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Makes the closed replicas of one node fit a rebuilt tree. A replica that has a beginning of the base's history stays as it is. Any other
@@ -71,6 +72,9 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, Successio
             }
             boolean mayBeReadAgain = !fact.sourceRanges().isEmpty() && table.path().isPresent();
             if (part.state() == PartState.PREPARED) {
+                if (part.isMovedCopy()) {
+                    continue; // its sources are here too, and the log decides about it
+                }
                 if (planned.filter(ids -> ids.contains(part.partId())).isPresent()) {
                     (mayBeReadAgain ? overlapping : own).add(part);
                 } else if ((wasLeftOut || origin.isEmpty()) && fact.level() == 0) {
@@ -78,7 +82,7 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, Successio
                 }
             } else if (fact.maxBlock() > shared) {
                 boolean isOnlyHere = !isUnknown && fact.minBlock() > shared
-                        && (fact.level() == 0 || rolledForward.isEmpty())
+                        && ((fact.level() == 0 && !part.isMovedCopy()) || rolledForward.isEmpty())
                         && !mayBeReadAgain && planned.map(ids -> ids.contains(part.partId())).orElse(true);
                 (isOnlyHere ? own : overlapping).add(part);
             } else if (mayHaveForked) {
@@ -86,6 +90,10 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, Successio
             }
         }
         List<String> notes = new ArrayList<>();
+        keepCold(table, Stream.concat(own.stream(), overlapping.stream()).filter(part -> part.fact().isCold()).toList())
+                .ifPresent(notes::add);
+        own.removeIf(part -> part.fact().isCold());
+        overlapping.removeIf(part -> part.fact().isCold());
         detach(table, own, false).ifPresent(
                 what -> notes.add(what + " No other node has their rows. ALTER TABLE ... ATTACH PART adds them"
                         + " to the table, unless their INSERT was repeated since"));
@@ -102,6 +110,24 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, Successio
         return notes;
     }
 
+    /** They are not downloaded: they may be larger than the disk, and a node must start while S3 is away. */
+    private Optional<String> keepCold(Table table, List<PartRecord> parts) {
+        if (parts.isEmpty()) {
+            return Optional.empty();
+        }
+        DetachedParts detached = new DetachedParts(store.looseFiles().orElseThrow(), table.id());
+        parts.forEach(part -> detached.keepCold(part.fact(), labelOf(table, part)));
+        return Optional.of("Table " + table.name() + " on node " + node + ": " + parts.size() + " cold parts with "
+                + parts.stream().mapToLong(part -> part.fact().rowCount()).sum() + " rows are noted in "
+                + detached.coldFolder() + ", and their objects stay as long as these notes. The cluster may have some or"
+                + " all of their rows. Delete the folder when you miss nothing");
+    }
+
+    private PartLabel labelOf(Table table, PartRecord part) {
+        return new PartLabel(table.id() + "/" + succession.formerId(), part.partId(), part.fact().fileChecksum(),
+                table.columns());
+    }
+
     private Optional<String> detach(Table table, List<PartRecord> parts, boolean isOverlapping) {
         if (parts.isEmpty()) {
             return Optional.empty();
@@ -114,9 +140,7 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, Successio
                 // A file that cannot be opened is in quarantine by now.
                 store.retain(part.partId()).or(() -> store.openPart(part)).ifPresent(stored -> {
                     held.add(stored);
-                    sources.add(new PartFolder.Source(part.fact().at(0).name(), stored.file().orElseThrow(),
-                            new PartLabel(table.id() + "/" + succession.formerId(), part.partId(),
-                                    part.fact().fileChecksum(), table.columns())));
+                    sources.add(new PartFolder.Source(part.fact().at(0).name(), stored, labelOf(table, part)));
                 });
             }
             folder = new DetachedParts(store.looseFiles().orElseThrow(), table.id()).keep(sources, isOverlapping);

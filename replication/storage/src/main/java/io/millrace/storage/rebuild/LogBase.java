@@ -189,7 +189,7 @@ final class LogBase {
                     .stream()
                     .filter(part -> part.state() == PartState.PREPARED
                             && part.fact().minBlock() == PartFact.OWN_LOG_INDEX
-                            && !part.token().isEmpty() && indexesOf(part.token()).isEmpty()
+                            && !part.isMovedCopy() && !part.token().isEmpty() && indexesOf(part.token()).isEmpty()
                             && !partSet.containsKey(part.partId()) && hasNotReached(part.partId()))
                     .sorted(Comparator.comparingLong(PartRecord::changedAtMs))
                     .collect(Collectors.groupingBy(PartRecord::token,

@@ -112,6 +112,7 @@ final class PlannedLog {
                 .parts()
                 .stream()
                 .filter(part -> part.state().hasBytes())
+                .filter(part -> part.state() != PartState.PREPARED || !part.isMovedCopy())
                 .filter(isWanted)
                 .toList();
         if (!parts.isEmpty()) {

@@ -58,7 +58,7 @@ public record ClosedReplica(PartStore store, UUID tableId) {
         return new PartRecord(part.tableId(),
                 new PartFact(fact.partId(), fact.tablePartition(), fact.rowCount(), fact.sizeBytes(),
                         fact.contentChecksum(), fact.fileChecksum(), fact.level(), PartFact.OWN_LOG_INDEX,
-                        PartFact.OWN_LOG_INDEX, fact.schemaVersion(), fact.sourceRanges()),
+                        PartFact.OWN_LOG_INDEX, fact.schemaVersion(), fact.sourceRanges()).placed(fact.cold()),
                 PartState.PREPARED, part.token(), "", part.changedAtMs());
     }
 }

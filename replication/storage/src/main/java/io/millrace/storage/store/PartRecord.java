@@ -66,6 +66,11 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         return token.startsWith(RELOCATION_TOKEN_PREFIX);
     }
 
+    /** Whether a move has made it, or a merge of cold parts. Other parts had its rows before, whatever its level is. */
+    public boolean isMovedCopy() {
+        return isRelocated() || fact.isCold();
+    }
+
     public PartId partId() {
         return fact.partId();
     }

@@ -2,6 +2,7 @@ package io.millrace.storage.rebuild;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
@@ -9,7 +10,11 @@ import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
+import io.millrace.storage.cold.ColdDisk;
+import io.millrace.storage.cold.ColdDisks;
 import io.millrace.storage.detached.DetachedParts;
+import io.millrace.storage.memory.MemoryObjects;
+import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.replica.ClosedReplica;
@@ -17,7 +22,11 @@ import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.storage.store.PartStore;
+import io.millrace.storage.store.Preparation;
+import io.millrace.storage.store.StoreBatch;
+import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.InsertRows;
+import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.RowPartitions;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.values.column.LongColumnBuilder;
@@ -161,5 +170,42 @@ final class LogAdoptionTest {
 
         assertThat(detached()).containsExactly(parts.get(2));
         assertThat(notes).last().asString().contains("1 parts", "overlapping");
+    }
+
+    private PartId moveOut(TableStorage table, int index) {
+        PartFact source = table.partSet().get(index).fact();
+        String token = PartRecord.RELOCATION_TOKEN_PREFIX + index;
+        try (PartSnapshot held = table.index().snapshotOf(List.of(source.partId())).orElseThrow();
+                Preparation preparation = store.begin(token, Optional.of(ColdPlace.of("s3", "old", TABLE)))) {
+            preparation.copy(new PartSpec(new PartId(9, index), TABLE, "all", LAYOUT, 0, source.sourceRanges()), source,
+                    held.parts().getFirst().stored(), _ -> {});
+            StoredPart copy = preparation.ingest().getFirst();
+            table.adopt(copy, token);
+            return copy.partId();
+        }
+    }
+
+    @Test
+    void aColdPartThatOnlyThisNodeHasKeepsItsPlaceAndItsObjectAndAMoveInDoubtIsNoInsert() {
+        try (ColdDisks disks = new ColdDisks(
+                List.of(ColdDisk.open("s3", new MemoryObjects(() -> 0).at(""), Optional.empty())))) {
+            store.coldParts().use(disks);
+            PartId moved;
+            PartId inDoubt;
+            try (TableStorage table = TableStorage.open(store, TABLE, LAYOUT)) {
+                inDoubt = moveOut(table, 0);
+                moved = moveOut(table, 2);
+            }
+            store.commit(new StoreBatch().removePart(TABLE, parts.get(2))
+                    .putPart(store.record(TABLE, moved).orElseThrow().withState(PartState.LOCAL, 0)));
+
+            List<String> notes = adopt(Succession.Kind.EMPTIED, List.of("a"),
+                    new LogOrigin(1, "hash", Set.of(), Map.of(), Map.of()));
+
+            assertThat(notes.getFirst()).contains("1 cold parts with 1 rows");
+            assertThat(new DetachedParts(store.looseFiles().orElseThrow(), TABLE).keptCold()).containsExactly(moved);
+            assertThat(detached()).isEmpty();
+            assertThat(store.coldParts().needed()).containsExactlyInAnyOrder(moved, inDoubt);
+        }
     }
 }
