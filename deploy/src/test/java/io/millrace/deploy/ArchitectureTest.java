@@ -65,7 +65,7 @@ final class ArchitectureTest {
                     "store",
                     "table",
                     "detached journal merge transfer", "replica", "quorum", "hold background",
-                    "cut load move partition recovery tier", "rebuild"),
+                    "cut load move partition recovery tier", "rebuild", "sweep"),
             new MavenModule("kafka-ingest/formats", "values", "compression unknown", "columnar layout avro tagged",
                     "arrow capnproto orc parquet protobuf",
                     "input output", "infer", "lenient"),

@@ -252,7 +252,7 @@ public final class Rig implements AutoCloseable {
         never.removeIf(name -> name.startsWith("iceberg.")); // only an Iceberg table reaches them
         never.removeIf(name -> name.startsWith("columns.")); // only kafka_new_fields = 'add' reaches them
         never.removeIf(name -> name.matches("(cut|backup|erase)[.].*")); // only BACKUP and DROP BACKUP reach them
-        never.removeIf(name -> name.matches("(relocate|upload|tail)[.].*")); // only cold parts reach them
+        never.removeIf(name -> name.matches("(relocate|upload|tail|sweep)[.].*")); // only cold parts reach them
         return never;
     }
 

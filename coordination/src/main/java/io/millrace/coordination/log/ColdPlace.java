@@ -22,7 +22,11 @@ public record ColdPlace(String disk, String folder) {
 
     /** Where a cluster puts the new cold parts of a table. */
     public static ColdPlace of(String disk, String clusterId, UUID tableId) {
-        return new ColdPlace(disk, clusterId + "/" + tableId + "/");
+        return new ColdPlace(disk, folderOf(clusterId, tableId));
+    }
+
+    public static String folderOf(String clusterId, UUID tableId) {
+        return clusterId + "/" + tableId + "/";
     }
 
     /** The key of a part's object, below the disk's endpoint. */

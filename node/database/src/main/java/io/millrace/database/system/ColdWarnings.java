@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 /** The rows of {@code system.warnings} about cold disks and the parts on them. */
 record ColdWarnings(NodeFacts node, StorageFacts storage) {
     private static final String AWAY = "Disk {} is away, so queries of its parts fail and no part moves there: {}";
+    private static final String NOT_SWEPT = "Objects on disk {} that may be unneeded are not deleted: {}";
     private static final String NOT_MOVED = "Parts of table {} cannot be moved: {}";
     private static final String NOT_CONFIGURED = "Table {} has parts on disk {}, which this node lacks. Define the disk in"
             + " storage_configuration as on the other nodes, and restart this one";
@@ -18,6 +19,7 @@ record ColdWarnings(NodeFacts node, StorageFacts storage) {
     void addTo(RowSink sink) {
         for (String disk : node.tiers().policies().coldDisks()) {
             storage.coldDisk(disk).absence().ifPresent(why -> add(sink, AWAY, SqlText.string(disk), why));
+            storage.sweeps().warningOf(disk).ifPresent(why -> add(sink, NOT_SWEPT, SqlText.string(disk), why));
         }
         node.catalog().tables().filter(table -> !table.isDetached()).forEach(table -> {
             node.tiers()

@@ -9,6 +9,7 @@ import io.millrace.sql.syntax.Privilege;
 import io.millrace.storage.background.RunningMerge;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.store.DiskRoom;
+import io.millrace.storage.sweep.SweepState;
 import io.millrace.storage.tier.PolicyDisk;
 import io.millrace.storage.tier.PolicyVolume;
 import io.millrace.storage.tier.StoragePolicy;
@@ -51,6 +52,10 @@ final class DiskTables {
                 is_remote UInt8
                 is_broken UInt8
                 cache_path String
+                is_sweeper UInt8
+                objects_to_delete UInt64
+                deleted_objects UInt64
+                deletion_held_by String
                 """, (sink, _) -> {
             DiskRoom room = node.diskRoom();
             long freeBytes = room.freeBytes();
@@ -61,16 +66,18 @@ final class DiskTables {
                     .mapToLong(RunningMerge::sourceBytes)
                     .sum();
             sink.row(DEFAULT, node.dataDirectory() + "/", freeBytes, room.totalBytes(),
-                    Math.max(0, freeBytes - reservedBytes), room.keepFreeBytes(), "Local", "None", "None", false, false, false, false, false, "");
+                    Math.max(0, freeBytes - reservedBytes), room.keepFreeBytes(), "Local", "None", "None", false, false, false, false, false, "", false, 0L, 0L, "");
             new TreeMap<>(node.tiers().policies().disks())
-                    .forEach((name, disk) -> disk.cold().ifPresent(cold -> addColdDisk(name, storage.coldDisk(cold), sink)));
+                    .forEach((name, disk) -> disk.cold().ifPresent(cold -> addColdDisk(name, storage.coldDisk(cold),
+                            storage.sweeps().stateOf(cold), sink)));
         });
     }
 
-    private static void addColdDisk(String name, ColdDisk disk, RowSink sink) {
+    private static void addColdDisk(String name, ColdDisk disk, SweepState sweep, RowSink sink) {
         sink.row(name, disk.objects().location() + "/", UNLIMITED, UNLIMITED, UNLIMITED, 0, "ObjectStorage", "S3", "Local",
                 false, false, false, true, disk.isAway(),
-                disk.cacheSpace().map(cache -> cache.directory() + "/").orElse(""));
+                disk.cacheSpace().map(cache -> cache.directory() + "/").orElse(""), sweep.isSweeper(),
+                sweep.waitingCount(), sweep.deletedCount(), sweep.objection().orElse(""));
     }
 
     static RowTable storagePolicies(NodeFacts node) {

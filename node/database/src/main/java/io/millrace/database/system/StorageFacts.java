@@ -6,6 +6,7 @@ import io.millrace.storage.background.MergeHistory;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.store.PartStore;
+import io.millrace.storage.sweep.Sweeps;
 import io.millrace.storage.table.VisiblePart;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
  *
  * @param contexts the server's, in which partition keys are computed
  */
-public record StorageFacts(PartStore store, MergeHistory merges, ZooKeeperInspector zooKeeper,
+public record StorageFacts(PartStore store, MergeHistory merges, Sweeps sweeps, ZooKeeperInspector zooKeeper,
         Supplier<QueryContext> contexts) {
     ColdDisk coldDisk(String name) {
         return store.coldParts().disk(name);

@@ -9,6 +9,7 @@ import io.millrace.storage.cold.ColdDisks;
 import io.millrace.storage.s3.S3Limits;
 import io.millrace.storage.s3.S3Store;
 import io.millrace.storage.tier.StoragePolicies;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,11 +22,13 @@ import java.util.Set;
  *
  * @param buckets     the cold disks, by name
  * @param caches      by the name of their cold disk
+ * @param grace       for how long an object stays after no node needs it
  * @param keysRead    those that have an effect, or are among the problems
  * @param problems    keys that were passed over, each with its reason
  */
 public record ColdSection(Map<String, S3Endpoint> buckets, Map<String, CacheSpace> caches,
-        StoragePolicies policies, Set<String> keysRead, List<String> problems) {
+        StoragePolicies policies,
+        Duration grace, Set<String> keysRead, List<String> problems) {
     public ColdSection {
         buckets = Map.copyOf(buckets);
         caches = Map.copyOf(caches);

@@ -6,6 +6,7 @@ import io.millrace.database.backup.place.BackupConfig;
 import io.millrace.database.table.definition.S3Endpoint;
 import io.millrace.sql.settings.SettingType;
 import io.millrace.storage.cold.CacheSpace;
+import io.millrace.storage.sweep.Sweeps;
 import io.millrace.storage.tier.PolicyDisk;
 import io.millrace.storage.tier.PolicyVolume;
 import io.millrace.storage.tier.StoragePolicies;
@@ -30,6 +31,7 @@ final class ColdSectionReader {
     static final String CACHES_PATH = "filesystem_caches_path";
     private static final double DEFAULT_MOVE_FACTOR = 0.1;
     private static final long LONGEST_QUIET_SECONDS = 86_400;
+    private static final long LONGEST_GRACE_SECONDS = 365 * 86_400;
     private static final SettingType BYTES = new SettingType.Whole("UInt64", BigInteger.ZERO,
             BigInteger.valueOf(Long.MAX_VALUE));
 
@@ -63,11 +65,12 @@ final class ColdSectionReader {
         StoragePolicies usual = StoragePolicies.NONE;
         long quietSeconds = ownNumber("move_quiet_seconds", LONGEST_QUIET_SECONDS, usual.quiet().toSeconds());
         long bandwidth = ownNumber("max_move_bytes_per_second", Long.MAX_VALUE, usual.maxBytesPerSecond());
+        long graceSeconds = ownNumber("delete_grace_seconds", LONGEST_GRACE_SECONDS, Sweeps.USUAL_GRACE.toSeconds());
         return new ColdSection(buckets, caches,
                 new StoragePolicies(disks, policies,
                         MergeSection.parse(root).tableDefaults().getOrDefault(MergeSection.POLICY, usual.defaultName()),
                         Duration.ofSeconds(quietSeconds), bandwidth),
-                keysRead, problems);
+                Duration.ofSeconds(graceSeconds), keysRead, problems);
     }
 
     /** The reading throws a {@link ConfigException} to say why the key is passed over. */

@@ -29,6 +29,7 @@ import io.millrace.storage.store.ColdFailpoints;
 import io.millrace.storage.store.OpenFailpoints;
 import io.millrace.storage.store.PrepareFailpoints;
 import io.millrace.storage.store.StoreFailpoints;
+import io.millrace.storage.sweep.SweepFailpoints;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -39,7 +40,7 @@ public final class FailpointNames {
     /** Where names are declared, each a public constant. */
     static final List<Class<?>> DECLARED = List.of(CommitFailpoints.class, FenceFailpoints.class,
             PrepareFailpoints.class, OpenFailpoints.class, StoreFailpoints.class, ReplicaFailpoints.class,
-            MergeFailpoints.class, RelocationFailpoints.class, ColdFailpoints.class,
+            MergeFailpoints.class, RelocationFailpoints.class, ColdFailpoints.class, SweepFailpoints.class,
             HandoverFailpoints.class, QuorumFailpoints.class, HoldFailpoints.class,
             RecoveryFailpoints.class,
             MutationFailpoints.class, MoveFailpoints.class, LoadFailpoints.class,

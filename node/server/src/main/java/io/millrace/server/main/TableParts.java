@@ -53,6 +53,8 @@ import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaSearch;
+import io.millrace.database.table.distributed.ShardPaths;
+import io.millrace.database.table.distributed.SweptCatalog;
 import io.millrace.database.table.move.LiveMoves;
 import io.millrace.database.table.remote.FragmentService;
 import io.millrace.database.table.ttl.Retention;
@@ -75,6 +77,7 @@ import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.Scrub;
 import io.millrace.storage.replica.ScrubLimits;
+import io.millrace.storage.sweep.Sweeps;
 import io.millrace.storage.tier.Tiers;
 import io.millrace.values.text.FormatSettings;
 import java.time.Duration;
@@ -113,6 +116,7 @@ final class TableParts {
     private final Macros macros;
     private final DdlProgress progress;
     private final ShardWatch shards;
+    private final Sweeps sweeps;
     private final MeterHistory history;
     private final ClusterPipelines pipelines;
     /** Of the default profile, for what belongs to no session. Follows the configuration. */
@@ -147,6 +151,8 @@ final class TableParts {
         CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
         retention = new Retention(storage.context(), storage.merges(), current,
                 new Tiers(storage.context(), storage.merges(), config.cold().policies(), meters));
+        sweeps = new Sweeps(storage.context(), storage.replicas(), storage.calls(),
+                new SweptCatalog(current, new ShardPaths(cluster.znodes, macros)), config.cold().grace(), meters);
         live = new LiveTables(services(schemas));
         access = start.inForce().get().access();
         start.inForce().follow(next -> () -> access = next.access());
@@ -177,7 +183,7 @@ final class TableParts {
         backups = new NodeBackups(start, cluster);
         listing = new AccessListing(live.principals(), () -> ListedUsers.of(start.inForce().get()));
         live.systemTables(new SystemTables(running, meters,
-                new StorageFacts(start.store(), storage.merges().history(), cluster.inspector,
+                new StorageFacts(start.store(), storage.merges().history(), sweeps, cluster.inspector,
                         live.services().contexts()),
                 Ticker.SYSTEM, live::collections, activity, history, backups.facts(),
                 Stream.of(AuditTables.of(config.nodeName(), start.audit()), AccessTables.of(listing),
@@ -281,6 +287,7 @@ final class TableParts {
                 start.meters()));
         start.keep(retention).start();
         start.keep(retention.tiers()).start();
+        cluster.unlessRescued(sweeps::start).ifPresent(start::keep);
         start.keep(history.start());
         start.keep(pipelines.start());
     }

@@ -45,6 +45,7 @@ final class DocumentedStepsTest {
                     "Steps of an upload"),
             new Protocol("tail", "replication/storage/src/main/java/io/millrace/storage/store",
                     "Steps of taking in a tail"),
+            new Protocol("sweep", "replication/storage/src/main/java/io/millrace/storage/sweep", "Steps"),
             new Protocol("drop", "replication/storage/src/main/java/io/millrace/storage/background", "Steps of a drop"),
             new Protocol("mutate", "replication/storage/src/main/java/io/millrace/storage/background",
                     "Steps of a mutation"),

@@ -1,6 +1,10 @@
 package io.millrace.server.main;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.s3.S3Address;
 import io.millrace.storage.s3.S3Limits;
@@ -9,6 +13,7 @@ import io.millrace.storage.s3.S3Store;
 import io.millrace.storage.s3.SeaweedFs;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +50,7 @@ final class ColdNodes implements AutoCloseable {
         return """
                 storage_configuration:
                   move_quiet_seconds: 0
+                  delete_grace_seconds: 1
                   disks:
                     s3: {type: s3, endpoint: '%s', access_key_id: %s, secret_access_key: %s}
                     cached: {type: cache, disk: s3, max_size: 64Mi}
@@ -58,7 +64,21 @@ final class ColdNodes implements AutoCloseable {
 
     /** The URLs of the objects in a table's folder. */
     List<String> objectsOf(String table) throws IOException, InterruptedException {
-        String uuid = first.ask("SELECT uuid FROM system.tables WHERE name = '" + table + "'");
+        return objectsIn(uuidOf(table));
+    }
+
+    String uuidOf(String table) throws IOException, InterruptedException {
+        return first.ask("SELECT uuid FROM system.tables WHERE name = '" + table + "'");
+    }
+
+    void awaitNoObjectsOf(String uuid) {
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofSeconds(90));
+        while (!objectsIn(uuid).isEmpty()) {
+            assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(50))).as("the objects go").isTrue();
+        }
+    }
+
+    private List<String> objectsIn(String uuid) {
         List<String> urls = new ArrayList<>();
         bucket.list("", object -> urls.add(bucket.location() + "/" + object.key()));
         return urls.stream().filter(url -> url.contains("/" + uuid + "/")).toList();

@@ -183,6 +183,68 @@ class ColdStorageIT {
     }
 
     @Test
+    void coldPartsAreBackedUpDetachedAndCopiedAndTheirObjectsGoWhenNothingNeedsThem() throws Exception {
+        String tiers = "SETTINGS storage_policy = 'tiers'";
+        String rows = "SELECT count(), sum(k) FROM ";
+        first.run(create("saved", tiers), create("replaced", tiers), create("taken", ""), fill("saved"),
+                "ALTER TABLE saved MOVE PARTITION 0 TO VOLUME 'cold'", "ALTER TABLE saved MOVE PARTITION 1 TO VOLUME 'cold'");
+        nodes.awaitDisks("saved", "cached cached");
+        assertThat(first.ask("BACKUP TABLE saved TO File('cold')")).contains("BACKUP_CREATED");
+        assertThat(first.ask("BACKUP TABLE saved TO File('cold_again') SETTINGS base_backup = File('cold')"))
+                .contains("BACKUP_CREATED");
+        first.run("ALTER TABLE saved FREEZE WITH NAME 'cold'", "ALTER TABLE replaced REPLACE PARTITION 0 FROM saved",
+                "ALTER TABLE saved MOVE PARTITION 1 TO TABLE taken", "ALTER TABLE saved DETACH PARTITION 0");
+        nodes.awaitNoObjectsOf(nodes.uuidOf("saved"));
+
+        first.run("ALTER TABLE saved ATTACH PARTITION 0");
+        assertThat(first.ask(rows + "saved")).isEqualTo(first.ask(rows + "replaced")).isEqualTo("500\t249500");
+        assertThat(first.ask(rows + "taken")).isEqualTo("500\t250000");
+        assertThat(first.ask("RESTORE TABLE saved AS restored FROM File('cold_again')")).contains("RESTORED");
+        assertThat(first.ask(rows + "restored")).isEqualTo("1000\t499500");
+    }
+
+    @Test
+    void aTableThatUndropCanBringBackKeepsItsObjects() throws Exception {
+        first.run(create("undropped", "SETTINGS disk = 's3'"), create("dropped", "SETTINGS disk = 's3'"),
+                fill("undropped"), fill("dropped"));
+        nodes.awaitDisks("undropped", "s3 s3");
+        nodes.awaitDisks("dropped", "s3 s3");
+        String dropped = nodes.uuidOf("dropped");
+        first.run("DROP TABLE undropped", "DROP TABLE dropped SYNC");
+        nodes.awaitNoObjectsOf(dropped);
+        first.run("UNDROP TABLE undropped");
+        assertThat(nodes.objectsOf("undropped")).hasSizeGreaterThanOrEqualTo(2);
+        second.await("SELECT count(), sum(k) FROM undropped", "1000\t499500");
+        first.await("SELECT sum(is_sweeper), sum(deleted_objects) >= 2 FROM clusterAllReplicas(default, system.disks)"
+                + " WHERE name = 's3'", "1\t1");
+    }
+
+    @Test
+    void anotherClusterInTheBucketKeepsItsColdPartsThroughALostZooKeeperAndDeletesThemLater(@TempDir Path dir)
+            throws Exception {
+        try (TestNode node = TestNode.alone(dir.resolve("n"), nodes.storage())) {
+            node.run(create("t", "SETTINGS storage_policy = 'tiers'"), fill("t"),
+                    "ALTER TABLE t MOVE PARTITION 0 TO VOLUME 'cold'");
+            node.await("SELECT is_sweeper FROM system.disks WHERE name = 's3'", "1");
+            node.run("ALTER TABLE t MOVE PARTITION 0 TO DISK 'default'", "ALTER TABLE t MOVE PARTITION 0 TO VOLUME 'cold'");
+            node.await("SELECT deleted_objects FROM system.disks WHERE name = 's3'", "1");
+        }
+        SavedDirectory.delete(dir.resolve("n/zookeeper"));
+        try (TestNode node = TestNode.alone(dir.resolve("n"), nodes.storage())) {
+            node.await("SELECT 1", "1");
+            AdminRun.of(node, "recover", "--wait", "90", "--apply").expect(0, "ZooKeeper is rebuilt.");
+            assertThat(node.ask("SELECT count(), sum(k) FROM t")).isEqualTo("1000\t499500");
+            String[] key = node.ask("SELECT path FROM system.parts WHERE active AND disk_name = 'cached'")
+                    .substring(nodes.bucket.location().length() + 1)
+                    .split("/", -1);
+            node.run("DROP TABLE t SYNC");
+            node.await("SELECT deletion_held_by LIKE '%7 days%' FROM system.disks WHERE name = 's3'", "1");
+            nodes.bucket.delete(List.of(key[0] + "/users/" + key[0]));
+            nodes.awaitNoObjectsOf(key[1]);
+        }
+    }
+
+    @Test
     void namesThatAConfiguredPolicyLacksAreRefused() throws Exception {
         String tiers = " SETTINGS storage_policy = 'tiers'";
         assertThat(first.ask(create("named", "TTL d TO VOLUME 'clod'" + tiers))).contains("450", "'hot', 'cold'");

@@ -33,6 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
@@ -150,14 +151,23 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     @Override
-    public void discardUnfinished(String folder) {
+    public void discardUnfinished(String folder, Predicate<String> isChosen) {
+        remove(unfinishedFiles(folder).stream().filter(path -> isChosen.test(keyOf(path))).toList());
+    }
+
+    @Override
+    public List<String> unfinished(String folder) {
+        return unfinishedFiles(folder).stream().map(this::keyOf).toList();
+    }
+
+    private List<Path> unfinishedFiles(String folder) {
         List<Path> left = new ArrayList<>();
         walk(folder(folder), (path, _) -> {
             if (isUnfinished(path)) {
                 left.add(path);
             }
         });
-        remove(left);
+        return left;
     }
 
     @Override

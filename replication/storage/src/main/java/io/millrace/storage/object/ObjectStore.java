@@ -101,7 +101,15 @@ public interface ObjectStore extends AutoCloseable {
     void delete(List<String> keys);
 
     /** Removes what writers below a folder have left without a commit, also those of other processes that are still at work. */
-    void discardUnfinished(String folder);
+    default void discardUnfinished(String folder) {
+        discardUnfinished(folder, _ -> true);
+    }
+
+    /** @param isChosen is asked with the names that {@link #unfinished} gives */
+    void discardUnfinished(String folder, Predicate<String> isChosen);
+
+    /** What writers below a folder have begun and not committed. In S3, each has the key that it is to get. */
+    List<String> unfinished(String folder);
 
     @Override
     void close();

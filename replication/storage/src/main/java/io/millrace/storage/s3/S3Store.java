@@ -179,21 +179,30 @@ public final class S3Store implements ObjectStore {
     }
 
     @Override
-    public void discardUnfinished(String folder) {
+    public void discardUnfinished(String folder, Predicate<String> isChosen) {
+        for (MultipartUpload upload : uploads(folder)) {
+            if (isChosen.test(upload.key().substring(prefix.length()))) {
+                bucket.callUnless(404, "abort the upload of", upload.key(), s3 -> s3.abortMultipartUpload(
+                        of -> of.bucket(bucket.name()).key(upload.key()).uploadId(upload.uploadId())));
+            }
+        }
+    }
+
+    @Override
+    public List<String> unfinished(String folder) {
+        return uploads(folder).stream().map(upload -> upload.key().substring(prefix.length())).toList();
+    }
+
+    private List<MultipartUpload> uploads(String folder) {
         String start = prefix + ObjectStore.checkedFolder(folder);
         // Keys that may not list uploads leave them to the bucket's lifecycle rule.
-        List<MultipartUpload> uploads = bucket.callUnless(403, "list the uploads of", start,
+        return bucket.callUnless(403, "list the uploads of", start,
                 s3 -> s3.listMultipartUploadsPaginator(of -> of.bucket(bucket.name()).prefix(start))
                         .uploads()
                         .stream()
                         .filter(each -> each.key().startsWith(start))
                         .toList())
                 .orElse(List.of());
-        for (MultipartUpload upload : uploads) {
-            bucket.callUnless(404, "abort the upload of", upload.key(),
-                    s3 -> s3.abortMultipartUpload(
-                            of -> of.bucket(bucket.name()).key(upload.key()).uploadId(upload.uploadId())));
-        }
     }
 
     private String whole(String key) {

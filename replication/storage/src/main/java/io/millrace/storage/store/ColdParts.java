@@ -13,6 +13,7 @@ import io.millrace.storage.part.ManifestCodec;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -47,6 +48,11 @@ public final class ColdParts {
     /** Empties the caches of all disks. */
     public void dropCaches() {
         disks.all().forEach(ColdDisk::dropCache);
+    }
+
+    /** Those that are configured. */
+    public List<ColdDisk> disks() {
+        return disks.all();
     }
 
     /** One that is not configured is always away, and says why. */

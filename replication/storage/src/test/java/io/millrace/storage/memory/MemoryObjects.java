@@ -10,16 +10,20 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /** A bucket in memory. For any thread. */
 public final class MemoryObjects {
     private record Content(byte[] bytes, long changedAtMs) {}
 
     private final NavigableMap<String, Content> objects = new ConcurrentSkipListMap<>();
+    private final Set<String> uploads = ConcurrentHashMap.newKeySet();
     private final LongSupplier clockMs;
     private volatile BiConsumer<String, String> beforeEach = (_, _) -> {};
 
@@ -62,7 +66,7 @@ public final class MemoryObjects {
 
         @Override
         public ObjectWriter create(String key, long expectedBytes) {
-            begin("create", key);
+            uploads.add(begin("create", key));
             ByteArrayOutputStream written = new ByteArrayOutputStream();
             return new ObjectWriter() {
                 @Override
@@ -75,10 +79,13 @@ public final class MemoryObjects {
                 @Override
                 public void commit() {
                     objects.put(begin("commit", key), new Content(written.toByteArray(), clockMs.getAsLong()));
+                    uploads.remove(prefix + key);
                 }
 
                 @Override
-                public void close() {}
+                public void close() {
+                    uploads.remove(prefix + key);
+                }
             };
         }
 
@@ -138,7 +145,17 @@ public final class MemoryObjects {
         }
 
         @Override
-        public void discardUnfinished(String folder) {}
+        public void discardUnfinished(String folder, Predicate<String> isChosen) {
+            unfinished(folder).stream().filter(isChosen).forEach(key -> uploads.remove(prefix + key));
+        }
+
+        @Override
+        public List<String> unfinished(String folder) {
+            return uploads.stream()
+                    .filter(key -> key.startsWith(prefix + folder))
+                    .map(key -> key.substring(prefix.length()))
+                    .toList();
+        }
 
         @Override
         public void close() {}

@@ -1,0 +1,93 @@
+package io.millrace.storage.sweep;
+
+import io.millrace.coordination.ephemeral.Hold;
+import io.millrace.coordination.ephemeral.HoldState;
+import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.storage.call.PeerCalls;
+import io.millrace.storage.cold.ColdDisk;
+import io.millrace.storage.replica.PeriodicTask;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.Replicas;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A node's part in the deletion: it answers sweepers, and sweeps the disks whose leases it gets. For any thread. */
+public final class Sweeps implements AutoCloseable {
+    public static final Duration USUAL_GRACE = Duration.ofHours(1);
+    private static final int ROUNDS_IN_GRACE = 4;
+    private static final long SHORTEST_INTERVAL_MS = 100;
+    private static final long LONGEST_INTERVAL_MS = Duration.ofMinutes(15).toMillis();
+    /** A round may wait for S3 much longer, and does no harm if it ends late. */
+    private static final Duration STOP_TIMEOUT = Duration.ofMillis(200);
+
+    private final ReplicaContext context;
+    private final Duration grace;
+    private final Map<String, DiskSweep> disks = new TreeMap<>();
+    private final List<Runnable> stops = new CopyOnWriteArrayList<>();
+
+    /** It answers from now on, also if this node has no cold disk. */
+    public Sweeps(ReplicaContext context, Replicas replicas, PeerCalls calls, SweptTables tables, Duration grace,
+            Meters meters) {
+        this.context = context;
+        this.grace = grace;
+        NodeNeeds needs = new NodeNeeds(context, replicas, tables);
+        calls.serve(NodeNeeds.SERVICE, call -> call.send(
+                needs.answer(NeedsQuestion.decode(call.receive(Deadline.after(context.ticker(), Duration.ofMinutes(1)))))
+                        .encode()));
+        for (ColdDisk disk : context.store().coldParts().disks()) {
+            disks.put(disk.name(), new DiskSweep(disk, new NeedsPoll(context, calls), tables, grace, meters));
+        }
+        meters.gauges("millrace_cold_objects_to_delete", "Objects on a cold disk that no live node needs.",
+                to -> disks.forEach((name, disk) -> to.value((double) disk.state().waitingCount(), "disk", name)));
+        meters.gauges("millrace_cold_deletion_held_seconds", "For how long deletions on a cold disk have been held back.",
+                to -> disks.forEach((name, disk) -> to.value((double) disk.state().heldFor().toSeconds(), "disk", name)));
+    }
+
+    /** Starts a thread for each disk, so that one that is away holds up no other. */
+    public Sweeps start() {
+        Duration interval = Duration
+                .ofMillis(Math.clamp(grace.toMillis() / ROUNDS_IN_GRACE, SHORTEST_INTERVAL_MS, LONGEST_INTERVAL_MS));
+        Leases leases = new Leases(context.znodes(), context.ephemerals());
+        disks.forEach((name, disk) -> {
+            Hold lease = leases.contend("sweep-" + name, context.fence().node());
+            PeriodicTask task = new PeriodicTask(context, "sweep-" + name, "deleting objects of disk " + name, interval,
+                    isStopping -> {
+                        if (lease.state() == HoldState.HELD) {
+                            disk.doRound(isStopping);
+                        } else {
+                            disk.rest();
+                        }
+                    });
+            stops.add(() -> task.stop(STOP_TIMEOUT));
+            stops.add(lease::close);
+        });
+        return this;
+    }
+
+    public SweepState stateOf(String disk) {
+        return Optional.ofNullable(disks.get(disk)).map(DiskSweep::state).orElse(SweepState.NONE);
+    }
+
+    /** What has held the disk's deletions back for longer than the grace period. */
+    public Optional<String> warningOf(String disk) {
+        SweepState state = stateOf(disk);
+        return state.objection().filter(_ -> state.heldFor().compareTo(grace) > 0);
+    }
+
+    /** One round on the caller's thread, without the lease. Only while the threads are not started. */
+    public void doRound(String disk) {
+        Objects.requireNonNull(disks.get(disk)).doRound(() -> false);
+    }
+
+    @Override
+    public void close() {
+        stops.forEach(Runnable::run);
+    }
+}

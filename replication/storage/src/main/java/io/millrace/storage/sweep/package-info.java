@@ -1,0 +1,52 @@
+/**
+ * Deletes the objects of cold parts that nobody needs. Nothing else deletes one.
+ *
+ * <h2>Terms</h2>
+ * The <i>sweeper</i> of a disk is the node with its lease. A node <i>needs</i> a part from before the first byte of its upload, while it
+ * has a record of it, while it reads it, and while it keeps it after a recovery of ZooKeeper. A node <i>vouches</i> for a table if it has
+ * applied the table's log to its end, or if the whole DDL log leaves no such table. An object is <i>unneeded</i> in a round if all nodes
+ * vouch for its table, each log of the table has a replica among them, and none needs the part.
+ *
+ * <h2>Layout</h2>
+ * <pre>
+ * {cluster id}/{table uuid}/{part id}.sst   an object; a key of any other form is never deleted
+ * {cluster id}/users/{user's id}            the marker of a cluster that uses the folder; written in each round
+ * {cluster id}/users/{user's id}.since      written once
+ * /leases/sweep-{disk}                      in ZooKeeper
+ * </pre>
+ *
+ * <h2>Steps</h2>
+ * <ol>
+ * <li>In the folder of each id that the cluster has had: write the marker, and list objects and unfinished uploads. Leave out what a live
+ * node needs. Nobody reads a log for that, so tables without garbage cost ZooKeeper nothing.</li>
+ * <li>Read the registered nodes, and ask each of them about the rest. It applies the logs to their ends, and then looks what it needs. If
+ * one does not answer, or the nodes have changed meanwhile, the round ends. Leave out folders with a marker of another cluster.</li>
+ * <li>Delete what is unneeded now, and was so in a round that ended a grace period before this one began to ask.</li>
+ * </ol>
+ *
+ * <h2>Guarantees</h2>
+ * <b>After the first round, the part is not in the set at its log's end, and never will be.</b> It was listed, so its upload had begun
+ * before anyone was asked. Only the uploader commits it, and needs it until its log has decided, also while the outcome is unknown. So
+ * the uploader has given it up, or has applied its removal, or is another run of the node, or was removed. The last two have a fence that
+ * no commit passes any more, so a commit is in the log that a replica has applied before it answered. Part ids are never used twice.
+ *
+ * <p><b>After the second round, nobody reads it.</b> A replica that answered early in the first round may have met the part afterwards.
+ * Now each one is past its removal, and has neither a stand-in nor a reader. A node that joins later may meet the part in the log, but
+ * serves no query before it is past the removal too.
+ *
+ * <p>Neither rests on the lease or on a clock: a sweeper that is paused, or one of two, deletes what is dead for good. Nodes answer by
+ * part id, so it does not matter which disks they have, or that two disks name one place. The grace period is only a margin.
+ *
+ * <p>A node that is stopped, in rescue mode or of format level 6 does not answer. One that clones, lags, or has the table closed (detached,
+ * kept for UNDROP) does not vouch. The cold parts of a shard that has lost all its nodes stay as long as its log.
+ *
+ * <p>A recovery of ZooKeeper gives the cluster a new id, and the former one may live on beside it: see {@code FolderUsers}. A copy of the
+ * disks together with ZooKeeper has the same id, and cannot be told from the original.
+ *
+ * <h2>After a crash</h2>
+ * Only the markers are durable. The next sweeper begins with a first round.
+ */
+@NullMarked
+package io.millrace.storage.sweep;
+
+import org.jspecify.annotations.NullMarked;
