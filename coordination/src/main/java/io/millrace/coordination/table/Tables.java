@@ -30,7 +30,8 @@ public final class Tables {
     private static final int DELETE_BATCH = 500;
     /** What a table has below its path, in the order in which a drop removes it; anything else there is not its own. */
     private static final List<Function<TablePath, String>> OWN = List.of(TablePath::replicas, TablePath::structure,
-            TablePath::urged, TablePath::blocks, TablePath::quorum, TablePath::receipts, TablePath::truncated, TablePath::schema,
+            TablePath::urged, TablePath::blocks, TablePath::quorum, TablePath::receipts, TablePath::truncated,
+            TablePath::schema,
             TablePath::log);
 
     private final Znodes znodes;

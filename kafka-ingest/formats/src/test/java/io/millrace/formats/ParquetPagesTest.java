@@ -23,7 +23,8 @@ final class ParquetPagesTest {
     @CsvSource({"1,1", "300,5", "5000,700"})
     void dictionariesOfSeveralBlocksReadBack(int distinct, int length) {
         Schema schema = Golden.schema("s LowCardinality(Nullable(String))");
-        ParquetWriter writer = new ParquetWriter(schema, Golden.DEFAULTS.with("output_format_parquet_data_page_size", "3000"));
+        ParquetWriter writer = new ParquetWriter(schema,
+                Golden.DEFAULTS.with("output_format_parquet_data_page_size", "3000"));
         Random random = new Random(distinct);
         ByteSink out = new ByteSink(16);
         List<Block> blocks = new ArrayList<>();

@@ -78,7 +78,8 @@ public final class InputSection {
     /** Leaves the position where it is. */
     public ByteBuffer read(long from, long length) {
         ColumnarBytes.checkRange(sizeBytes, from, length);
-        return file == null ? ColumnarBytes.slice(window, from, length) : copy(file, from, budget.reserve(length), false);
+        return file == null ? ColumnarBytes.slice(window, from, length)
+                : copy(file, from, budget.reserve(length), false);
     }
 
     public ByteBuffer take(long length) {

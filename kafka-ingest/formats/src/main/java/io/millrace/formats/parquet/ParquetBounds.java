@@ -179,7 +179,8 @@ final class ParquetBounds {
         int[] points = new String(prefix, StandardCharsets.UTF_8).codePoints().toArray();
         for (int last = points.length - 1; last >= 0; last--) {
             if (points[last] < Character.MAX_CODE_POINT) {
-                points[last] = points[last] + 1 == Character.MIN_SURROGATE ? Character.MAX_SURROGATE + 1 : points[last] + 1;
+                points[last] = points[last] + 1 == Character.MIN_SURROGATE ? Character.MAX_SURROGATE + 1
+                        : points[last] + 1;
                 return Optional.of(new String(points, 0, last + 1).getBytes(StandardCharsets.UTF_8));
             }
         }
@@ -201,7 +202,8 @@ final class ParquetBounds {
         Optional<byte[]> upper = upper();
         if (nanCount == 0 && greatest != null && least != null && upper.isPresent()) {
             statistics.setMin_value(lower().orElseThrow()).setMax_value(upper.get());
-            statistics.setIs_min_value_exact(least.length <= MAX_BYTES).setIs_max_value_exact(greatest.length <= MAX_BYTES);
+            statistics.setIs_min_value_exact(least.length <= MAX_BYTES)
+                    .setIs_max_value_exact(greatest.length <= MAX_BYTES);
         }
         return statistics;
     }

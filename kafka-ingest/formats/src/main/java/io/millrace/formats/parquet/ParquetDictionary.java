@@ -43,7 +43,8 @@ final class ParquetDictionary {
             known = new int[entries.rowCount()];
         }
         if (page.length - pageCount < rows.length) {
-            page = Arrays.copyOf(page, Allowance.grownLength(page.length, (long) pageCount + rows.length, Integer.BYTES));
+            page = Arrays.copyOf(page,
+                    Allowance.grownLength(page.length, (long) pageCount + rows.length, Integer.BYTES));
         }
         for (int row : rows) {
             if (row != ParquetEntries.ABSENT) {
@@ -63,7 +64,8 @@ final class ParquetDictionary {
         int slot = hash & slots.length - 1;
         for (; slots[slot] != 0; slot = slot + 1 & slots.length - 1) {
             int code = (int) slots[slot] - 1;
-            if ((int) (slots[slot] >>> 32) == hash && Arrays.equals(b, starts[code], starts[code + 1], b, start, plain.length())) {
+            if ((int) (slots[slot] >>> 32) == hash
+                    && Arrays.equals(b, starts[code], starts[code + 1], b, start, plain.length())) {
                 plain.truncate(start);
                 return code;
             }

@@ -40,7 +40,8 @@ record ParquetEntries(int[] rows, byte[] definitions, byte[] repetitions) {
 
     /** The same entries in {@link Cells#plain}. If NULL is possible, it becomes an absent entry with that level. */
     ParquetEntries inPlain(Column column, boolean isOptional, int nullDefinition) {
-        if (!(column instanceof ConstColumn || column instanceof NullableColumn || column instanceof DictionaryColumn)) {
+        if (!(column instanceof ConstColumn || column instanceof NullableColumn
+                || column instanceof DictionaryColumn)) {
             return this;
         }
         int[] inner = new int[rows.length];

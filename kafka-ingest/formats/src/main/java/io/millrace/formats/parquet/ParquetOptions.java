@@ -13,7 +13,8 @@ import org.apache.parquet.format.CompressionCodec;
  * @param isQuick       whether time counts more than size
  * @param hasStatistics only for a schema without unsigned integers, whose order is not known here
  */
-public record ParquetOptions(CompressionCodec codec, boolean isQuick, int pageBytes, int groupRows, long groupBytes, boolean hasChecksums,
+public record ParquetOptions(CompressionCodec codec, boolean isQuick, int pageBytes, int groupRows, long groupBytes,
+        boolean hasChecksums,
         boolean hasStatistics) {
     /** For a table's data files, which are written all day and read with filters. */
     public static ParquetOptions ofDataFile(long fileBytes) {

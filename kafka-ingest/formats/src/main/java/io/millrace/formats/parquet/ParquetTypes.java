@@ -67,7 +67,8 @@ final class ParquetTypes {
         DataType plain = TypeTraits.plain(type);
         SchemaElement element = ParquetNode.named(name, type.isNullable() || plain instanceof NothingType);
         return switch (plain) {
-            case ArrayType array -> ParquetNode.list(element, node("element", array.element(), depth + 2, column, settings));
+            case ArrayType array ->
+                ParquetNode.list(element, node("element", array.element(), depth + 2, column, settings));
             case MapType map -> ParquetNode.map(element, node("key", map.key(), depth + 2, column, settings),
                     node("value", map.value(), depth + 2, column, settings));
             case TupleType tuple when !tuple.elements().isEmpty() -> ParquetNode.struct(element,

@@ -85,7 +85,10 @@ public final class ParquetWriter implements ColumnarWriter {
                                 values instanceof DictionaryColumn);
             };
         }
-        List<Splitter> children = node.children().stream().map(child -> splitter(child, path, definition, depth)).toList();
+        List<Splitter> children = node.children()
+                .stream()
+                .map(child -> splitter(child, path, definition, depth))
+                .toList();
         int endLeaf = leaves.size();
         boolean isTuple = node.isRepeated() ? children.size() > 1 : !node.children().getFirst().isRepeated();
         return (column, entries) -> {
@@ -121,7 +124,8 @@ public final class ParquetWriter implements ColumnarWriter {
     public void write(List<Column> columns, int rowCount, ByteSink out) {
         int runRows = MAX_RUN_ROWS;
         for (int row = 0; row < rowCount;) {
-            runRows = Math.min(Math.min(2 * runRows, MAX_RUN_ROWS), Math.min(rowCount - row, options.groupRows() - rowsInGroup));
+            runRows = Math.min(Math.min(2 * runRows, MAX_RUN_ROWS),
+                    Math.min(rowCount - row, options.groupRows() - rowsInGroup));
             runRows = Math.max(1, runRows);
             while (runRows > 1 && !fits(columns, row, row + runRows)) {
                 runRows /= 2;
@@ -157,8 +161,10 @@ public final class ParquetWriter implements ColumnarWriter {
         return count == 0 ? 0 : switch (column) {
             case ConstColumn constant -> count * spelledOutBytes(constant.single(), 0, 1);
             case NullableColumn nullable -> spelledOutBytes(nullable.values(), fromRow, endRow);
-            case ArrayColumn array -> count + spelledOutBytes(array.elements(), array.startAt(fromRow), array.endAt(endRow - 1));
-            case TupleColumn tuple -> tuple.elements().stream().mapToLong(each -> spelledOutBytes(each, fromRow, endRow)).sum();
+            case ArrayColumn array ->
+                count + spelledOutBytes(array.elements(), array.startAt(fromRow), array.endAt(endRow - 1));
+            case TupleColumn tuple ->
+                tuple.elements().stream().mapToLong(each -> spelledOutBytes(each, fromRow, endRow)).sum();
             case DictionaryColumn coded when coded.dictionary() instanceof StringColumn strings -> {
                 long total = Integer.BYTES * count;
                 for (int row = fromRow; row < endRow; row++) {
@@ -229,7 +235,8 @@ public final class ParquetWriter implements ColumnarWriter {
             return new ParquetLeafSummary(leaves.get(i).element().field_id, leaves.get(i).isInList(),
                     metas.stream().mapToLong(ColumnMetaData::getTotal_compressed_size).sum(),
                     metas.stream().mapToLong(ColumnMetaData::getNum_values).sum(),
-                    metas.stream().mapToLong(meta -> meta.statistics.null_count).sum(), bounds.nanCount(), bounds.lower(),
+                    metas.stream().mapToLong(meta -> meta.statistics.null_count).sum(), bounds.nanCount(),
+                    bounds.lower(),
                     bounds.upper());
         }).toList();
     }

@@ -17,8 +17,10 @@ public final class UnknownMembers implements SkippedKeys {
         final byte[] key;
         final byte[] path;
         /** The one that followed it last time. */
-        @Nullable Member next;
-        @Nullable FieldTally tally;
+        @Nullable
+        Member next;
+        @Nullable
+        FieldTally tally;
         long keptInRow = -1;
 
         Member(byte[] key, String path) {

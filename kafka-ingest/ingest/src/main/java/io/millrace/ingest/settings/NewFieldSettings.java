@@ -38,7 +38,8 @@ public record NewFieldSettings(boolean addsColumns, String keptIn, String within
             throw bad("kafka_new_fields_column needs kafka_new_fields = 'keep' or 'add'");
         }
         if (mode.equals("add") && !within.isEmpty()) {
-            throw bad("kafka_new_fields_in needs kafka_new_fields = 'count' or 'keep': members of a Tuple are not added");
+            throw bad(
+                    "kafka_new_fields_in needs kafka_new_fields = 'count' or 'keep': members of a Tuple are not added");
         }
         if (maxAdded < 0 || maxAdded > UnknownFields.MAX_NAMES) {
             throw bad("kafka_max_added_columns must be from 0 to " + UnknownFields.MAX_NAMES + ", but is " + maxAdded);
@@ -65,7 +66,10 @@ public record NewFieldSettings(boolean addsColumns, String keptIn, String within
      */
     public UnknownFields watch(RowDecoder decoder, String format, Schema columns) {
         if (!within.isEmpty()
-                && MemberPaths.typeAt(columns.fields(), within).map(MemberPaths::membersOf).orElse(List.of()).isEmpty()) {
+                && MemberPaths.typeAt(columns.fields(), within)
+                        .map(MemberPaths::membersOf)
+                        .orElse(List.of())
+                        .isEmpty()) {
             throw bad("kafka_new_fields_in is '" + within + "', but the table has no named Tuple with this path");
         }
         UnknownFields fields = new UnknownFields(addsColumns,

@@ -178,7 +178,7 @@ public final class SqlArguments {
                     "accept-invalid-certificate", "client-certificate", "client-key", "config-file" ->
                 Stream.of("--" + option.name() + option.value().map(value -> "=" + value).orElse(""));
             case "password", "ask-password" -> Stream.of("--ask-password");
-            default -> Stream.<String>empty();
+            default -> Stream.<String> empty();
         }).toList();
     }
 

@@ -24,7 +24,8 @@ final class PipeCommandTest {
     @Test
     void theQueryToTryGoesToTheSameNodeWithoutThePassword() {
         List<String> words = new ArrayList<>();
-        String[] given = {"-h", "node2", "--secure", "--password=hush", "--ca-certificate", "a b", "--table", "t", "k:1"};
+        String[] given = {"-h", "node2", "--secure", "--password=hush", "--ca-certificate", "a b", "--table", "t",
+            "k:1"};
         assertThat(NodeCommand.run(new PipeOptions(), given, System.out, System.err, (_, _, node) -> {
             words.addAll(node.connectionWords());
             return 0;

@@ -36,9 +36,11 @@ final class ColumnAlteration {
     private static void requireChangeable(TableEntry table, String command) {
         ClauseAlteration.require(table, TableKind.Feature.ADD_COLUMN, command);
         if (table.kind() == TableKind.ICEBERG) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED, command.replace('_', ' ') + " is not supported for Iceberg table "
-                    + table.name() + ": columns can only be added. Drop the table, which leaves the lake as it is, change"
-                    + " the column there with another engine, and create the table again");
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    command.replace('_', ' ') + " is not supported for Iceberg table "
+                            + table.name()
+                            + ": columns can only be added. Drop the table, which leaves the lake as it is, change"
+                            + " the column there with another engine, and create the table again");
         }
     }
 

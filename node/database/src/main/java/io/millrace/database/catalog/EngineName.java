@@ -91,7 +91,8 @@ public enum EngineName {
     /** @throws UserException UNKNOWN_STORAGE (56) */
     static EngineName require(String text) {
         if (text.equals("S3") || text.equals("S3Queue")) {
-            throw new UserException(ErrorCode.UNKNOWN_STORAGE, "The table engine " + text + " is not supported. Read with"
+            throw new UserException(ErrorCode.UNKNOWN_STORAGE, "The table engine " + text
+                    + " is not supported. Read with"
                     + " a view, CREATE VIEW v AS SELECT * FROM s3(…), and write with INSERT INTO FUNCTION s3(…)");
         }
         return find(text).orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_STORAGE, "Unknown table engine " + text

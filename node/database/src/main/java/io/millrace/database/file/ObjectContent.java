@@ -83,7 +83,8 @@ final class ObjectContent implements DataFile.Content {
             if (2 * (at + count - piece.start) > piece.endExclusive - piece.start) {
                 fetchAfter(piece, expectedEnd);
             }
-            System.arraycopy(piece.bytes.await(memory::checkRunning), (int) (at - piece.start), into, from + done, count);
+            System.arraycopy(piece.bytes.await(memory::checkRunning), (int) (at - piece.start), into, from + done,
+                    count);
             piece.isSpent = at + count == piece.endExclusive;
             done += count;
         }
@@ -101,7 +102,8 @@ final class ObjectContent implements DataFile.Content {
         dropSpent();
         while (heldBytes + cost(position, end) > mostBytes) {
             Piece oldest = Collections.min(pieces.values(),
-                    Comparator.<Piece, Boolean> comparing(each -> !each.isSpent).thenComparingLong(each -> each.lastRead));
+                    Comparator.<Piece, Boolean> comparing(each -> !each.isSpent)
+                            .thenComparingLong(each -> each.lastRead));
             // So many columns are read side by side that pieces of this size would push each other out.
             pieceBytes = oldest.isSpent ? pieceBytes : Math.max(SMALL_BYTES, pieceBytes * 3 / 4);
             drop(oldest);
@@ -137,7 +139,8 @@ final class ObjectContent implements DataFile.Content {
     private void dropSpent() {
         pieces.values()
                 .stream()
-                .filter(each -> each.isSpent && each.endExclusive - each.start >= SMALL_BYTES && each.lastRead < readCount)
+                .filter(each -> each.isSpent && each.endExclusive - each.start >= SMALL_BYTES
+                        && each.lastRead < readCount)
                 .toList()
                 .forEach(this::drop);
     }

@@ -24,7 +24,8 @@ final class OutboxGauges {
                 series(node, OfLake.class, (status, _) -> status.unsentRows()));
         meters.gauges("millrace_iceberg_unsent_bytes", "The disk space of those rows on this node.",
                 series(node, OfLake.class, (status, _) -> status.unsentBytes()));
-        meters.gauges("millrace_iceberg_outbox_used_percent", "How full the outbox is, by bytes or blocks. At 100, reading waits.",
+        meters.gauges("millrace_iceberg_outbox_used_percent",
+                "How full the outbox is, by bytes or blocks. At 100, reading waits.",
                 series(node, OfLake.class, (status, lake) -> Math.max(100 * status.unsentBytes() / lake.maxBytes(),
                         100L * status.unsentBlocks() / lake.maxBlocks())));
         meters.gauges("millrace_iceberg_delay_seconds", "How long this node has had the oldest unsent row.",
@@ -33,8 +34,10 @@ final class OutboxGauges {
                 series(node, OfLake.class, (status, _) -> status.overdueSeconds()));
         meters.gauges("millrace_iceberg_failing", "1 if this node knows an error that keeps the rows from being sent.",
                 series(node, OfLake.class, (status, _) -> status.reason().isEmpty() ? 0 : 1));
-        meters.gauges("millrace_iceberg_last_commit_seconds", "Unix time of this node's last commit to the Iceberg table; 0 before the first.",
-                series(node, OfLake.class, (_, lake) -> lake.lastCommit().map(last -> last.time().getEpochSecond()).orElse(0L)));
+        meters.gauges("millrace_iceberg_last_commit_seconds",
+                "Unix time of this node's last commit to the Iceberg table; 0 before the first.",
+                series(node, OfLake.class,
+                        (_, lake) -> lake.lastCommit().map(last -> last.time().getEpochSecond()).orElse(0L)));
     }
 
     private static <D extends OutboxStatus.Details> Meters.Series series(NodeFacts node, Class<D> kind,

@@ -11,7 +11,8 @@ public final class TierGauges {
 
     /** Shows it in {@code meters}, for as long as the node runs. */
     public static void showIn(Meters meters, Supplier<Catalog> catalog, Tiers tiers) {
-        meters.gauges("millrace_table_parts_to_move", "Settled parts that belong on another disk, and are not there yet.",
+        meters.gauges("millrace_table_parts_to_move",
+                "Settled parts that belong on another disk, and are not there yet.",
                 to -> catalog.get()
                         .tables()
                         .forEach(table -> tiers.backlogOf(table.uuid())

@@ -27,9 +27,11 @@ final class Diagnosis {
             Diagnosis::stoppingFlaw,
             Diagnosis::hinderedNode, Diagnosis::brokers, Diagnosis::pause, Diagnosis::lostOffset,
             Diagnosis::brokenMessage,
-            Diagnosis::waitingPartition, Diagnosis::fullLake, Diagnosis::failingBlock, Diagnosis::stall, Diagnosis::unreadTopic,
+            Diagnosis::waitingPartition, Diagnosis::fullLake, Diagnosis::failingBlock, Diagnosis::stall,
+            Diagnosis::unreadTopic,
             Diagnosis::lag,
-            Diagnosis::start, Diagnosis::lateLake, Diagnosis::outbox, Diagnosis::anyFlaw, Diagnosis::letters, Diagnosis::nodesAway);
+            Diagnosis::start, Diagnosis::lateLake, Diagnosis::outbox, Diagnosis::anyFlaw, Diagnosis::letters,
+            Diagnosis::nodesAway);
 
     private Diagnosis() {}
 
@@ -166,7 +168,8 @@ final class Diagnosis {
         return outboxes.lakeOverdueSeconds() <= (isFailing ? TOLERATED_LAKE_ERROR : TOLERATED_OUTBOX_DELAY).toSeconds()
                 ? Optional.empty()
                 : Optional.of(PipelineVerdict.of(State.RUNNING, Severity.WARNING,
-                        (isFailing ? "An Iceberg table cannot be written, and its rows are " : "The rows of an Iceberg table are ")
+                        (isFailing ? "An Iceberg table cannot be written, and its rows are "
+                                : "The rows of an Iceberg table are ")
                                 + span((double) outboxes.lakeOverdueSeconds()) + " late.",
                         (isFailing ? "Mend what the error names. " : "")
                                 + "The rows wait in the outbox, and reading goes on until that is full: see system.iceberg_outboxes.")

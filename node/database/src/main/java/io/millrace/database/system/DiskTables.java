@@ -66,15 +66,18 @@ final class DiskTables {
                     .mapToLong(RunningMerge::sourceBytes)
                     .sum();
             sink.row(DEFAULT, node.dataDirectory() + "/", freeBytes, room.totalBytes(),
-                    Math.max(0, freeBytes - reservedBytes), room.keepFreeBytes(), "Local", "None", "None", false, false, false, false, false, "", false, 0L, 0L, "");
+                    Math.max(0, freeBytes - reservedBytes), room.keepFreeBytes(), "Local", "None", "None", false, false,
+                    false, false, false, "", false, 0L, 0L, "");
             new TreeMap<>(node.tiers().policies().disks())
-                    .forEach((name, disk) -> disk.cold().ifPresent(cold -> addColdDisk(name, storage.coldDisk(cold),
-                            storage.sweeps().stateOf(cold), sink)));
+                    .forEach((name, disk) -> disk.cold()
+                            .ifPresent(cold -> addColdDisk(name, storage.coldDisk(cold),
+                                    storage.sweeps().stateOf(cold), sink)));
         });
     }
 
     private static void addColdDisk(String name, ColdDisk disk, SweepState sweep, RowSink sink) {
-        sink.row(name, disk.objects().location() + "/", UNLIMITED, UNLIMITED, UNLIMITED, 0, "ObjectStorage", "S3", "Local",
+        sink.row(name, disk.objects().location() + "/", UNLIMITED, UNLIMITED, UNLIMITED, 0, "ObjectStorage", "S3",
+                "Local",
                 false, false, false, true, disk.isAway(),
                 disk.cacheSpace().map(cache -> cache.directory() + "/").orElse(""), sweep.isSweeper(),
                 sweep.waitingCount(), sweep.deletedCount(), sweep.objection().orElse(""));
@@ -94,12 +97,13 @@ final class DiskTables {
                 load_balancing Enum8('ROUND_ROBIN' = 0, 'LEAST_USED' = 1)
                 """,
                 (sink, _) -> {
-            Map<String, StoragePolicy> policies = new TreeMap<>(node.tiers().policies().policies());
-            names(node).flatMap(names -> names.policy().filter(StoragePolicy::hasColdDisk).stream())
-                    .forEach(policy -> policies.putIfAbsent(policy.name(), policy));
-            volumesByPolicy(node).forEach((name, volumes) -> policies.putIfAbsent(name, localPolicy(name, volumes)));
-            policies.values().forEach(policy -> addVolumes(policy, sink));
-        });
+                    Map<String, StoragePolicy> policies = new TreeMap<>(node.tiers().policies().policies());
+                    names(node).flatMap(names -> names.policy().filter(StoragePolicy::hasColdDisk).stream())
+                            .forEach(policy -> policies.putIfAbsent(policy.name(), policy));
+                    volumesByPolicy(node)
+                            .forEach((name, volumes) -> policies.putIfAbsent(name, localPolicy(name, volumes)));
+                    policies.values().forEach(policy -> addVolumes(policy, sink));
+                });
     }
 
     private static void addVolumes(StoragePolicy policy, RowSink sink) {
@@ -110,7 +114,8 @@ final class DiskTables {
                     .map(disk -> disk.cold().isPresent() ? disk.name() : DEFAULT)
                     .distinct()
                     .toList();
-            sink.row(policy.name(), volume.name(), priority++, disks, "JBOD", volume.maxPartBytes(), policy.moveFactor(),
+            sink.row(policy.name(), volume.name(), priority++, disks, "JBOD", volume.maxPartBytes(),
+                    policy.moveFactor(),
                     volume.prefersNotToMerge(), disks.equals(List.of(DEFAULT)), "ROUND_ROBIN");
         }
     }
@@ -126,7 +131,8 @@ final class DiskTables {
     private static Map<String, Set<String>> volumesByPolicy(NodeFacts node) {
         Map<String, Set<String>> policies = new TreeMap<>(Map.of(DEFAULT, new LinkedHashSet<>(Set.of(DEFAULT))));
         names(node).forEach(
-                names -> policies.computeIfAbsent(names.policyName(), _ -> new LinkedHashSet<>()).addAll(names.volumes()));
+                names -> policies.computeIfAbsent(names.policyName(), _ -> new LinkedHashSet<>())
+                        .addAll(names.volumes()));
         return policies;
     }
 

@@ -74,7 +74,10 @@ final class MergeTables {
                         .forEach(table -> sink.row(table.database(), table.name().name(),
                                 (ticker.nanoTime() - move.startedAtNs()) / 1e9,
                                 node.storageOf(table).diskOf(move.target().cold()),
-                                move.target().cold().map(disk -> storage.locationOf(disk, node)).orElse(node.dataDirectory() + "/"),
+                                move.target()
+                                        .cold()
+                                        .map(disk -> storage.locationOf(disk, node))
+                                        .orElse(node.dataDirectory() + "/"),
                                 move.part().name(), move.part().sizeBytes(), move.threadId()));
             }
         });

@@ -48,9 +48,11 @@ public record OutboxStatus(String delivery, boolean isSender, int unsentBlocks, 
                 last_commit_bytes UInt64
                 """, (sink, scan) -> each(node, OfLake.class, (entry, status, lake) -> {
             LakeCommit last = lake.lastCommit().orElse(LakeCommit.NONE);
-            sink.row(entry.database(), entry.name().name(), status.isSender ? 1 : 0, status.unsentBlocks, status.unsentRows,
+            sink.row(entry.database(), entry.name().name(), status.isSender ? 1 : 0, status.unsentBlocks,
+                    status.unsentRows,
                     status.unsentBytes, lake.maxBlocks(), lake.maxBytes(), status.isFull ? 1 : 0, status.delaySeconds,
-                    status.overdueSeconds, status.reason, last.time(), last.snapshotId(), last.rowCount(), last.fileCount(),
+                    status.overdueSeconds, status.reason, last.time(), last.snapshotId(), last.rowCount(),
+                    last.fileCount(),
                     last.sizeBytes());
         }));
     }
@@ -70,9 +72,10 @@ public record OutboxStatus(String delivery, boolean isSender, int unsentBlocks, 
                 last_restamped String
                 """,
                 (sink, scan) -> each(node, OfTopic.class, (entry, status, topic) -> sink.row(entry.database(),
-                entry.name().name(), status.delivery, status.isSender ? 1 : 0, status.unsentBlocks, status.unsentRows,
-                status.unsentBytes, status.delaySeconds, status.reason, topic.restampedMessages(),
-                topic.lastRestamped())));
+                        entry.name().name(), status.delivery, status.isSender ? 1 : 0, status.unsentBlocks,
+                        status.unsentRows,
+                        status.unsentBytes, status.delaySeconds, status.reason, topic.restampedMessages(),
+                        topic.lastRestamped())));
     }
 
     /** Gets the outboxes of one kind. */

@@ -82,7 +82,11 @@ final class PartLogTable {
                 .filter(table -> table.kind().has(TableKind.Feature.PARTS))
                 .forEach(table -> tables.put(table.uuid(), table));
         Stream.of(
-                storage.store().events().recent().stream().map(event -> new Line(event, Optional.empty(), Optional.empty())),
+                storage.store()
+                        .events()
+                        .recent()
+                        .stream()
+                        .map(event -> new Line(event, Optional.empty(), Optional.empty())),
                 storage.merges().recent().stream().map(PartLogTable::lineOf),
                 node.tiers().moves().recent().stream().map(PartLogTable::lineOf))
                 .flatMap(lines -> lines)
@@ -126,7 +130,8 @@ final class PartLogTable {
                         .map(FinishedMerge::duration)
                         .or(() -> line.move().map(DiskMove.End::duration))
                         .map(Duration::toMillis)
-                        .orElse(0L), table.database(), table.name().name(),
+                        .orElse(0L),
+                table.database(), table.name().name(),
                 table.uuid(), part.partName(), part.partition(),
                 partitions.computeIfAbsent(table.uuid(), _ -> new PartitionValues(node, storage, table, scan))
                         .text(part.partition()),

@@ -93,7 +93,8 @@ final class PartTables {
                 Set<String> frozen = scan.request().columns().contains("is_frozen")
                         ? new Backups(storage.files(), t.uuid()).partNames()
                         : Set.of();
-                new PartRows(t, node.storageOf(t), part -> storage.pathOf(part, node), new PartitionValues(node, storage, t, scan), frozen, replica.get().storage().layout(),
+                new PartRows(t, node.storageOf(t), part -> storage.pathOf(part, node),
+                        new PartitionValues(node, storage, t, scan), frozen, replica.get().storage().layout(),
                         sink)
                         .addAll(replica.get().storage(), storage.store().events());
             }
@@ -174,7 +175,8 @@ final class PartTables {
         }
     }
 
-    private record PartRows(TableEntry table, StorageNames disks, Function<VisiblePart, String> paths, PartitionValues partitions, Set<String> frozen, TableLayout layout,
+    private record PartRows(TableEntry table, StorageNames disks, Function<VisiblePart, String> paths,
+            PartitionValues partitions, Set<String> frozen, TableLayout layout,
             RowSink sink) {
         /** Inactive parts come first: one that leaves the table in between is then left out, not listed twice. */
         void addAll(TableStorage storage, PartEvents events) {

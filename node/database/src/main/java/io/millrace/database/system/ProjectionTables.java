@@ -97,7 +97,8 @@ final class ProjectionTables {
                 for (VisiblePart part : snapshot.parts()) {
                     for (ProjectionRecipe each : replica.storage().layout().projections()) {
                         part.readProjection(each)
-                                .ifPresent(rows -> add(node.storageOf(table), partitions.text(part), part, each.name(), rows, sink));
+                                .ifPresent(rows -> add(node.storageOf(table), partitions.text(part), part, each.name(),
+                                        rows, sink));
                     }
                 }
             }

@@ -24,7 +24,8 @@ public record StorageFacts(PartStore store, MergeHistory merges, Sweeps sweeps, 
 
     /** The URL of a cold disk, ending with a slash; empty if this node lacks the disk. */
     String locationOf(String coldDisk, NodeFacts node) {
-        return node.tiers().policies().coldDisks().contains(coldDisk) ? coldDisk(coldDisk).objects().location() + "/" : "";
+        return node.tiers().policies().coldDisks().contains(coldDisk) ? coldDisk(coldDisk).objects().location() + "/"
+                : "";
     }
 
     /** The file of a part, or the URL of its object. */

@@ -134,7 +134,8 @@ public record StorageNames(TableEntry table, StoragePolicies configured) {
     }
 
     private Optional<String> setting(String name) {
-        return Optional.ofNullable(Settings.texts(table.storage().settings()).get(name)).filter(text -> !text.isEmpty());
+        return Optional.ofNullable(Settings.texts(table.storage().settings()).get(name))
+                .filter(text -> !text.isEmpty());
     }
 
     private static Stream<String> unlessDefault(String kind, String name) {

@@ -29,7 +29,8 @@ final class ObjectFilesTest {
     private final Allowance statement = new Allowance(new MemoryBudget(Long.MAX_VALUE), 8 << 20, 0, false);
 
     private ObjectFiles listed(String pattern) {
-        return new ObjectFiles(store, "b/", ObjectSearch.matching(store, pattern, Integer.MAX_VALUE, () -> {}), statement);
+        return new ObjectFiles(store, "b/", ObjectSearch.matching(store, pattern, Integer.MAX_VALUE, () -> {}),
+                statement);
     }
 
     @Test
@@ -58,12 +59,14 @@ final class ObjectFilesTest {
         byte[] whole = new byte[12 << 20];
         random.nextBytes(whole);
         store.put("a", whole);
-        try (ObjectFiles files = listed("*"); DataFile.Content content = files.files().getFirst().open().orElseThrow()) {
+        try (ObjectFiles files = listed("*");
+                DataFile.Content content = files.files().getFirst().open().orElseThrow()) {
             for (int round = 0; round < 300; round++) {
                 byte[] read = new byte[random.nextInt(1 << random.nextInt(19))];
                 int at = random.nextInt(whole.length - read.length);
                 content.read(at, read, 0, read.length, random.nextInt(at + read.length, whole.length + 1));
-                assertThat(Arrays.equals(read, 0, read.length, whole, at, at + read.length)).as("round " + round).isTrue();
+                assertThat(Arrays.equals(read, 0, read.length, whole, at, at + read.length)).as("round " + round)
+                        .isTrue();
             }
         }
         assertThat(statement.peakBytes()).isBetween(1L, 2L << 20);
@@ -73,7 +76,8 @@ final class ObjectFilesTest {
     @Test
     void anObjectThatChangesIsAnError() throws IOException {
         store.put("a", new byte[4 << 20]);
-        try (ObjectFiles files = listed("*"); DataFile.Content content = files.files().getFirst().open().orElseThrow()) {
+        try (ObjectFiles files = listed("*");
+                DataFile.Content content = files.files().getFirst().open().orElseThrow()) {
             InputStream bytes = content.stream();
             assertThat(bytes.readNBytes(10)).hasSize(10);
             store.put("a", new byte[4 << 20]);

@@ -42,10 +42,14 @@ record BackupSection(BackupConfig config, Set<String> keysInForce) {
                 DiskSection.S3_KEYS.forEach(key -> inForce.add("s3." + endpoint.name() + "." + key));
             }
         }
-        List<Path> paths = DiskSection.texts(section, "allowed_path").stream().map(text -> data.resolve(text).normalize()).toList();
+        List<Path> paths = DiskSection.texts(section, "allowed_path")
+                .stream()
+                .map(text -> data.resolve(text).normalize())
+                .toList();
         return new BackupSection(
                 new BackupConfig(paths.isEmpty() ? List.of(data.resolve("backups")) : paths, disks, buckets,
-                        AllowedHostsSection.parse(root), DiskSection.texts(section, "secret_key").stream().findFirst(), data,
+                        AllowedHostsSection.parse(root), DiskSection.texts(section, "secret_key").stream().findFirst(),
+                        data,
                         StorageSection.keepFreeBytes(root)),
                 inForce);
     }
@@ -58,8 +62,9 @@ record BackupSection(BackupConfig config, Set<String> keysInForce) {
             return new BackupConfig.UnusableDisk(DiskSection.KEY + name + " is missing");
         }
         return switch (disk.type()) {
-            case "local" -> disk.value("path")
-                    .<BackupConfig.Disk> map(path -> new BackupConfig.LocalDisk(data.resolve(path).normalize()))
+            case "local" -> disk
+                    .value("path").<BackupConfig
+                            .Disk> map(path -> new BackupConfig.LocalDisk(data.resolve(path).normalize()))
                     .orElse(new BackupConfig.UnusableDisk("it has no path"));
             case "s3", "s3_plain", "s3_plain_rewritable" -> disk.bucket();
             default -> new BackupConfig.UnusableDisk("its type is '" + disk.type() + "', but must be local or s3");

@@ -93,7 +93,11 @@ final class ColdSectionReader {
                 throw new ConfigException(why);
             }
             // To ignore such a key would store rows with less protection than was asked for.
-            disk.node().children().stream().filter(key -> key.name().startsWith("server_side_encryption")).findFirst()
+            disk.node()
+                    .children()
+                    .stream()
+                    .filter(key -> key.name().startsWith("server_side_encryption"))
+                    .findFirst()
                     .ifPresent(key -> {
                         throw new ConfigException(key.name() + " is not supported; set the encryption of the bucket");
                     });
@@ -115,7 +119,8 @@ final class ColdSectionReader {
                 Path base = NodeConfigParser.dataPath(root).resolve(root.value(CACHES_PATH).orElse("caches"));
                 // A directory of its own: the one that is named may have files of ClickHouse, or of another cache.
                 caches.put(cold, new CacheSpace(
-                        base.resolve(cache.value("path").orElse("")).resolve("millrace-" + cold).normalize(), maxBytes));
+                        base.resolve(cache.value("path").orElse("")).resolve("millrace-" + cold).normalize(),
+                        maxBytes));
                 keysRead.addAll(List.of(key + "path", key + "max_size", CACHES_PATH));
             }
             keysRead.addAll(List.of(key + "type", key + "disk"));

@@ -23,7 +23,8 @@ final class CatalogLogs {
     static Map<UUID, TableEntry> of(Catalog catalog) {
         Map<UUID, TableEntry> logs = new LinkedHashMap<>();
         Stream.concat(ShardRemains.tablesOf(catalog), catalog.stagedTables())
-                .filter(table -> table.kind().has(TableKind.Feature.REPLICA) || table.kind().has(TableKind.Feature.OUTBOX))
+                .filter(table -> table.kind().has(TableKind.Feature.REPLICA)
+                        || table.kind().has(TableKind.Feature.OUTBOX))
                 .forEach(table -> logs.putIfAbsent(ShardRemains.logId(table), table));
         return logs;
     }

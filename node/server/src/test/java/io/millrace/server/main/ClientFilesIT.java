@@ -123,7 +123,8 @@ final class ClientFilesIT {
                 + IntStream.range(1, 2100).mapToObj(n -> n + ",0\n").collect(joining());
         Function<String, String> skipping = lines -> load(file, "-t", "resumed", "--separator=,", "--header=yes",
                 "--short-rows=fill", "--last-row=keep", "--skip-lines", lines);
-        assertThat(sql("", "CREATE TABLE resumed (n UInt16, CONSTRAINT c CHECK n < 2099) ENGINE = MergeTree ORDER BY n"))
+        assertThat(
+                sql("", "CREATE TABLE resumed (n UInt16, CONSTRAINT c CHECK n < 2099) ENGINE = MergeTree ORDER BY n"))
                 .isEmpty();
         assertThat(skipping.apply("0")).contains("The first 2097 rows");
         assertThat(sql("", "ALTER TABLE resumed DROP CONSTRAINT c")).isEmpty();

@@ -87,8 +87,10 @@ final class ColdNodes implements AutoCloseable {
     /** Waits until both nodes show these disks: one for each partition, in order, separated by spaces. */
     void awaitDisks(String table, String disks) throws IOException, InterruptedException {
         for (TestNode node : List.of(first, second)) {
-            node.await("SELECT arrayStringConcat(groupArray(disk_name), ' ') FROM (SELECT DISTINCT partition_id, disk_name"
-                    + " FROM system.parts WHERE active AND table = '" + table + "' ORDER BY ALL)", disks);
+            node.await(
+                    "SELECT arrayStringConcat(groupArray(disk_name), ' ') FROM (SELECT DISTINCT partition_id, disk_name"
+                            + " FROM system.parts WHERE active AND table = '" + table + "' ORDER BY ALL)",
+                    disks);
         }
     }
 

@@ -46,7 +46,8 @@ class ColdStorageIT {
     }
 
     private static String create(String table, String clauses) {
-        return "CREATE TABLE " + table + " (p UInt8, k UInt32, d DateTime) ENGINE = MergeTree PARTITION BY p ORDER BY k "
+        return "CREATE TABLE " + table
+                + " (p UInt8, k UInt32, d DateTime) ENGINE = MergeTree PARTITION BY p ORDER BY k "
                 + clauses;
     }
 
@@ -70,7 +71,8 @@ class ColdStorageIT {
 
     @Test
     void aStatementMovesAPartitionOnceForAllReplicasAndBack() throws Exception {
-        first.run(create("by_hand", "SETTINGS storage_policy = 'tiers'"), fill("by_hand"), "SYSTEM STOP MERGES by_hand");
+        first.run(create("by_hand", "SETTINGS storage_policy = 'tiers'"), fill("by_hand"),
+                "SYSTEM STOP MERGES by_hand");
         second.run("ALTER TABLE by_hand MOVE PARTITION 0 TO VOLUME 'cold'");
         nodes.awaitDisks("by_hand", "cached default");
 
@@ -82,7 +84,8 @@ class ColdStorageIT {
                 .isEqualTo("cached\ndefault");
         assertThat(second.ask("SELECT disk_name, rows, error FROM system.part_log WHERE table = 'by_hand'"
                 + " AND event_type = 'MovePart'")).isEqualTo("cached\t500\t0");
-        assertThat(first.ask("ALTER TABLE by_hand MOVE PARTITION 0 TO DISK 'cached'")).contains("479", "already on disk");
+        assertThat(first.ask("ALTER TABLE by_hand MOVE PARTITION 0 TO DISK 'cached'")).contains("479",
+                "already on disk");
 
         first.run("ALTER TABLE by_hand RESET SETTING storage_policy");
         String warnings = "SELECT message FROM system.warnings WHERE message LIKE '%by_hand%'";
@@ -121,7 +124,8 @@ class ColdStorageIT {
         first.run("ALTER TABLE ranges MOVE PARTITION tuple() TO VOLUME 'cold'");
         nodes.awaitDisks("ranges", "cached");
 
-        long partBytes = Long.parseLong(first.ask("SELECT sum(bytes) FROM system.parts WHERE active AND table = 'ranges'"));
+        long partBytes = Long
+                .parseLong(first.ask("SELECT sum(bytes) FROM system.parts WHERE active AND table = 'ranges'"));
         long cachedBefore = event("CachedReadBufferCacheWriteBytes");
         assertThat(first.ask(queries.getFirst())).isEqualTo(local.getFirst());
         assertThat(event("CachedReadBufferCacheWriteBytes") - cachedBefore).isBetween(550_000L, 650_000L)
@@ -143,7 +147,8 @@ class ColdStorageIT {
         first.run(create("by_age", "TTL d + INTERVAL 1 DAY TO VOLUME 'cold' SETTINGS storage_policy = 'tiers'"));
         assertThat(first.ask("SYSTEM STOP MOVES ON CLUSTER default by_age")).doesNotContain("Exception");
         first.run(fill("by_age"));
-        second.await("SELECT value FROM system.asynchronous_metrics WHERE metric LIKE 'millrace_table_parts_to_move%by_age%'",
+        second.await(
+                "SELECT value FROM system.asynchronous_metrics WHERE metric LIKE 'millrace_table_parts_to_move%by_age%'",
                 "1");
         assertThat(first.ask("ALTER TABLE by_age MOVE PARTITION 1 TO VOLUME 'cold'")).contains("SYSTEM START MOVES");
         assertThat(nodes.objectsOf("by_age")).isEmpty();
@@ -187,7 +192,8 @@ class ColdStorageIT {
         String tiers = "SETTINGS storage_policy = 'tiers'";
         String rows = "SELECT count(), sum(k) FROM ";
         first.run(create("saved", tiers), create("replaced", tiers), create("taken", ""), fill("saved"),
-                "ALTER TABLE saved MOVE PARTITION 0 TO VOLUME 'cold'", "ALTER TABLE saved MOVE PARTITION 1 TO VOLUME 'cold'");
+                "ALTER TABLE saved MOVE PARTITION 0 TO VOLUME 'cold'",
+                "ALTER TABLE saved MOVE PARTITION 1 TO VOLUME 'cold'");
         nodes.awaitDisks("saved", "cached cached");
         assertThat(first.ask("BACKUP TABLE saved TO File('cold')")).contains("BACKUP_CREATED");
         assertThat(first.ask("BACKUP TABLE saved TO File('cold_again') SETTINGS base_backup = File('cold')"))
@@ -226,7 +232,8 @@ class ColdStorageIT {
             node.run(create("t", "SETTINGS storage_policy = 'tiers'"), fill("t"),
                     "ALTER TABLE t MOVE PARTITION 0 TO VOLUME 'cold'");
             node.await("SELECT is_sweeper FROM system.disks WHERE name = 's3'", "1");
-            node.run("ALTER TABLE t MOVE PARTITION 0 TO DISK 'default'", "ALTER TABLE t MOVE PARTITION 0 TO VOLUME 'cold'");
+            node.run("ALTER TABLE t MOVE PARTITION 0 TO DISK 'default'",
+                    "ALTER TABLE t MOVE PARTITION 0 TO VOLUME 'cold'");
             node.await("SELECT deleted_objects FROM system.disks WHERE name = 's3'", "1");
         }
         SavedDirectory.delete(dir.resolve("n/zookeeper"));
@@ -249,7 +256,8 @@ class ColdStorageIT {
         String tiers = " SETTINGS storage_policy = 'tiers'";
         assertThat(first.ask(create("named", "TTL d TO VOLUME 'clod'" + tiers))).contains("450", "'hot', 'cold'");
         first.run(create("named", "TTL d TO DISK IF EXISTS 'hdd', d + 1 TO DISK 'cached'" + tiers));
-        assertThat(first.ask("ALTER TABLE named MODIFY SETTING storage_policy = 'crowded'")).contains("450", "'cached'");
+        assertThat(first.ask("ALTER TABLE named MODIFY SETTING storage_policy = 'crowded'")).contains("450",
+                "'cached'");
         assertThat(first.ask(create("inline", "SETTINGS disk = disk(type = s3, secret_access_key = 'hush')")))
                 .contains("Exception");
         assertThat(first.ask("ALTER TABLE named MOVE PARTITION 0 TO VOLUME 'clod'")).contains("548");
@@ -268,7 +276,8 @@ class ColdStorageIT {
 
         first.run("ALTER TABLE cut_off MODIFY TTL d TO VOLUME 'cold' SETTINGS alter_sync = 0",
                 "INSERT INTO cut_off SELECT number, 0, 1 FROM numbers(20)"); // this node is the executor of some partition
-        first.await("SELECT count() FROM system.warnings WHERE message LIKE 'Parts of table default.cut_off cannot%'", "1");
+        first.await("SELECT count() FROM system.warnings WHERE message LIKE 'Parts of table default.cut_off cannot%'",
+                "1");
         first.run("DROP TABLE cut_off SYNC");
     }
 

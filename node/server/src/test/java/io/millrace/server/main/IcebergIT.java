@@ -69,7 +69,8 @@ final class IcebergIT {
         send("local", "{\"id\": 3, \"name\": \"c\", \"ID\": 7}"); // no Iceberg table can have both id and ID
         node.await(outbox("local", "unsent_rows, is_full"), "2\t1");
         send("local", "{\"id\": 4, \"name\": \"d\"}");
-        node.await("SELECT state, problem LIKE '%outbox is full%' FROM system.kafka_pipelines WHERE table = 'local_queue'",
+        node.await(
+                "SELECT state, problem LIKE '%outbox is full%' FROM system.kafka_pipelines WHERE table = 'local_queue'",
                 "blocked\t1");
         assertThat(node.ask("INSERT INTO local (id) VALUES (5)")).contains("Code: 252", "iceberg_outbox_max_bytes");
         assertThat(node.ask("DROP TABLE local")).contains("A view still writes");

@@ -265,7 +265,8 @@ final class NewFieldsIT {
                      "type":{"type":"record","name":"p","fields":[{"name":"x","type":"int"},{"name":"y","type":"int"}]}}]}""";
             byte cut = (byte) registry.add("framed-value", "AVRO", schema.formatted("never"));
             byte whole = (byte) registry.add("framed-value", "AVRO", schema.formatted("n"));
-            for (byte[] message : List.of(new byte[] {0, 0, 0, 0, cut, 2, 2, 2}, new byte[] {0, 0, 0, 0, whole, 4, 6, 8, 10})) {
+            for (byte[] message : List.of(new byte[] {0, 0, 0, 0, cut, 2, 2, 2},
+                    new byte[] {0, 0, 0, 0, whole, 4, 6, 8, 10})) {
                 var _ = producer.send(new ProducerRecord<>("framed", message)).get();
             }
             first().await(everywhere("id, n, at, failed", "framed.view"), "0\t\\N\t(0)\t1\n2\t3\t(4)\t0");
@@ -274,8 +275,9 @@ final class NewFieldsIT {
             first().await(states, "at.y\trefused\nn\tadded");
             first().run("ALTER TABLE framed.queue MODIFY COLUMN at Tuple(x Int32, y Int32)");
             first().await(states, "at.y\tadded\nn\tadded");
-            assertThat(first().ask("CREATE TABLE framed.other AS framed.queue ENGINE = Kafka('%s', 't', 'g', 'JSONEachRow')"
-                    .formatted(broker.bootstrap()) + " SETTINGS kafka_new_fields_in = 'at.x'"))
+            assertThat(first()
+                    .ask("CREATE TABLE framed.other AS framed.queue ENGINE = Kafka('%s', 't', 'g', 'JSONEachRow')"
+                            .formatted(broker.bootstrap()) + " SETTINGS kafka_new_fields_in = 'at.x'"))
                     .contains("Code: 36", "no named Tuple");
             first().run("DROP DATABASE framed");
         }

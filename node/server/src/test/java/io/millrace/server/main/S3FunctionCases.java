@@ -52,12 +52,14 @@ final class S3FunctionCases {
         for (String folder : List.of("a b", "a%20b", "100%25", "c+d", "é")) {
             assertThat(node.ask("SELECT count() FROM " + s3("rows/" + folder + "/a.jsonl.gz", ""))).isEqualTo("2");
         }
-        node.run("INSERT INTO FUNCTION " + s3("rows/{_partition_id}", ", CSV, 'w String'") + " PARTITION BY w VALUES ('bad')");
+        node.run("INSERT INTO FUNCTION " + s3("rows/{_partition_id}", ", CSV, 'w String'")
+                + " PARTITION BY w VALUES ('bad')");
         String all = "SELECT sum(n) FROM " + s3("rows/**", ", JSONEachRow, 'n UInt8'");
         assertThat(node.ask(all)).contains("(in file backups/rows/bad)");
         assertThat(node.ask(all + " WHERE _file != 'bad'")).isEqualTo("28");
         assertThat(node.ask("SELECT * FROM " + s3("rows/none.csv", ""))).contains("Code: 499", "no object");
-        assertThat(node.ask("SELECT * FROM " + s3("rows/x*", ", CSV, 'a UInt8'") + " SETTINGS s3_throw_on_zero_files_match = 1"))
+        assertThat(node.ask(
+                "SELECT * FROM " + s3("rows/x*", ", CSV, 'a UInt8'") + " SETTINGS s3_throw_on_zero_files_match = 1"))
                 .contains("Code: 107");
     }
 
@@ -66,14 +68,16 @@ final class S3FunctionCases {
         node.run(insert.formatted("s3_truncate_on_insert = 0", 1), insert.formatted("s3_truncate_on_insert = 1", 2),
                 insert.formatted("s3_create_new_file_on_insert = 1", 3));
         assertThat(node.ask(insert.formatted("s3_truncate_on_insert = 0", 4))).contains("Code: 36", "exists already");
-        String large = "INSERT INTO FUNCTION " + s3("again/large", ", RowBinary") + " SETTINGS min_insert_block_size_rows = 1,"
+        String large = "INSERT INTO FUNCTION " + s3("again/large", ", RowBinary")
+                + " SETTINGS min_insert_block_size_rows = 1,"
                 + " max_block_size = 100 SELECT repeat('x', 10000) AS s FROM numbers(1200) WHERE NOT throwIf(number = %d)";
         assertThat(node.ask(large.formatted(1100))).contains("Code: 395");
         assertThat(node.ask("SELECT _file, n FROM " + s3("again/*", ", Parquet")).lines())
                 .containsExactly("a.1.parquet\t3", "a.parquet\t2");
         assertThat(weed.openUploads("again/")).isEmpty();
         node.run(large.formatted(-1));
-        assertThat(node.ask("SELECT sum(length(s)) FROM " + s3("again/l*", ", RowBinary, 's String'"))).isEqualTo("12000000");
+        assertThat(node.ask("SELECT sum(length(s)) FROM " + s3("again/l*", ", RowBinary, 's String'")))
+                .isEqualTo("12000000");
     }
 
     private void credentialsGoOnlyWhereTheyBelong() throws Exception {
@@ -107,13 +111,15 @@ final class S3FunctionCases {
         assertThat(node.ask("SELECT * FROM seen, seen_too, unnamed, words")).isEqualTo("7\t7\t7\t7\t7");
         assertThat(node.ask("SHOW CREATE seen")).contains("[HIDDEN]", "n UInt8");
         node.run("SYSTEM FLUSH LOGS");
-        for (String statement : List.of("SHOW CREATE seen", "SHOW CREATE DICTIONARY words", "SELECT * FROM system.tables",
+        for (String statement : List.of("SHOW CREATE seen", "SHOW CREATE DICTIONARY words",
+                "SELECT * FROM system.tables",
                 "SELECT * FROM system.dictionaries", "SELECT * FROM system.columns WHERE database = 'default'",
                 "EXPLAIN SYNTAX SELECT * FROM " + rows, "EXPLAIN actions = 1 SELECT * FROM unnamed",
                 "SELECT missing FROM " + rows, "SELECT * FROM " + rows + " WHERE WHERE 1",
                 "SELECT * FROM " + s3("hidden/a.csv", ", NULL"), "SELECT query FROM system.processes, " + rows,
                 "SELECT * FROM system.query_log")) {
-            assertThat(node.ask(statement).lines().filter(line -> line.contains(SeaweedFs.SECRET))).as(statement).isEmpty();
+            assertThat(node.ask(statement).lines().filter(line -> line.contains(SeaweedFs.SECRET))).as(statement)
+                    .isEmpty();
         }
     }
 

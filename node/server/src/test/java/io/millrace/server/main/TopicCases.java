@@ -200,7 +200,8 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
             send("prices", 0, avro(key, 0x84, 1), avro(value, 6));
             send("prices", 1, avro(key, 0x82, 1), avro(value, 8));
             send("prices", 1, avro(key, 0x84, 1), null);
-            create("'" + broker.bootstrap() + "', 'prices', format_avro_schema_registry_url = '" + registry.url() + "'");
+            create("'" + broker.bootstrap() + "', 'prices', format_avro_schema_registry_url = '" + registry.url()
+                    + "'");
             await("SELECT n FROM $.prices FINAL ORDER BY kafka_key", "1\n4");
             assertThat(ask("DROP TABLE prices_mv")).isEmpty();
         }
@@ -213,7 +214,8 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
             broker.createTopic("taps", 1);
             String topic = "'" + broker.bootstrap() + "', 'taps', format_avro_schema_registry_url = '" + registry.url()
                     + "'";
-            String columns = "SELECT name, value FROM proposePipeline(" + topic + ") WHERE kind IN ('format', 'column')";
+            String columns = "SELECT name, value FROM proposePipeline(" + topic
+                    + ") WHERE kind IN ('format', 'column')";
             String ofEmptyTopic = ask(columns);
             // The index of the message in its file, and then each field behind its tag.
             send("taps", 0, bytes("k"), avro(id, 0, 8, 7, 18, 1, 'x'));

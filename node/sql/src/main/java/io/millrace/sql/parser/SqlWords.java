@@ -19,10 +19,11 @@ import org.antlr.v4.runtime.Token;
 public final class SqlWords {
     /** Also for what is not supported: a refused statement is logged too. */
     private static final Pattern BEFORE_SECRET = Pattern
-            .compile("(?i)passw|sasl_p|secret|identified|credential|auth_header|session_token|jaas|schema_registry|\\bnamed\\b"
-                    + "|://[^\\s'@]{0,500}+@|(?:\\b(?:s3|gcs|url|remote|mongodb|redis|jdbc|odbc|azure|iceberg|deltalake|hmac|headers?)|mysql|postgresql|crypt)"
-                    + "(?:cluster|secure|queue|blobstorage|s3)?\\s*+\\("
-                    + "|\\bs3(?:[`\"]\\s*+\\(|[`\"]?\\s*+(?:/[*/]|--|#))");
+            .compile(
+                    "(?i)passw|sasl_p|secret|identified|credential|auth_header|session_token|jaas|schema_registry|\\bnamed\\b"
+                            + "|://[^\\s'@]{0,500}+@|(?:\\b(?:s3|gcs|url|remote|mongodb|redis|jdbc|odbc|azure|iceberg|deltalake|hmac|headers?)|mysql|postgresql|crypt)"
+                            + "(?:cluster|secure|queue|blobstorage|s3)?\\s*+\\("
+                            + "|\\bs3(?:[`\"]\\s*+\\(|[`\"]?\\s*+(?:/[*/]|--|#))");
     private static final Set<Integer> LITERALS = Set.of(SqlLexer.NUMBER, SqlLexer.STRING, SqlLexer.HEX_STRING);
 
     private SqlWords() {}

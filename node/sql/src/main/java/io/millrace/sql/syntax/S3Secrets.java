@@ -66,7 +66,8 @@ public final class S3Secrets {
 
     /** Its text is as the user wrote it, so nothing after the function's name is safe, unless a collection has the secrets. */
     private static String inLiteral(String literal) {
-        Matcher call = (SECRET_NAME.matcher(literal).find() ? CALL_IN_LITERAL : CALL_WITHOUT_COLLECTION).matcher(literal);
+        Matcher call = (SECRET_NAME.matcher(literal).find() ? CALL_IN_LITERAL : CALL_WITHOUT_COLLECTION)
+                .matcher(literal);
         return call.find() ? literal.substring(0, call.start()) + "s3([HIDDEN]'" : literal;
     }
 

@@ -41,7 +41,8 @@ public final class SecretText {
             "(?i)\\b(?:(?:BACKUP|RESTORE)\\s++(?:TABLE|VIEW|DICTIONARY|DATABASE|ALL)\\b|(?:CHECK|DROP)\\s++BACKUP\\b"
                     + "|(?:TO|FROM)\\s++(?:Disk|(?-i:File))\\s*+\\(|S3(?:Cluster)?[`\"]?\\s*+\\()");
     /** Keys have no name before them, so in a text that may be wrong nothing after these words is safe. */
-    private static final Pattern BEFORE_KEYS = Pattern.compile("(?i)\\bS3(?:Cluster)?[`\"]?\\s*+(?:\\(|/[*/]|--|#)|password");
+    private static final Pattern BEFORE_KEYS = Pattern
+            .compile("(?i)\\bS3(?:Cluster)?[`\"]?\\s*+(?:\\(|/[*/]|--|#)|password");
 
     /** The same for an engine. A table may be called {@code iceberg}. */
     private static final Pattern BEFORE_LAKE_KEYS = Pattern

@@ -42,8 +42,10 @@ final class SecretTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"IcebergS3('http://h/b/t', 'key', 's3cret')", "Iceberg('http://h/b/t', 'key', 's3cret', 'tokencret', 'Parquet')",
-        "IcebergS3(lake, secret_access_key = 's3cret')", "IcebergLocal('t') SETTINGS storage_auth_header = 'Bearer s3cret'",
+    @ValueSource(strings = {"IcebergS3('http://h/b/t', 'key', 's3cret')",
+        "Iceberg('http://h/b/t', 'key', 's3cret', 'tokencret', 'Parquet')",
+        "IcebergS3(lake, secret_access_key = 's3cret')",
+        "IcebergLocal('t') SETTINGS storage_auth_header = 'Bearer s3cret'",
         "IcebergLocal('t') SETTINGS storage_catalog_credential = 'id:s3cret', storage_aws_session_token = 's3cret'"})
     void hidesTheSecretsOfALake(String engine) {
         String statement = "CREATE TABLE iceberg (a Int32) ENGINE = " + engine;

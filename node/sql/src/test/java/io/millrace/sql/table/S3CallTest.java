@@ -24,9 +24,11 @@ final class S3CallTest {
 
     @Test
     void theFormatTellsWhereTheCredentialsEnd() {
-        assertThat(keys("'u', CSV, 'a Int8', 'gzip'")).isEqualTo("{compression=gzip, format=CSV, structure=a Int8, url=u}");
+        assertThat(keys("'u', CSV, 'a Int8', 'gzip'"))
+                .isEqualTo("{compression=gzip, format=CSV, structure=a Int8, url=u}");
         assertThat(keys("'u', nosign, 'CSV'")).isEqualTo("{format=CSV, no_sign_request=1, url=u}");
-        assertThat(keys("'u', 'k', 's', 'auto'")).isEqualTo("{access_key_id=k, format=auto, secret_access_key=s, url=u}");
+        assertThat(keys("'u', 'k', 's', 'auto'"))
+                .isEqualTo("{access_key_id=k, format=auto, secret_access_key=s, url=u}");
         assertThat(keys("'u', 'k', 's', 't', format = CSV"))
                 .isEqualTo("{access_key_id=k, format=CSV, secret_access_key=s, session_token=t, url=u}");
         assertThat(keys("lake, filename = 'a'")).isEqualTo("{filename=a}");

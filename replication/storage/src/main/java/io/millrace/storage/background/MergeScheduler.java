@@ -235,7 +235,8 @@ final class MergeScheduler {
             if (!runs.getLast().isEmpty() && !diskOf(runs.getLast().getLast().fact()).equals(diskOf(part.fact()))) {
                 runs.add(new ArrayList<>());
             }
-            if (here.isPresent() && isWithinReach(part.fact()) && !here.get().stored().mergeNotes().isUnsorted() && claims.isFree(part.fact())
+            if (here.isPresent() && isWithinReach(part.fact()) && !here.get().stored().mergeNotes().isUnsorted()
+                    && claims.isFree(part.fact())
                     && !runner.waitsForQuorum(part.fact()) && !current.settings().prefersNotToMerge(part.fact())
                     && !setAside.containsKey(part.partId()) && !index.mutations().isStuck(part.fact())
                     && part.fact().schemaVersion() <= current.layout().schemaVersion()) {

@@ -19,7 +19,8 @@ record ColdCounts(Counter requests, Counter failures, Counter fetchedBytes, Coun
                         "Bytes of cold parts that were read from the cache on disk."),
                 meters.counter(EVENT + "CachedReadBufferCacheWriteBytes",
                         "Bytes of cold parts that were written to the cache on disk."),
-                meters.counter(EVENT + "FilesystemCacheEvictedBytes", "Bytes that left the cache on disk to make room."),
+                meters.counter(EVENT + "FilesystemCacheEvictedBytes",
+                        "Bytes that left the cache on disk to make room."),
                 meters.counter("millrace_cold_cache_failures_total",
                         "Files of the cache on disk that could not be written, or were found damaged."));
     }

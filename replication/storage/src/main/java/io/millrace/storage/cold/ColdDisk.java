@@ -34,7 +34,8 @@ public final class ColdDisk implements AutoCloseable {
         this.counts = ColdCounts.in(meters);
         this.line = new DiskLine(name, objects, patience, threads, ticker, counts);
         this.cache = cacheSpace.map(space -> FileCache.open(space, counts));
-        this.blocks = new DiskBlocks(cache, new Downloads(line, cache, memory.downloadBytes(), threads, ticker), memory);
+        this.blocks = new DiskBlocks(cache, new Downloads(line, cache, memory.downloadBytes(), threads, ticker),
+                memory);
     }
 
     /**

@@ -19,7 +19,8 @@ public final class ColdDisks implements AutoCloseable {
     /** @param disks closed with these */
     public ColdDisks(List<ColdDisk> disks) {
         if (disks.stream().map(ColdDisk::name).distinct().count() < disks.size()) {
-            throw new IllegalArgumentException("two disks have one name: " + disks.stream().map(ColdDisk::name).toList());
+            throw new IllegalArgumentException(
+                    "two disks have one name: " + disks.stream().map(ColdDisk::name).toList());
         }
         this.disks = List.copyOf(disks);
     }
@@ -43,7 +44,10 @@ public final class ColdDisks implements AutoCloseable {
         meters.gauge("ClickHouseMetrics_FilesystemCacheSize", "Bytes in the caches of cold disks.",
                 () -> disks.stream().mapToLong(ColdDisk::cachedBytes).sum());
         meters.gauge("ClickHouseMetrics_FilesystemCacheSizeLimit", "Bytes that the caches of cold disks may take.",
-                () -> disks.stream().flatMap(disk -> disk.cacheSpace().stream()).mapToDouble(CacheSpace::maxBytes).sum());
+                () -> disks.stream()
+                        .flatMap(disk -> disk.cacheSpace().stream())
+                        .mapToDouble(CacheSpace::maxBytes)
+                        .sum());
         meters.gauge("ClickHouseMetrics_FilesystemCacheElements", "Files in the caches of cold disks.",
                 () -> disks.stream().mapToLong(ColdDisk::cachedFileCount).sum());
         meters.gauge("millrace_cold_disks_away", "Cold disks that do not answer this node.",

@@ -52,7 +52,8 @@ final class ColdInput implements PartInput {
         byte[] value = part.equals(file.part()) && block < index.blockCount() ? at(block).find(rank) : null;
         if (value == null) {
             throw file.damaged(new CorruptionException(
-                    "it has no chunk part=" + part + " column=" + columnId + " granule=" + granule + " stream=" + stream));
+                    "it has no chunk part=" + part + " column=" + columnId + " granule=" + granule + " stream="
+                            + stream));
         }
         return value;
     }

@@ -241,7 +241,8 @@ final class FileCache {
     private void failed(IOException cause) {
         counts.cacheFailures().increment();
         if (isFailing.compareAndSet(false, true)) {
-            LOG.warn("The cache in {} takes no files, so queries read from S3: {}", space.directory(), cause.toString());
+            LOG.warn("The cache in {} takes no files, so queries read from S3: {}", space.directory(),
+                    cause.toString());
         }
     }
 

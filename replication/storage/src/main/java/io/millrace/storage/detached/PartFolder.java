@@ -65,7 +65,8 @@ public record PartFolder(Path path, String partition, long minBlock, long maxBlo
             if (!checksum.equals(label.fileChecksum())) {
                 throw part.cold()
                         .orElseThrow()
-                        .damaged(new CorruptionException("its checksum is " + checksum + ", expected " + label.fileChecksum()));
+                        .damaged(new CorruptionException(
+                                "its checksum is " + checksum + ", expected " + label.fileChecksum()));
             }
             Folders.sync(data);
         }
@@ -76,8 +77,9 @@ public record PartFolder(Path path, String partition, long minBlock, long maxBlo
         ColdPlace place = part.cold().orElseThrow();
         Folders.create(folder);
         Folders.write(folder.resolve(LABEL), label.encode());
-        Folders.write(folder.resolve(OBJECT), "To get " + DATA + ", download " + place.key(part.partId()) + " from disk "
-                + place.disk() + ".\n");
+        Folders.write(folder.resolve(OBJECT),
+                "To get " + DATA + ", download " + place.key(part.partId()) + " from disk "
+                        + place.disk() + ".\n");
     }
 
     public static boolean isName(String name) {

@@ -88,7 +88,8 @@ public interface ObjectStore extends AutoCloseable {
     default void listFrom(String start, boolean isDeep, Predicate<StoredObject> visitor) {
         AtomicBoolean goesOn = new AtomicBoolean(true);
         list(start.substring(0, start.lastIndexOf('/') + 1), each -> {
-            if (goesOn.get() && each.key().startsWith(start) && (isDeep || each.key().indexOf('/', start.length()) < 0)) {
+            if (goesOn.get() && each.key().startsWith(start)
+                    && (isDeep || each.key().indexOf('/', start.length()) < 0)) {
                 goesOn.set(visitor.test(each));
             }
         });

@@ -75,10 +75,15 @@ public record PartitionTable(String name, TableReplica replica, TableMerges merg
 
     /** @throws UserException NOT_ENOUGH_SPACE to download the cold ones */
     List<PartFolder.Source> label(List<VisiblePart> parts, String origin) {
-        long coldBytes = parts.stream().map(VisiblePart::fact).filter(PartFact::isCold).mapToLong(PartFact::sizeBytes).sum();
+        long coldBytes = parts.stream()
+                .map(VisiblePart::fact)
+                .filter(PartFact::isCold)
+                .mapToLong(PartFact::sizeBytes)
+                .sum();
         if (coldBytes > 0) {
             replica.changes().context().store().room().refusal(coldBytes, 0).ifPresent(why -> {
-                throw new UserException(ErrorCode.NOT_ENOUGH_SPACE, "Cannot download the cold parts of " + name + ". " + why);
+                throw new UserException(ErrorCode.NOT_ENOUGH_SPACE,
+                        "Cannot download the cold parts of " + name + ". " + why);
             });
         }
         Map<String, Integer> columns = columnIds();

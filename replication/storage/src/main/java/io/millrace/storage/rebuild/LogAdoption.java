@@ -119,7 +119,8 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, Successio
         parts.forEach(part -> detached.keepCold(part.fact(), labelOf(table, part)));
         return Optional.of("Table " + table.name() + " on node " + node + ": " + parts.size() + " cold parts with "
                 + parts.stream().mapToLong(part -> part.fact().rowCount()).sum() + " rows are noted in "
-                + detached.coldFolder() + ", and their objects stay as long as these notes. The cluster may have some or"
+                + detached.coldFolder()
+                + ", and their objects stay as long as these notes. The cluster may have some or"
                 + " all of their rows. Delete the folder when you miss nothing");
     }
 

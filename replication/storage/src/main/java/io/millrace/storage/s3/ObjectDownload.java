@@ -53,7 +53,8 @@ final class ObjectDownload extends InputStream {
                 ResponseInputStream<GetObjectResponse> body = s3
                         .getObject(of -> of.bucket(bucket.name()).key(key).range(range));
                 if (body.response().contentRange() == null
-                        && (offset > 0 || Objects.requireNonNullElse(body.response().contentLength(), 0L) > lengthBytes)) {
+                        && (offset > 0
+                                || Objects.requireNonNullElse(body.response().contentLength(), 0L) > lengthBytes)) {
                     body.abort();
                     throw bucket.failure("read", key, new IOException("the server ignores the range " + range));
                 }
@@ -67,8 +68,10 @@ final class ObjectDownload extends InputStream {
         });
     }
 
-    static byte[] readUnchanged(Bucket bucket, String key, StoredObject object, long offset, int lengthBytes, int tries) {
-        try (InputStream range = open(bucket, key, offset, lengthBytes, tries).orElseGet(InputStream::nullInputStream)) {
+    static byte[] readUnchanged(Bucket bucket, String key, StoredObject object, long offset, int lengthBytes,
+            int tries) {
+        try (InputStream range = open(bucket, key, offset, lengthBytes, tries)
+                .orElseGet(InputStream::nullInputStream)) {
             byte[] bytes = new byte[lengthBytes];
             if (!(range instanceof ObjectDownload download && version(download.tag).equals(object.version()))
                     || range.readNBytes(bytes, 0, lengthBytes) < lengthBytes) {

@@ -68,7 +68,8 @@ final class Upload implements ObjectWriter {
     private void sendPiece() {
         if (uploadId == null) {
             uploadId = bucket
-                    .call("write", key, s3 -> s3.createMultipartUpload(to -> to.bucket(bucket.name()).key(key).metadata(mark)))
+                    .call("write", key,
+                            s3 -> s3.createMultipartUpload(to -> to.bucket(bucket.name()).key(key).metadata(mark)))
                     .uploadId();
         }
         int number = pieces.size() + 1;

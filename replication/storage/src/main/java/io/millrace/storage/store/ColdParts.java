@@ -114,7 +114,8 @@ public final class ColdParts {
     Optional<StoredPart> open(PartRecord record) {
         ColdFile file = fileOf(record.fact(), () -> keptTail(record.partId()));
         try {
-            return Optional.of(store.remember(record.fact(), checkedManifest(record.tableId(), record.fact(), file), file));
+            return Optional
+                    .of(store.remember(record.fact(), checkedManifest(record.tableId(), record.fact(), file), file));
         } catch (CorruptionException e) {
             LOG.warn("Cold part {} has to be opened from its disk again: {}", record.partId(), e.getMessage());
             file.discard();

@@ -52,7 +52,7 @@ record ReceivedFile(NamedPartFiles medium, PartDirectory directory) {
             throw new CorruptionException("part=" + expected.partId() + " table=" + tableId + ": expected rows="
                     + expected.rowCount() + " content=" + expected.contentChecksum() + " actual part="
                     + manifest.partId() + " table=" + manifest.tableId() + " rows=" + manifest.rowCount()
-                    + " content=" + manifest.contentChecksum() );
+                    + " content=" + manifest.contentChecksum());
         }
         return manifest;
     }

@@ -118,7 +118,9 @@ final class DiskSweep {
 
     private List<FolderUsers> folders() {
         return context.fence().readSettled(() -> {
-            if (!(ClusterRoot.read(context.znodes()).map(Versioned::value).orElse(null) instanceof ClusterRoot.Live own)) {
+            if (!(ClusterRoot.read(context.znodes())
+                    .map(Versioned::value)
+                    .orElse(null) instanceof ClusterRoot.Live own)) {
                 throw new RetriableException("ZooKeeper is being recovered or moved");
             }
             List<String> former = Succession.formerIds(context.znodes());

@@ -77,6 +77,11 @@ record NodeNeeds(ReplicaContext context, Replicas replicas, SweptTables tables) 
                 .ifPresent(files -> question.parts()
                         .keySet()
                         .forEach(table -> all.addAll(new DetachedParts(files, table).keptCold())));
-        return question.parts().values().stream().flatMap(List::stream).filter(all::contains).collect(Collectors.toSet());
+        return question.parts()
+                .values()
+                .stream()
+                .flatMap(List::stream)
+                .filter(all::contains)
+                .collect(Collectors.toSet());
     }
 }

@@ -31,7 +31,8 @@ record SweepVerdict(List<ColdObject> due, Map<ColdObject, Long> unneededAtNs, Op
             long beganNs, long endedNs) {}
 
     /** @param before {@link #unneededAtNs} of the last verdict */
-    static SweepVerdict of(Collection<ColdObject> listed, Findings found, Map<ColdObject, Long> before, Duration grace) {
+    static SweepVerdict of(Collection<ColdObject> listed, Findings found, Map<ColdObject, Long> before,
+            Duration grace) {
         Map<UUID, Optional<String>> doubts = new HashMap<>();
         List<ColdObject> due = new ArrayList<>();
         Map<ColdObject, Long> unneeded = new HashMap<>();

@@ -39,15 +39,18 @@ public final class Sweeps implements AutoCloseable {
         this.grace = grace;
         NodeNeeds needs = new NodeNeeds(context, replicas, tables);
         calls.serve(NodeNeeds.SERVICE, call -> call.send(
-                needs.answer(NeedsQuestion.decode(call.receive(Deadline.after(context.ticker(), Duration.ofMinutes(1)))))
+                needs.answer(
+                        NeedsQuestion.decode(call.receive(Deadline.after(context.ticker(), Duration.ofMinutes(1)))))
                         .encode()));
         for (ColdDisk disk : context.store().coldParts().disks()) {
             disks.put(disk.name(), new DiskSweep(disk, new NeedsPoll(context, calls), tables, grace, meters));
         }
         meters.gauges("millrace_cold_objects_to_delete", "Objects on a cold disk that no live node needs.",
                 to -> disks.forEach((name, disk) -> to.value((double) disk.state().waitingCount(), "disk", name)));
-        meters.gauges("millrace_cold_deletion_held_seconds", "For how long deletions on a cold disk have been held back.",
-                to -> disks.forEach((name, disk) -> to.value((double) disk.state().heldFor().toSeconds(), "disk", name)));
+        meters.gauges("millrace_cold_deletion_held_seconds",
+                "For how long deletions on a cold disk have been held back.",
+                to -> disks
+                        .forEach((name, disk) -> to.value((double) disk.state().heldFor().toSeconds(), "disk", name)));
     }
 
     /** Starts a thread for each disk, so that one that is away holds up no other. */

@@ -185,7 +185,8 @@ public final class GranuleList {
     private IntPredicate search(int task, TableColumn column, long value) {
         VisiblePart part = tasks.get(task).part();
         IntConsumer beforeRead = cold.isEmpty() ? _ -> {}
-                : granule -> cold.before(starts[task] + Arrays.binarySearch(tasks.get(task).granules(), granule), column,
+                : granule -> cold.before(starts[task] + Arrays.binarySearch(tasks.get(task).granules(), granule),
+                        column,
                         ReadAhead.WHOLE);
         return column.isCurrentIn(part.manifest()) ? part.stored().search(column.id(), value, beforeRead) : _ -> true;
     }

@@ -98,7 +98,8 @@ final class TieredTable {
         return new Crowding.Offer(moveFactor(),
                 index.partitions()
                         .stream()
-                        .flatMap(partition -> candidates(partition, part -> Optional.ofNullable(times.get(part))).stream())
+                        .flatMap(partition -> candidates(partition, part -> Optional.ofNullable(times.get(part)))
+                                .stream())
                         .filter(part -> choice.canMakeRoom(part, nowSeconds))
                         .map(TierChoice.Candidate::fact)
                         .toList());
@@ -211,7 +212,8 @@ final class TieredTable {
         Map<String, Boolean> isMine = new HashMap<>();
         Map<String, Boolean> isFirstChoice = new HashMap<>();
         for (TierChoice.Departure each : departures) {
-            isMine.computeIfAbsent(each.part().tablePartition(), partition -> mine.take(partition, List.of(each.part())));
+            isMine.computeIfAbsent(each.part().tablePartition(),
+                    partition -> mine.take(partition, List.of(each.part())));
             isFirstChoice.computeIfAbsent(each.part().tablePartition(), merges::isExecutorOf);
         }
         // What is taken over comes after this replica's own work: the other one may only be busy.

@@ -21,4 +21,3 @@
 package io.millrace.storage.tier;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -64,7 +64,8 @@ class ColdFileTest {
                 PartInput.Pair actual = pairs.after(key).orElseThrow();
                 key = expected.key();
                 assertThat(actual.key()).isEqualTo(key);
-                for (byte[] value : List.of(actual.value(), file.chunk(chunk.columnId(), chunk.granule(), chunk.stream()),
+                for (byte[] value : List.of(actual.value(),
+                        file.chunk(chunk.columnId(), chunk.granule(), chunk.stream()),
                         pairs.chunk(written.part(), chunk.columnId(), chunk.granule(), chunk.stream()))) {
                     assertThat(Arrays.mismatch(value, expected.value())).isNegative();
                 }
@@ -137,8 +138,10 @@ class ColdFileTest {
         assertFails(() -> file.chunk(0, 0, 0), "disk 'gone' is not configured on this node");
         assertThat(absent.isAway()).isTrue();
 
-        ColdFile torn = disk.open(written.key(), written.part(), sizeBytes, () -> Arrays.copyOfRange(tail, 5, tail.length));
-        assertThatThrownBy(() -> torn.chunk(PartLayout.MANIFEST_COLUMN_ID, 0, 0)).isInstanceOf(CorruptionException.class);
+        ColdFile torn = disk.open(written.key(), written.part(), sizeBytes,
+                () -> Arrays.copyOfRange(tail, 5, tail.length));
+        assertThatThrownBy(() -> torn.chunk(PartLayout.MANIFEST_COLUMN_ID, 0, 0))
+                .isInstanceOf(CorruptionException.class);
     }
 
     static void assertFails(Runnable work, String text) {

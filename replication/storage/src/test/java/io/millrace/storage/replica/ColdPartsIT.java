@@ -126,10 +126,10 @@ final class ColdPartsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {RelocationFailpoints.BEFORE_COPY, ColdFailpoints.UPLOAD_BEFORE, ColdFailpoints.UPLOAD_BEGUN,
-            ColdFailpoints.UPLOAD_SENT, ColdFailpoints.UPLOAD_AFTER, ColdFailpoints.TAIL_BEFORE,
-            ColdFailpoints.TAIL_CHECKED, ColdFailpoints.TAIL_KEPT, RelocationFailpoints.AFTER_COPY,
-            RelocationFailpoints.AFTER_CHECK, "change.3.before", RelocationFailpoints.AFTER_COMMIT,
-            RelocationFailpoints.AFTER_APPLY})
+        ColdFailpoints.UPLOAD_SENT, ColdFailpoints.UPLOAD_AFTER, ColdFailpoints.TAIL_BEFORE,
+        ColdFailpoints.TAIL_CHECKED, ColdFailpoints.TAIL_KEPT, RelocationFailpoints.AFTER_COPY,
+        RelocationFailpoints.AFTER_CHECK, "change.3.before", RelocationFailpoints.AFTER_COMMIT,
+        RelocationFailpoints.AFTER_APPLY})
     void aCrashOfTheExecutorLeavesTheSourceOrTheCopy(String failpoint) {
         PartId part = a.insert(0, 10);
         a.crashAt(failpoint);
@@ -436,7 +436,8 @@ final class ColdPartsIT {
         a.at(ColdFailpoints.UPLOAD_AFTER, () -> bucket.at("").delete(bucket.keys()));
         assertFails(ErrorCode.S3_ERROR, "does not exist", () -> a.move(part, "s3"));
         a.context.members()
-                .register(NodeInfo.of("old", "installation-old", "run", "0.1.0", 0, Map.of(), Map.of()).withFormatLevel(6));
+                .register(NodeInfo.of("old", "installation-old", "run", "0.1.0", 0, Map.of(), Map.of())
+                        .withFormatLevel(6));
         await(() -> Members.live(a.znodes).size() == 2);
         assertFails(ErrorCode.SUPPORT_IS_DISABLED, "old (release 0.1.0", () -> a.move(part, "s3"));
 

@@ -129,7 +129,8 @@ final class SweepRoundsIT {
 
     @Test
     void aMoveSurvivesRoundsAtEachOfItsSteps() {
-        List<String> steps = List.of(ColdFailpoints.UPLOAD_BEGUN, ColdFailpoints.UPLOAD_SENT, ColdFailpoints.UPLOAD_AFTER,
+        List<String> steps = List.of(ColdFailpoints.UPLOAD_BEGUN, ColdFailpoints.UPLOAD_SENT,
+                ColdFailpoints.UPLOAD_AFTER,
                 ColdFailpoints.TAIL_KEPT, RelocationFailpoints.AFTER_COPY, RelocationFailpoints.AFTER_CHECK,
                 RelocationFailpoints.AFTER_COMMIT);
         steps.forEach(step -> a.at(step, () -> assertThat(sweep("b", 2)).isEmpty()));
@@ -209,7 +210,8 @@ final class SweepRoundsIT {
     @Test
     void theNextSweeperFinishesAfterAnEndAtEachStep() {
         a.insertCold(0, 10);
-        for (String step : List.of(SweepFailpoints.BEFORE_LIST, SweepFailpoints.AFTER_LIST, SweepFailpoints.AFTER_ANSWERS,
+        for (String step : List.of(SweepFailpoints.BEFORE_LIST, SweepFailpoints.AFTER_LIST,
+                SweepFailpoints.AFTER_ANSWERS,
                 SweepFailpoints.AFTER_DELETION)) {
             orphan();
             a.at(step, () -> {
@@ -240,7 +242,8 @@ final class SweepRoundsIT {
             change.run();
             sweep(sweeper.name, 1);
             assertThat(objects()).as("round %d", round)
-                    .containsAll(a.parts().stream().filter(PartFact::isCold).map(part -> keyOf(part.partId())).toList());
+                    .containsAll(
+                            a.parts().stream().filter(PartFact::isCold).map(part -> keyOf(part.partId())).toList());
         }
         a.hooks.clear();
         sweepUntilJustTheLogsParts();

@@ -154,7 +154,8 @@ final class S3FaultsIT {
     @Test
     void aRedirectIsNotFollowed() {
         script.add(exchange -> {
-            exchange.getResponseHeaders().add("Location", "http://127.0.0.1:" + server.getAddress().getPort() + "/other");
+            exchange.getResponseHeaders()
+                    .add("Location", "http://127.0.0.1:" + server.getAddress().getPort() + "/other");
             send(exchange, 307, 0, "");
         });
         assertThatThrownBy(() -> store.get("a")).hasMessageContaining("307");

@@ -53,7 +53,8 @@ final class SweepVerdictTest {
                 SweepVerdict verdict = SweepVerdict.of(objects, new SweepVerdict.Findings(answers, Map.of(TABLE, LOGS),
                         shared, 10L * round, 10L * round + 6), before, GRACE);
                 for (ColdObject object : objects) {
-                    boolean isKept = isDoubted || needed.contains(object.part()) || shared.containsKey(object.clusterId());
+                    boolean isKept = isDoubted || needed.contains(object.part())
+                            || shared.containsKey(object.clusterId());
                     streaks.put(object, isKept ? 0 : streaks.getOrDefault(object, 0) + 1);
                 }
                 assertThat(verdict.due()).as("seed %d, round %d", seed, round)
@@ -71,9 +72,11 @@ final class SweepVerdictTest {
         long lateMs = 100 + FolderUsers.SILENCE.toMillis();
         assertThat(users.objection(Map.of("new.since", 100L, "new", 100L, "old.since", 1L))).isEmpty();
         assertThat(users.objection(Map.of("new.since", 100L, "new", lateMs, "old", 99L))).isEmpty();
-        assertThat(users.objection(Map.of("new.since", 100L, "new", lateMs - 1, "old", 99L))).get().asString()
+        assertThat(users.objection(Map.of("new.since", 100L, "new", lateMs - 1, "old", 99L))).get()
+                .asString()
                 .contains("7 days");
-        assertThat(users.objection(Map.of("new.since", 100L, "new", 2 * lateMs, "old", 101L))).get().asString()
+        assertThat(users.objection(Map.of("new.since", 100L, "new", 2 * lateMs, "old", 101L))).get()
+                .asString()
                 .contains("delete the object old/users/old");
         assertThat(users.objection(Map.of("new.since", 100L, "new", lateMs, "copy", 1L))).isPresent();
         assertThat(users.objection(Map.of())).isPresent();

@@ -166,7 +166,8 @@ final class LoadService implements LoadReport {
 
     private LoadTarget targetOf(UUID table) {
         Optional<TableEntry> owner = catalog.stagedTable(table);
-        if (owner.isPresent() && TableEngine.of(owner.get(), tables.services(), tables) instanceof OutboxEngine engine) {
+        if (owner.isPresent()
+                && TableEngine.of(owner.get(), tables.services(), tables) instanceof OutboxEngine engine) {
             return Outbox.stage(owner.get(), engine.outboxLayout(), storage);
         }
         PartitionTable open = open(table);

@@ -103,7 +103,8 @@ final class KafkaFeeds {
 
     static boolean isTarget(TableEntry table) {
         return switch (table.kind()) {
-            case MERGE_TREE, MEMORY, FILE, LOG, SET, JOIN, KEY_VALUE, KEEPER_MAP, REDIS, KAFKA, ICEBERG, UNREADABLE -> true;
+            case MERGE_TREE, MEMORY, FILE, LOG, SET, JOIN, KEY_VALUE, KEEPER_MAP, REDIS, KAFKA, ICEBERG, UNREADABLE ->
+                true;
             case NULL, BUFFER, DISTRIBUTED, MERGE, DICTIONARY, VIEW, MATERIALIZED_VIEW -> false;
         };
     }

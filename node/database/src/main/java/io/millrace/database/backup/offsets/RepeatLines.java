@@ -209,7 +209,8 @@ final class RepeatLines {
                         "the " + messages(count) + " that waited in its outbox at the time of the backup");
             }
             if (count > 0 && table.loadsRows() && table.saved().kind() == TableKind.ICEBERG) {
-                lines.accept(facts.duplicates(table.name(), table.name() + " writes the " + count + " rows that waited in its"
+                lines.accept(facts.duplicates(table.name(), table.name() + " writes the " + count
+                        + " rows that waited in its"
                         + " outbox at the time of the backup, and its Iceberg table has probably got them since",
                         "Leave the table out of the RESTORE, and create it again"));
             }

@@ -172,10 +172,11 @@ public final class BackupPlaces {
             case S3 -> new S3Disk(config.get().s3().resolve(address(place.root(), place.path()), place.credentials()));
             case DISK -> switch (disk(place.root())) {
                 case LocalDisk(Path path) -> new LocalDisk(within(List.of(path), place, "the disk"));
-                case S3Disk(S3Endpoint(S3Address at, S3Login login, Optional<String> region)) -> new S3Disk(new S3Endpoint(
-                        at.withFolder(at.folder() + (at.folder().isEmpty() || place.path().isEmpty() ? "" : "/")
-                                + place.path()),
-                        login, region));
+                case S3Disk(S3Endpoint(S3Address at, S3Login login, Optional<String> region)) ->
+                    new S3Disk(new S3Endpoint(
+                            at.withFolder(at.folder() + (at.folder().isEmpty() || place.path().isEmpty() ? "" : "/")
+                                    + place.path()),
+                            login, region));
                 case UnusableDisk(String why) -> throw unusable(place.root(), why);
             };
         };

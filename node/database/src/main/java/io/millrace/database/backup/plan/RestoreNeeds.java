@@ -147,7 +147,8 @@ final class RestoreNeeds {
                 byKind(saved, Privilege.CREATE_TABLE, Privilege.CREATE_VIEW, Privilege.CREATE_DICTIONARY), target));
         checkDatabase(database);
         boolean bringsRows = hasRows
-                && (StagedRestore.isOpened(saved) || saved.innerTable().isPresent() || saved.kind().has(TableKind.Feature.OUTBOX));
+                && (StagedRestore.isOpened(saved) || saved.innerTable().isPresent()
+                        || saved.kind().has(TableKind.Feature.OUTBOX));
         if (bringsRows) {
             author.require(new Need(Privilege.INSERT, target));
         }

@@ -107,7 +107,8 @@ final class RunnableCheck implements TableResolver {
         if (table.isStaged() && entry.kind() == TableKind.MERGE_TREE) {
             var _ = MergeTreeDefinition.of(entry, services.storage().macros());
         } else if (table.isPublished() && !entry.isDetached()
-                && Set.of(TableKind.KAFKA, TableKind.ICEBERG, TableKind.DICTIONARY, TableKind.REDIS).contains(entry.kind())) {
+                && Set.of(TableKind.KAFKA, TableKind.ICEBERG, TableKind.DICTIONARY, TableKind.REDIS)
+                        .contains(entry.kind())) {
             TableEngine.of(entry, services, this).check(plan.after(), false);
         }
     }

@@ -158,7 +158,8 @@ record BackupChoice(Catalog catalog, Map<QualifiedName, Chosen> tables, Map<Stri
                         + " are not saved, only its definition");
             }
             if (table.kind() == TableKind.ICEBERG) {
-                lines.add("Of Iceberg table " + table.name() + ", only the rows that are not in its lake yet are saved");
+                lines.add(
+                        "Of Iceberg table " + table.name() + ", only the rows that are not in its lake yet are saved");
             }
             destinationOf(table).filter(other -> !tables.containsKey(other))
                     .ifPresent(

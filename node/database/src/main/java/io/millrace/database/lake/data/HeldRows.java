@@ -64,7 +64,8 @@ final class HeldRows implements AutoCloseable {
         }
         blocks.add(block);
         partitionsOfRows.add(partitions);
-        heldBytes += block.sizeBytes() + 2L * Integer.BYTES * partitions.length + (long) COLUMN_BYTES * block.schema().size();
+        heldBytes += block.sizeBytes() + 2L * Integer.BYTES * partitions.length
+                + (long) COLUMN_BYTES * block.schema().size();
     }
 
     private Sorted takeSorted() {

@@ -28,13 +28,15 @@ interface PartitionTransform {
             case "identity" -> source instanceof Types.DecimalType decimal
                     ? (value, out) -> out.put(unscaled(decimal, value).toByteArray())
                     : (value, out) -> out.put(value.array(), 0, value.length());
-            case "hour" -> (value, out) -> out.putLittleEndian(Math.floorDiv(integer(value), MICROS_PER_HOUR), Integer.BYTES);
+            case "hour" ->
+                (value, out) -> out.putLittleEndian(Math.floorDiv(integer(value), MICROS_PER_HOUR), Integer.BYTES);
             case "day" -> (value, out) -> out.putLittleEndian(day(source, value), Integer.BYTES);
             case "month" -> (value, out) -> {
                 CivilDate date = CivilDate.of(day(source, value));
                 out.putLittleEndian((date.year() - 1970) * 12L + date.month() - 1, Integer.BYTES);
             };
-            case "year" -> (value, out) -> out.putLittleEndian(CivilDate.of(day(source, value)).year() - 1970, Integer.BYTES);
+            case "year" ->
+                (value, out) -> out.putLittleEndian(CivilDate.of(day(source, value)).year() - 1970, Integer.BYTES);
             case "bucket" -> bucket(source, Integer.parseInt(words[1]));
             case "truncate" -> truncate(source, Integer.parseInt(words[1]));
             default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
@@ -105,6 +107,7 @@ interface PartitionTransform {
     /** The library wraps such an integer around, and then a filter on a range misses its row. */
     private static UserException tooSmall(Number value, Type source, int width) {
         return new UserException(ErrorCode.VALUE_IS_OUT_OF_RANGE_OF_DATA_TYPE, "The value " + value
-                + " has no partition: truncated to a multiple of " + width + " it is too small for Iceberg's " + source);
+                + " has no partition: truncated to a multiple of " + width + " it is too small for Iceberg's "
+                + source);
     }
 }

@@ -40,7 +40,8 @@ public final class PartitionedFiles implements AutoCloseable {
     private final List<DataFile> finished = new ArrayList<>();
     private @Nullable DataFileWriter open;
 
-    public PartitionedFiles(MatchedColumns columns, PartitionSpec spec, Folder folder, Sizes sizes, Path scratchDirectory) {
+    public PartitionedFiles(MatchedColumns columns, PartitionSpec spec, Folder folder, Sizes sizes,
+            Path scratchDirectory) {
         this.columns = columns;
         this.spec = spec;
         this.folder = folder;
@@ -61,7 +62,8 @@ public final class PartitionedFiles implements AutoCloseable {
     private void write(Block block, int partition) {
         for (int row = 0; row < block.rowCount(); row += STEP_ROWS) {
             if (open == null) {
-                open = new DataFileWriter(columns, folder.store().create(folder.key() + nextName(), EXPECTED_BYTES), fileBytes);
+                open = new DataFileWriter(columns, folder.store().create(folder.key() + nextName(), EXPECTED_BYTES),
+                        fileBytes);
             }
             open.write(block.slice(row, Math.min(block.rowCount(), row + STEP_ROWS)));
             if (open.sizeBytes() >= fileBytes) {

@@ -44,7 +44,8 @@ record Attempt(String writer, long commitCount, String random) {
 
     String id() {
         String count = HexFormat.of().toHexDigits(Math.toIntExact(commitCount));
-        return String.join("-", writer.substring(0, 8), writer.substring(8), count.substring(0, 4), count.substring(4), random);
+        return String.join("-", writer.substring(0, 8), writer.substring(8), count.substring(0, 4), count.substring(4),
+                random);
     }
 
     String marker() {

@@ -2,8 +2,8 @@ package io.millrace.database.lake.iceberg;
 
 import io.millrace.database.lake.LakeDescription;
 import io.millrace.database.lake.LakePartitionField;
-import io.millrace.database.lake.data.PartitionedFiles;
 import io.millrace.database.lake.data.PartitionNumbers;
+import io.millrace.database.lake.data.PartitionedFiles;
 import io.millrace.database.lake.schema.LakePartitioning;
 import io.millrace.database.lake.schema.LakeTypes;
 import io.millrace.database.lake.schema.MatchedColumns;
@@ -42,9 +42,10 @@ public final class FitRows {
             partitions.clear();
             partitions.assign(values, block.rowCount());
             if (partitions.count() > PartitionedFiles.MAX_PARTITIONS) {
-                throw new UserException(ErrorCode.TOO_MANY_PARTS, "A block for an Iceberg table has rows of " + partitions.count()
-                        + " partitions, and each needs a file. The limit is " + PartitionedFiles.MAX_PARTITIONS
-                        + ". Partition by a day, or by a bucket, in place of single values");
+                throw new UserException(ErrorCode.TOO_MANY_PARTS,
+                        "A block for an Iceberg table has rows of " + partitions.count()
+                                + " partitions, and each needs a file. The limit is " + PartitionedFiles.MAX_PARTITIONS
+                                + ". Partition by a day, or by a bucket, in place of single values");
             }
         }
     }

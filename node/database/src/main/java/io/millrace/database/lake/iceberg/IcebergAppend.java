@@ -37,7 +37,8 @@ final class IcebergAppend implements LakeAppend {
     private boolean mayBeCommitted;
 
     /** Takes ownership of {@code data}. */
-    IcebergAppend(KnownTable table, LakeFiles files, String writerId, WriterState base, Attempt attempt, PartitionedFiles data) {
+    IcebergAppend(KnownTable table, LakeFiles files, String writerId, WriterState base, Attempt attempt,
+            PartitionedFiles data) {
         this.table = table;
         this.files = files;
         this.writerId = writerId;
@@ -112,11 +113,15 @@ final class IcebergAppend implements LakeAppend {
 
     private TableMetadata draft(TableMetadata current, List<DataFile> written, String progress) {
         String id = Attempt.begin(attempt.writer(), attempt.commitCount()).id();
-        DraftOperations draft = new DraftOperations(current, files, name -> Attempt.UUID_SHAPE.matcher(name).replaceFirst(id));
+        DraftOperations draft = new DraftOperations(current, files,
+                name -> Attempt.UUID_SHAPE.matcher(name).replaceFirst(id));
         drafts.add(draft);
         String property = WriterState.propertyOf(writerId);
         try (ExecutorService thisThread = MoreExecutors.newDirectExecutorService()) {
-            AppendFiles append = draft.table().newAppend().scanManifestsWith(thisThread).writeManifestsWith(thisThread, 1);
+            AppendFiles append = draft.table()
+                    .newAppend()
+                    .scanManifestsWith(thisThread)
+                    .writeManifestsWith(thisThread, 1);
             written.forEach(append::appendFile);
             append.set(property, progress).commit();
         }

@@ -81,8 +81,10 @@ final class IcebergTable implements LakeTable {
         if (similar != null || current.schemas().stream().anyMatch(old -> old.asStruct().field(name) != null)) {
             throw new UserException(ErrorCode.INCOMPATIBLE_COLUMNS, "The Iceberg table " + table.versions().name()
                     + (similar != null
-                            ? " spells the column " + name + " as " + similar.name() + ". Use the same name on both sides"
-                            : " had a column " + name + ", which another engine has dropped or renamed. Give the table a"
+                            ? " spells the column " + name + " as " + similar.name()
+                                    + ". Use the same name on both sides"
+                            : " had a column " + name
+                                    + ", which another engine has dropped or renamed. Give the table a"
                                     + " column of this name again there"));
         }
     }
@@ -109,7 +111,8 @@ final class IcebergTable implements LakeTable {
     public void keepUp(String writerId) {
         reported(() -> {
             TableMetadata current = table.current(); // renews the keys that a catalog gives out
-            new TableUpkeep(table, table.versions().openFiles(), clock.millis()).run(writerId, description.snapshotLifetime());
+            new TableUpkeep(table, table.versions().openFiles(), clock.millis()).run(writerId,
+                    description.snapshotLifetime());
             return current;
         });
     }

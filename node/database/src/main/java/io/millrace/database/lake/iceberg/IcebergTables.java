@@ -26,7 +26,8 @@ import org.apache.iceberg.TableProperties;
 public final class IcebergTables {
     /** Without the last two, a table would keep every version for ever. */
     private static final Map<String, String> PROPERTIES = Map.of(TableProperties.FORMAT_VERSION, "2",
-            TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "true", TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, "100");
+            TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "true",
+            TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, "100");
 
     private IcebergTables() {}
 
@@ -41,7 +42,8 @@ public final class IcebergTables {
             }
             if (catalog.namespace().isEmpty() || Stream.concat(catalog.namespace().stream(), Stream.of(catalog.table()))
                     .anyMatch(name -> name.matches("\\.{0,2}"))) {
-                throw new UserException(ErrorCode.BAD_ARGUMENTS, "A table in an Iceberg catalog needs a namespace and a name");
+                throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "A table in an Iceberg catalog needs a namespace and a name");
             }
         }
     }
@@ -49,8 +51,9 @@ public final class IcebergTables {
     private static void requireHttp(URI url) {
         if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null || url.getUserInfo() != null
                 || url.getQuery() != null || url.getFragment() != null) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The URLs of an Iceberg catalog, its token server and its storage"
-                    + " must begin with https:// or http:// and a host, and have no user, query or fragment");
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "The URLs of an Iceberg catalog, its token server and its storage"
+                            + " must begin with https:// or http:// and a host, and have no user, query or fragment");
         }
     }
 
@@ -82,7 +85,8 @@ public final class IcebergTables {
         check(description);
         TableVersions versions = TableVersions.of(description.place(), access);
         try {
-            return new IcebergTable(KnownTable.reported(versions, () -> find.apply(versions)), description, access, clock);
+            return new IcebergTable(KnownTable.reported(versions, () -> find.apply(versions)), description, access,
+                    clock);
         } catch (RuntimeException e) {
             try (versions) {
                 throw e;

@@ -28,8 +28,9 @@ record KnownTable(TableVersions versions, String uuid) {
                 .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE,
                         "The Iceberg table " + versions.name() + " does not exist"));
         if (table.formatVersion() != FORMAT_VERSION) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "The Iceberg table " + versions.name() + " has format version "
-                    + table.formatVersion() + ". Only version " + FORMAT_VERSION + " is supported");
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "The Iceberg table " + versions.name() + " has format version "
+                            + table.formatVersion() + ". Only version " + FORMAT_VERSION + " is supported");
         }
         return table;
     }

@@ -57,8 +57,10 @@ final class TableUpkeep {
                 .filter(attempt -> attempt.commitCount() < commitCount);
 
         Map<StoredObject, List<String>> marked = new HashMap<>();
-        files.store().list(Attempt.markersOf(writer),
-                marker -> decided.apply(marker.key()).ifPresent(attempt -> marked.put(marker, dataFilesOf(attempt))));
+        files.store()
+                .list(Attempt.markersOf(writer),
+                        marker -> decided.apply(marker.key())
+                                .ifPresent(attempt -> marked.put(marker, dataFilesOf(attempt))));
         Set<String> unnamed = new HashSet<>();
         marked.values().forEach(unnamed::addAll);
         if (!unnamed.isEmpty() || !expiry.expired().isEmpty()) {
@@ -70,12 +72,13 @@ final class TableUpkeep {
                     .collect(Collectors.toCollection(HashSet::new));
             deleteUnnamed(expiry, metadata, unnamed);
         }
-        files.store().delete(marked.entrySet()
-                .stream()
-                .filter(entry -> !unnamed.containsAll(entry.getValue()) // it was committed
-                        || nowMs - entry.getKey().changedAtMs() > MARKER_LIFETIME.toMillis())
-                .map(entry -> entry.getKey().key())
-                .toList());
+        files.store()
+                .delete(marked.entrySet()
+                        .stream()
+                        .filter(entry -> !unnamed.containsAll(entry.getValue()) // it was committed
+                                || nowMs - entry.getKey().changedAtMs() > MARKER_LIFETIME.toMillis())
+                        .map(entry -> entry.getKey().key())
+                        .toList());
     }
 
     /** Otherwise the table shares files with another one. */
@@ -89,9 +92,16 @@ final class TableUpkeep {
         }
         long lifetimeMs = current.propertyAsLong(TableProperties.MAX_SNAPSHOT_AGE_MS, lifetime.toMillis());
         DraftOperations draft = new DraftOperations(current, files, UnaryOperator.identity());
-        draft.table().expireSnapshots().expireOlderThan(nowMs - lifetimeMs).cleanupLevel(ExpireSnapshots.CleanupLevel.NONE).commit();
+        draft.table()
+                .expireSnapshots()
+                .expireOlderThan(nowMs - lifetimeMs)
+                .cleanupLevel(ExpireSnapshots.CleanupLevel.NONE)
+                .commit();
         TableMetadata next = draft.current();
-        List<Snapshot> expired = current.snapshots().stream().filter(each -> next.snapshot(each.snapshotId()) == null).toList();
+        List<Snapshot> expired = current.snapshots()
+                .stream()
+                .filter(each -> next.snapshot(each.snapshotId()) == null)
+                .toList();
         // Each expiry reads the lists of all snapshots that stay, so it waits until it has a tenth of them to remove.
         if (expired.stream().noneMatch(each -> nowMs - each.timestampMillis() - lifetimeMs > lifetimeMs / 10)) {
             return Optional.of(new Expiry(current, List.of()));

@@ -16,7 +16,8 @@ import org.apache.iceberg.TableMetadata;
  */
 record WriterState(long commitCount, String attempt, Optional<LakeProgress> progress) {
     private static final WriterState NEW = new WriterState(0, "", Optional.empty());
-    private static final Pattern TEXT = Pattern.compile("commits=([0-9]{1,18}) attempt=(\\S+) index=(-?[0-9]{1,19}) mark=(.*)",
+    private static final Pattern TEXT = Pattern.compile(
+            "commits=([0-9]{1,18}) attempt=(\\S+) index=(-?[0-9]{1,19}) mark=(.*)",
             Pattern.DOTALL);
 
     static String propertyOf(String writerId) {
@@ -31,7 +32,8 @@ record WriterState(long commitCount, String attempt, Optional<LakeProgress> prog
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {
             throw new UserException(ErrorCode.INCORRECT_DATA, "The property " + propertyOf(writerId)
-                    + " of the Iceberg table is '" + text + "', which is no progress. Put back the value from the summary of"
+                    + " of the Iceberg table is '" + text
+                    + "', which is no progress. Put back the value from the summary of"
                     + " this writer's last snapshot");
         }
         return new WriterState(Long.parseLong(parts.group(1)), parts.group(2),
@@ -40,6 +42,7 @@ record WriterState(long commitCount, String attempt, Optional<LakeProgress> prog
 
     /** The property's value after a commit on top of this state. */
     String textAfter(Attempt next, LakeProgress reached) {
-        return "commits=" + (commitCount + 1) + " attempt=" + next.id() + " index=" + reached.index() + " mark=" + reached.mark();
+        return "commits=" + (commitCount + 1) + " attempt=" + next.id() + " index=" + reached.index() + " mark="
+                + reached.mark();
     }
 }

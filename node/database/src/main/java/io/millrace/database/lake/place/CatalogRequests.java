@@ -48,13 +48,17 @@ final class CatalogRequests implements AutoCloseable {
         this.place = place;
         this.access = access;
         this.token = place.login() instanceof CatalogLogin.Bearer(String given) ? checked(given) : "";
-        this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(place.timeout()).build();
+        this.http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(place.timeout())
+                .build();
     }
 
     /** The JDK would refuse it too, with the token in the message. */
     private static String checked(String token) {
         if (!token.matches("[!-~]+")) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The token of the Iceberg catalog must be one word of ASCII characters");
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "The token of the Iceberg catalog must be one word of ASCII characters");
         }
         return token;
     }
@@ -89,17 +93,21 @@ final class CatalogRequests implements AutoCloseable {
             }
             token = newToken(client);
         }
-        return send((token.isEmpty() ? request : request.setHeader("Authorization", "Bearer " + token)).build(), isChange);
+        return send((token.isEmpty() ? request : request.setHeader("Authorization", "Bearer " + token)).build(),
+                isChange);
     }
 
     private String newToken(CatalogLogin.Client client) {
-        String form = "grant_type=client_credentials" + (client.id().isEmpty() ? "" : "&client_id=" + encoded(client.id()))
+        String form = "grant_type=client_credentials"
+                + (client.id().isEmpty() ? "" : "&client_id=" + encoded(client.id()))
                 + "&client_secret=" + encoded(client.secret()) + "&scope="
                 + encoded(client.scope().isEmpty() ? "catalog" : client.scope());
-        Answer answer = send(HttpRequest.newBuilder(client.tokenUrl().orElseGet(() -> below(place.url(), "oauth/tokens")))
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .POST(HttpRequest.BodyPublishers.ofString(form))
-                .build(), false);
+        Answer answer = send(
+                HttpRequest.newBuilder(client.tokenUrl().orElseGet(() -> below(place.url(), "oauth/tokens")))
+                        .header("Content-Type", "application/x-www-form-urlencoded")
+                        .POST(HttpRequest.BodyPublishers.ofString(form))
+                        .build(),
+                false);
         return checked(json(answer, "get a token").path("access_token").asText());
     }
 
@@ -113,7 +121,8 @@ final class CatalogRequests implements AutoCloseable {
             HttpResponse<String> response = sent.get(place.timeout().toMillis(), TimeUnit.MILLISECONDS);
             return new Answer(response.statusCode(), response.body());
         } catch (ExecutionException e) {
-            mayHaveArrived = !(e.getCause() instanceof ConnectException || e.getCause() instanceof HttpConnectTimeoutException);
+            mayHaveArrived = !(e.getCause() instanceof ConnectException
+                    || e.getCause() instanceof HttpConnectTimeoutException);
             why = mayHaveArrived ? hidden(String.valueOf(e.getCause())) : "cannot connect";
         } catch (TimeoutException e) {
             why = "no answer within " + place.timeout().toMillis() + " ms";
@@ -123,12 +132,14 @@ final class CatalogRequests implements AutoCloseable {
         }
         sent.cancel(true);
         String message = "A request of the Iceberg catalog to " + shown(request.uri()) + " failed: " + why;
-        throw isChange && mayHaveArrived ? new UnknownOutcomeException(message) : new UserException(ErrorCode.NETWORK_ERROR, message);
+        throw isChange && mayHaveArrived ? new UnknownOutcomeException(message)
+                : new UserException(ErrorCode.NETWORK_ERROR, message);
     }
 
     /** Without a user or a query. */
     static String shown(URI url) {
-        return url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort()) + url.getRawPath();
+        return url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort())
+                + url.getRawPath();
     }
 
     /** The body of a success. A body that is not JSON is never shown, because it may hold keys. */
@@ -136,8 +147,10 @@ final class CatalogRequests implements AutoCloseable {
         if (!answer.isSuccess()) {
             throw refusal(answer, action);
         }
-        return parsed(answer).filter(JsonNode::isObject).orElseThrow(() -> new UserException(ErrorCode.RECEIVED_ERROR_FROM_REMOTE_IO_SERVER,
-                "Cannot " + action + ": the answer of the Iceberg catalog " + shown(place.url()) + " is not a JSON object"));
+        return parsed(answer).filter(JsonNode::isObject)
+                .orElseThrow(() -> new UserException(ErrorCode.RECEIVED_ERROR_FROM_REMOTE_IO_SERVER,
+                        "Cannot " + action + ": the answer of the Iceberg catalog " + shown(place.url())
+                                + " is not a JSON object"));
     }
 
     private static Optional<JsonNode> parsed(Answer answer) {
@@ -152,14 +165,16 @@ final class CatalogRequests implements AutoCloseable {
     private String reasonOf(Answer answer) {
         String reason = hidden(parsed(answer).map(json -> json.path("error").isObject()
                 ? json.path("error").path("message").asText()
-                : json.path("error_description").asText(json.path("error").asText(json.path("message").asText()))).orElse(""));
+                : json.path("error_description").asText(json.path("error").asText(json.path("message").asText())))
+                .orElse(""));
         return reason.substring(0, Math.min(reason.length(), SHOWN_CHARS));
     }
 
     UserException refusal(Answer answer, String action) {
         String reason = reasonOf(answer);
         return new UserException(ErrorCode.RECEIVED_ERROR_FROM_REMOTE_IO_SERVER,
-                "Cannot " + action + ": the Iceberg catalog " + shown(place.url()) + " answered with status " + answer.status()
+                "Cannot " + action + ": the Iceberg catalog " + shown(place.url()) + " answered with status "
+                        + answer.status()
                         + (answer.status() / 100 == 3 ? ", and redirects are not followed" : "")
                         + (reason.isEmpty() ? "" : ": " + reason));
     }

@@ -61,7 +61,8 @@ final class CatalogVersions implements TableVersions {
 
     private Config config() {
         if (config == null) {
-            String query = place.warehouse().isEmpty() ? "" : "?warehouse=" + CatalogRequests.encoded(place.warehouse());
+            String query = place.warehouse().isEmpty() ? ""
+                    : "?warehouse=" + CatalogRequests.encoded(place.warehouse());
             JsonNode answer = requests.json(requests.get(CatalogRequests.below(place.url(), "config" + query)),
                     "read the configuration");
             Map<String, String> properties = new HashMap<>();
@@ -69,13 +70,16 @@ final class CatalogVersions implements TableVersions {
             putAll(answer.path("overrides"), properties);
             URI url = URI.create(answer.path("overrides").path("uri").asText(place.url().toString()));
             String prefix = properties.getOrDefault("prefix", "").replace("|", "%7C");
-            config = new Config(CatalogRequests.below(url, (prefix.isEmpty() ? "" : prefix + "/") + "namespaces"), properties);
+            config = new Config(CatalogRequests.below(url, (prefix.isEmpty() ? "" : prefix + "/") + "namespaces"),
+                    properties);
         }
         return config;
     }
 
     private static void putAll(JsonNode object, Map<String, String> to) {
-        object.properties().stream().filter(entry -> !entry.getValue().isNull())
+        object.properties()
+                .stream()
+                .filter(entry -> !entry.getValue().isNull())
                 .forEach(entry -> to.put(entry.getKey(), entry.getValue().asText()));
     }
 
@@ -100,7 +104,8 @@ final class CatalogVersions implements TableVersions {
             return Optional.empty();
         }
         JsonNode table = requests.json(answer, "read the table " + name());
-        TableMetadata metadata = TableMetadataParser.fromJson(table.path("metadata-location").textValue(), table.path("metadata"));
+        TableMetadata metadata = TableMetadataParser.fromJson(table.path("metadata-location").textValue(),
+                table.path("metadata"));
         loaded = new Loaded(metadata.location(), bucketsOf(table, metadata.location()));
         return Optional.of(metadata);
     }
@@ -119,7 +124,8 @@ final class CatalogVersions implements TableVersions {
         Optional<S3Login.Keys> keys = property.apply("s3.access-key-id")
                 .flatMap(id -> property.apply("s3.secret-access-key")
                         .map(secret -> new S3Login.Keys(id, secret, property.apply("s3.session-token").orElse(""))));
-        return new BucketAccess(place.storageEndpoint().or(() -> property.apply("s3.endpoint").map(URI::create)), false, keys,
+        return new BucketAccess(place.storageEndpoint().or(() -> property.apply("s3.endpoint").map(URI::create)), false,
+                keys,
                 property.apply("client.region").or(() -> property.apply("s3.region")));
     }
 
@@ -157,12 +163,15 @@ final class CatalogVersions implements TableVersions {
     @Override
     public boolean commit(TableMetadata base, TableMetadata next) {
         CatalogRequests.Answer answer = requests.post(tableUrl(), UpdateTableRequestParser
-                .toJson(new UpdateTableRequest(UpdateRequirements.forUpdateTable(base, next.changes()), next.changes())));
+                .toJson(new UpdateTableRequest(UpdateRequirements.forUpdateTable(base, next.changes()),
+                        next.changes())));
         if (answer.isSuccess() || answer.status() == CONFLICT) {
             return answer.isSuccess();
         }
         UserException refusal = requests.refusal(answer, "commit to the table " + name());
-        throw answer.status() >= 500 || answer.status() == 408 ? new UnknownOutcomeException(String.valueOf(refusal.getMessage())) : refusal;
+        throw answer.status() >= 500 || answer.status() == 408
+                ? new UnknownOutcomeException(String.valueOf(refusal.getMessage()))
+                : refusal;
     }
 
     @Override

@@ -66,7 +66,8 @@ final class DirectoryVersions implements TableVersions {
             if (version.matches()) {
                 versions.add(Long.parseLong(version.group(1)));
             } else if (OTHER_KIND.matcher(name).matches()) {
-                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "The Iceberg table " + name() + " has the file " + FOLDER
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "The Iceberg table " + name() + " has the file "
+                        + FOLDER
                         + name + ". Without a catalog, versions must be named vN.metadata.json. If a catalog keeps this"
                         + " table, write to it through that catalog");
             }
@@ -85,7 +86,8 @@ final class DirectoryVersions implements TableVersions {
             if (metadata.isPresent()) {
                 if (!files.isAt(metadata.get().location())) {
                     throw new UserException(ErrorCode.INCORRECT_DATA, "The Iceberg table in " + name()
-                            + " says that it lies in " + metadata.get().location() + ". A table cannot be copied or moved");
+                            + " says that it lies in " + metadata.get().location()
+                            + ". A table cannot be copied or moved");
                 }
                 return metadata;
             }
@@ -106,7 +108,8 @@ final class DirectoryVersions implements TableVersions {
 
     @Override
     public void create(org.apache.iceberg.Schema schema, PartitionSpec spec, Map<String, String> properties) {
-        store.putIfAbsent(keyOf(1), bytesOf(TableMetadata.newTableMetadata(schema, spec, files.location(), properties)));
+        store.putIfAbsent(keyOf(1),
+                bytesOf(TableMetadata.newTableMetadata(schema, spec, files.location(), properties)));
         tidy();
     }
 
@@ -142,7 +145,8 @@ final class DirectoryVersions implements TableVersions {
         try {
             tidy(versions, next);
         } catch (UserException e) {
-            LOG.warn("The hint and the old versions of the Iceberg table {} wait for its upkeep: {}", name(), e.getMessage());
+            LOG.warn("The hint and the old versions of the Iceberg table {} wait for its upkeep: {}", name(),
+                    e.getMessage());
         }
         return true;
     }
@@ -159,7 +163,8 @@ final class DirectoryVersions implements TableVersions {
             store.put(HINT, Long.toString(versions.last()).getBytes(StandardCharsets.US_ASCII));
             versions = list();
         }
-        if (!versions.isEmpty() && metadata.propertyAsBoolean(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, false)) {
+        if (!versions.isEmpty()
+                && metadata.propertyAsBoolean(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, false)) {
             int kept = Math.max(1, metadata.propertyAsInt(TableProperties.METADATA_PREVIOUS_VERSIONS_MAX,
                     TableProperties.METADATA_PREVIOUS_VERSIONS_MAX_DEFAULT));
             store.delete(versions.headSet(versions.last() - kept).stream().map(DirectoryVersions::keyOf).toList());
@@ -167,7 +172,9 @@ final class DirectoryVersions implements TableVersions {
     }
 
     private boolean isHint(long version) {
-        return store.get(HINT).filter(bytes -> new String(bytes, StandardCharsets.UTF_8).equals(Long.toString(version))).isPresent();
+        return store.get(HINT)
+                .filter(bytes -> new String(bytes, StandardCharsets.UTF_8).equals(Long.toString(version)))
+                .isPresent();
     }
 
     @Override

@@ -81,7 +81,8 @@ public final class LakeFiles implements FileIO {
                 ? store.get(key.get())
                 : others.computeIfAbsent(parsed.folder(), this::open).get(parsed.folder().keyOf(parsed).orElseThrow());
         return bytes.orElseThrow(
-                () -> new UserException(ErrorCode.FILE_DOESNT_EXIST, "The file " + file + " of the Iceberg table is missing"));
+                () -> new UserException(ErrorCode.FILE_DOESNT_EXIST,
+                        "The file " + file + " of the Iceberg table is missing"));
     }
 
     @Override

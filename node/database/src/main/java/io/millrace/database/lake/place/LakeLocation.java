@@ -21,7 +21,8 @@ record LakeLocation(String bucket, String path) {
         String text = location.replaceAll("(?<!/)/+$", "");
         Matcher inBucket = IN_BUCKET.matcher(text);
         if (inBucket.matches()) {
-            return new LakeLocation(inBucket.group(1), inBucket.group(2) == null ? "" : ObjectStore.checked(inBucket.group(2)));
+            return new LakeLocation(inBucket.group(1),
+                    inBucket.group(2) == null ? "" : ObjectStore.checked(inBucket.group(2)));
         }
         Matcher onDisk = ON_DISK.matcher(text);
         if (onDisk.matches()) {

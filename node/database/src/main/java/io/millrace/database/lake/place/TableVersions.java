@@ -19,7 +19,8 @@ public interface TableVersions extends AutoCloseable {
                     new LakeFiles(access, directory.toAbsolutePath().normalize().toString(), BucketAccess.USUAL));
             case LakePlace.InBucket(S3Address folder) -> new DirectoryVersions(
                     new LakeFiles(access, "s3://" + folder.bucket() + "/" + folder.folder(), new BucketAccess(
-                            Optional.of(folder.endpoint()), folder.isVirtualHosted(), Optional.empty(), Optional.empty())));
+                            Optional.of(folder.endpoint()), folder.isVirtualHosted(), Optional.empty(),
+                            Optional.empty())));
             case LakePlace.InCatalog catalog -> new CatalogVersions(catalog, access);
         };
     }

@@ -18,7 +18,8 @@ public final class LakePartitioning {
         PartitionSpec.Builder spec = PartitionSpec.builderFor(schema);
         for (LakePartitionField field : fields) {
             String column = field.column();
-            if (field.transform() == LakePartitionField.Transform.IDENTITY && schema.findType(column) instanceof Types.FixedType) {
+            if (field.transform() == LakePartitionField.Transform.IDENTITY
+                    && schema.findType(column) instanceof Types.FixedType) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Iceberg cannot partition by the FixedString " + column
                         + ", because pyiceberg could not read the table. Make it a String, or use a bucket");
             }
@@ -35,7 +36,8 @@ public final class LakePartitioning {
                 spec.build();
             } catch (ValidationException | IllegalArgumentException e) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Iceberg cannot partition by "
-                        + field.transform().name().toLowerCase(Locale.ROOT) + " of " + column + ". " + e.getMessage(), e);
+                        + field.transform().name().toLowerCase(Locale.ROOT) + " of " + column + ". " + e.getMessage(),
+                        e);
             }
         }
         return spec.build();

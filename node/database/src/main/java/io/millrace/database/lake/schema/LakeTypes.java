@@ -71,7 +71,8 @@ public final class LakeTypes {
     private Types.NestedField field(String name, DataType type, int depth) {
         int id = ids.getAsInt();
         Type inner = type(type, depth);
-        return type.isNullable() ? Types.NestedField.optional(id, name, inner) : Types.NestedField.required(id, name, inner);
+        return type.isNullable() ? Types.NestedField.optional(id, name, inner)
+                : Types.NestedField.required(id, name, inner);
     }
 
     private Type type(DataType type, int depth) {

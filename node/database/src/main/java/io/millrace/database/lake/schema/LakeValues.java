@@ -75,7 +75,8 @@ public final class LakeValues {
         int highBytes = TypeUtil.decimalRequiredBytes(precision) - Long.BYTES;
         boolean isSigned = plain.shape().isSigned();
         return (column, row, out) -> {
-            long low = column instanceof FixedBytesColumn wide ? wide.wordAt(row, 0) : Cells.integer(column, row, isSigned);
+            long low = column instanceof FixedBytesColumn wide ? wide.wordAt(row, 0)
+                    : Cells.integer(column, row, isSigned);
             long high = column instanceof FixedBytesColumn wide ? wide.wordAt(row, 1) : isSigned ? low >> 63 : 0;
             out.putLittleEndian(Long.reverseBytes(high) >>> 8 * (Long.BYTES - highBytes), highBytes);
             out.putLittleEndian(Long.reverseBytes(low), Long.BYTES);
@@ -104,7 +105,8 @@ public final class LakeValues {
                         .setPrecision(decimal.precision())
                         .setScale(decimal.scale())
                         .setLogicalType(LogicalType
-                                .DECIMAL(new org.apache.parquet.format.DecimalType(decimal.scale(), decimal.precision())));
+                                .DECIMAL(new org.apache.parquet.format.DecimalType(decimal.scale(),
+                                        decimal.precision())));
             }
             default -> element;
         };
@@ -135,7 +137,8 @@ public final class LakeValues {
 
     /** A decimal without its point. */
     public static BigInteger unscaledOf(Types.DecimalType type, byte[] parquet, int length) {
-        return type.precision() <= 18 ? BigInteger.valueOf(integerOf(parquet, length)) : new BigInteger(parquet, 0, length);
+        return type.precision() <= 18 ? BigInteger.valueOf(integerOf(parquet, length))
+                : new BigInteger(parquet, 0, length);
     }
 
     /** As Iceberg stores a single value. That differs from Parquet's bytes only for decimals. */

@@ -68,7 +68,11 @@ public final class MatchedColumns {
         Types.NestedField field = struct.field(name);
         if (field == null) {
             throw misfit("has no column " + prefix + name + ". It has "
-                    + struct.fields().stream().limit(50).map(each -> prefix + each.name()).collect(Collectors.joining(", ")));
+                    + struct.fields()
+                            .stream()
+                            .limit(50)
+                            .map(each -> prefix + each.name())
+                            .collect(Collectors.joining(", ")));
         }
         return field;
     }
@@ -81,7 +85,8 @@ public final class MatchedColumns {
         DataType plain = TypeTraits.plain(type);
         Type to = field.type();
         if (plain instanceof ArrayType array && to instanceof Types.ListType list) {
-            return ParquetNode.list(element, node(array.element(), list.fields().getFirst(), path + ".element", members));
+            return ParquetNode.list(element,
+                    node(array.element(), list.fields().getFirst(), path + ".element", members));
         }
         if (plain instanceof MapType map && to instanceof Types.MapType pairs) {
             return ParquetNode.map(element, node(map.key(), pairs.fields().getFirst(), path + ".key", members),
@@ -95,7 +100,8 @@ public final class MatchedColumns {
                             path + "." + names.get(i), Stream.concat(members.stream(), Stream.of(i)).toList()))
                     .toList());
         }
-        if (plain instanceof ArrayType || plain instanceof MapType || plain instanceof TupleType || !takes(to, plain, path)) {
+        if (plain instanceof ArrayType || plain instanceof MapType || plain instanceof TupleType
+                || !takes(to, plain, path)) {
             throw misfit("has the type " + to + " for " + path + ", which does not take the values of " + type.text());
         }
         sources.put(field.fieldId(), new Source(nodes.size(), members, LakeValues.writer(plain, to)));
@@ -108,7 +114,8 @@ public final class MatchedColumns {
             return plain instanceof StringType || plain instanceof FixedStringType;
         }
         if (to.equals(Types.TimestampType.withoutZone())) {
-            ZoneId zone = plain instanceof DateTimeType time ? time.zone() : plain instanceof DateTime64Type time ? time.zone() : null;
+            ZoneId zone = plain instanceof DateTimeType time ? time.zone()
+                    : plain instanceof DateTime64Type time ? time.zone() : null;
             return zone != null && zone.normalized().equals(ZoneOffset.UTC);
         }
         return to.isPrimitiveType() && TypeUtil.isPromotionAllowed(natural, to.asPrimitiveType());
@@ -144,7 +151,8 @@ public final class MatchedColumns {
                 return block.column(column.name());
             }
             if (table.asStruct().field(column.name()).isRequired()) {
-                throw misfit("requires the column " + column.name() + ", which older rows lack. Make it optional there");
+                throw misfit(
+                        "requires the column " + column.name() + ", which older rows lack. Make it optional there");
             }
             return ParquetWriter.nulls(block.rowCount());
         }).toList();

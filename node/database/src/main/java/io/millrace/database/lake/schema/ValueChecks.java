@@ -151,7 +151,8 @@ public final class ValueChecks {
             long high = column instanceof FixedBytesColumn wide ? wide.wordAt(row, 1) : low >> 63;
             long sizeLow = high < 0 ? -low : low;
             long sizeHigh = high < 0 ? ~high + (low == 0 ? 1 : 0) : high;
-            return (sizeHigh == limitHigh ? Long.compareUnsigned(sizeLow, limitLow) : Long.compareUnsigned(sizeHigh, limitHigh)) < 0;
+            return (sizeHigh == limitHigh ? Long.compareUnsigned(sizeLow, limitLow)
+                    : Long.compareUnsigned(sizeHigh, limitHigh)) < 0;
         };
     }
 

@@ -50,9 +50,10 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
     private BackupPlace base(BackupClause.Place written, BackupClause.Place ofBackup, BackupPlace backup,
             QueryContext context) {
         List<String> arguments = arguments(written, Privilege.READ, context);
-        return written.engine().equals("S3") && arguments.size() == 1 && lendsKeys(ofBackup, arguments.getFirst(), context)
-                ? places.find("S3('" + arguments.getFirst().replaceAll("['\\\\]", "\\\\$0") + "')", backup)
-                : places.resolve(written.engine(), arguments);
+        return written.engine().equals("S3") && arguments.size() == 1
+                && lendsKeys(ofBackup, arguments.getFirst(), context)
+                        ? places.find("S3('" + arguments.getFirst().replaceAll("['\\\\]", "\\\\$0") + "')", backup)
+                        : places.resolve(written.engine(), arguments);
     }
 
     /** The keys of a collection are not the user's, and open only what lies below its URL. */
@@ -87,11 +88,13 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
         }
         Optional<String> collection = collectionOf(written);
         if (collection.isPresent()) {
-            return ofCollection(collection.get(), texts(arguments.subList(1, arguments.size()), context), access, context);
+            return ofCollection(collection.get(), texts(arguments.subList(1, arguments.size()), context), access,
+                    context);
         }
         List<String> texts = texts(arguments, context);
         if (written.engine().equals("S3") && !texts.isEmpty()) {
-            tables.s3().check(new S3Place(texts.getFirst(), texts.subList(1, texts.size())), access, context.principal());
+            tables.s3()
+                    .check(new S3Place(texts.getFirst(), texts.subList(1, texts.size())), access, context.principal());
         }
         return texts;
     }

@@ -35,7 +35,8 @@ public record DropLimits(LiveTables tables, SettingValues settings) {
         boolean hasLimit = settings.get(QuerySettings.MAX_TABLE_SIZE_TO_DROP) > 0;
         return dropped(statement, catalog, database)
                 .anyMatch(table -> (hasLimit && table.kind().has(TableKind.Feature.PARTS))
-                        || table.kind() == TableKind.ICEBERG || tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf).isPresent());
+                        || table.kind() == TableKind.ICEBERG
+                        || tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf).isPresent());
     }
 
     private static Stream<TableEntry> dropped(DdlStatement statement, Catalog catalog, String database) {

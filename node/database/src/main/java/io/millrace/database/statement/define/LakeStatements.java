@@ -29,7 +29,9 @@ record LakeStatements(LiveTables tables) {
     /** Writes the name that the table has in a REST catalog into its definition, so that a RENAME or a copy keeps it. */
     DdlStatement named(DdlStatement statement, String database) {
         if (!(statement instanceof DdlStatement.CreateTable create) || Stream.ofNullable(create.storage().engine())
-                .noneMatch(engine -> EngineName.find(engine.name()).filter(it -> it.kind() == TableKind.ICEBERG).isPresent())) {
+                .noneMatch(engine -> EngineName.find(engine.name())
+                        .filter(it -> it.kind() == TableKind.ICEBERG)
+                        .isPresent())) {
             return statement;
         }
         DdlStatement.Storage old = create.storage();
@@ -40,10 +42,12 @@ record LakeStatements(LiveTables tables) {
         QualifiedName name = create.name().inDatabase(database);
         // ClickHouse takes the namespace from a name with a dot.
         Setting named = new Setting(IcebergSetting.ICEBERG_TABLE_NAME.key(),
-                new Literal.StringLiteral(name.name().contains(".") ? name.name() : name.database() + "." + name.name()));
+                new Literal.StringLiteral(
+                        name.name().contains(".") ? name.name() : name.database() + "." + name.name()));
         return new DdlStatement.CreateTable(create.mode(), create.temporary(), create.ifNotExists(), create.name(),
                 create.uuid(), create.cluster(), create.definition(),
-                new DdlStatement.Storage(old.engine(), old.partitionBy(), old.primaryKey(), old.orderBy(), old.sampleBy(),
+                new DdlStatement.Storage(old.engine(), old.partitionBy(), old.primaryKey(), old.orderBy(),
+                        old.sampleBy(),
                         old.ttl(), Stream.concat(old.settings().stream(), Stream.of(named)).toList()),
                 create.as(), create.comment());
     }
@@ -71,19 +75,26 @@ record LakeStatements(LiveTables tables) {
 
     /** Before a DROP. Rows that came after the last commit would be lost, so nothing may write to the table any more. */
     void requireSent(TableEntry table, Catalog catalog) {
-        String discard = ". To drop it with its unsent rows, add SETTINGS " + QuerySettings.ICEBERG_DISCARD_UNSENT_ROWS + " = 1";
+        String discard = ". To drop it with its unsent rows, add SETTINGS " + QuerySettings.ICEBERG_DISCARD_UNSENT_ROWS
+                + " = 1";
         if (catalog.tables()
                 .filter(each -> !each.isDetached())
-                .anyMatch(each -> each.target().or(() -> TableArguments.destination(each)).equals(Optional.of(table.name())))) {
-            throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. A view still writes to Iceberg table "
-                    + table.name() + ", and its last rows would not reach the lake. Drop or detach the view first" + discard);
+                .anyMatch(each -> each.target()
+                        .or(() -> TableArguments.destination(each))
+                        .equals(Optional.of(table.name())))) {
+            throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED,
+                    "Nothing was dropped. A view still writes to Iceberg table "
+                            + table.name()
+                            + ", and its last rows would not reach the lake. Drop or detach the view first" + discard);
         }
         Optional<Outbox> outbox = tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf);
         outbox.ifPresent(Outbox::requireSent);
         long rowCount = outbox.isPresent() ? 0 : Outbox.rowsLeftIn(table, tables.services().storage());
         if (rowCount > 0) {
-            throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. Iceberg table " + table.name()
-                    + " is not running, and " + rowCount + " of its rows may be unsent. Attach it first" + discard);
+            throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED,
+                    "Nothing was dropped. Iceberg table " + table.name()
+                            + " is not running, and " + rowCount + " of its rows may be unsent. Attach it first"
+                            + discard);
         }
     }
 }

@@ -159,12 +159,14 @@ final class LenientInsert {
     }
 
     private static UserException otherRows(long addedRows) {
-        return new UserException(ErrorCode.BAD_ARGUMENTS, "The file, or a part of it, was loaded before with other rows:"
-                + " an option such as --header, --skip-lines, --last-row or --format was different, or the table's"
-                + " columns were. To go on would lose or double rows, so this load has stopped, and has added "
-                + addedRows + " rows. To complete the earlier load, repeat it as it was. To read the file in the new"
-                + " way, remove its rows from the table and from the targets of its views, and load it with --again"
-                + " (in SQL: load_again = 1)");
+        return new UserException(ErrorCode.BAD_ARGUMENTS,
+                "The file, or a part of it, was loaded before with other rows:"
+                        + " an option such as --header, --skip-lines, --last-row or --format was different, or the table's"
+                        + " columns were. To go on would lose or double rows, so this load has stopped, and has added "
+                        + addedRows
+                        + " rows. To complete the earlier load, repeat it as it was. To read the file in the new"
+                        + " way, remove its rows from the table and from the targets of its views, and load it with --again"
+                        + " (in SQL: load_again = 1)");
     }
 
     private static UserException withOutcome(UserException e, InsertWriter writer, boolean knowsRepeats) {

@@ -55,7 +55,8 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
     private static final Set<SystemAction> OF_CLUSTER = Set.of(SystemAction.SEEK, SystemAction.DROP_REPLICA,
             SystemAction.FLUSH_DISTRIBUTED, SystemAction.RESTORE_REPLICA, SystemAction.RESTORE_DATABASE_REPLICA);
     /** One node does them for its shard. */
-    private static final Set<SystemAction> OF_SHARD = Set.of(SystemAction.REPLAY_DEAD_LETTERS, SystemAction.FLUSH_OUTBOX,
+    private static final Set<SystemAction> OF_SHARD = Set.of(SystemAction.REPLAY_DEAD_LETTERS,
+            SystemAction.FLUSH_OUTBOX,
             SystemAction.REFRESH_VIEW, SystemAction.STOP_REPLICATED_VIEW, SystemAction.START_REPLICATED_VIEW);
     /** The previous release takes these, and runs them on one node. */
     private static final Set<SystemAction> TAKEN_BEFORE = Set.of(SystemAction.SYNC_REPLICA, SystemAction.FLUSH_LOGS,

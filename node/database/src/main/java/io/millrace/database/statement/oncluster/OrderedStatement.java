@@ -65,8 +65,8 @@ final class OrderedStatement {
                         .stream()
                         .allMatch(action -> action instanceof AlterAction.Rewrite
                                 || action instanceof AlterAction.MaterializeTtl
-                        || (action instanceof AlterAction.OnPartition on
-                                && on.command() instanceof PartitionCommand.MoveToStorage)));
+                                || (action instanceof AlterAction.OnPartition on
+                                        && on.command() instanceof PartitionCommand.MoveToStorage)));
     }
 
     /** Whether it looks for files, which any one replica may have. */

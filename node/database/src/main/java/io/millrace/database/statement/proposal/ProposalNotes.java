@@ -34,7 +34,8 @@ record ProposalNotes(TopicSample sample, PipelineText text, boolean hasSchema) {
     private static String fateOfLaterFields(TargetDesign design) {
         ColumnChoice kept = design.added().get(AddedColumn.NEW_FIELDS);
         return design.laterFields() == LaterFields.UNSEEN ? "not stored, and not counted"
-                : "counted in system.kafka_new_fields" + (kept == null ? "" : ", and kept in the column " + kept.name());
+                : "counted in system.kafka_new_fields"
+                        + (kept == null ? "" : ", and kept in the column " + kept.name());
     }
 
     private void addWarnings(BiConsumer<String, String> note) {

@@ -78,7 +78,8 @@ record RowVersion(boolean hasConnectorTime, List<Field> place) {
     /** What the order rests on. */
     String explanation() {
         return "The versions of a row are ordered by "
-                + (hasConnectorTime ? "ts_ms, the time at which the connector saw the change" : "the message's timestamp")
+                + (hasConnectorTime ? "ts_ms, the time at which the connector saw the change"
+                        : "the message's timestamp")
                 + (place.isEmpty() ? "" : ", then by the place in the source's log")
                 + ", then by the offset. So the topic may get more partitions, but "
                 + (hasConnectorTime ? "the connector's clock must not go back."

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * @param setStopped takes the table, and whether it is stopped
  */
 public record ControlWork(CatalogHolder catalog, SystemAction stop, BiConsumer<UUID, Boolean> setStopped)
-        implements StatementTask<Statement.SystemCommand> {
+        implements
+            StatementTask<Statement.SystemCommand> {
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
         Catalog now = catalog.catalog();

@@ -42,7 +42,8 @@ public record S3Endpoints(List<S3Endpoint> named, AllowedHosts allowedHosts) {
         }
         // Amazon's client would make another host of it than the one that was checked.
         if (configured.isEmpty() && address.bucket().startsWith("arn:")) {
-            throw new UserException(ErrorCode.UNACCEPTABLE_URL, "An ARN cannot stand for the bucket in " + address.url());
+            throw new UserException(ErrorCode.UNACCEPTABLE_URL,
+                    "An ARN cannot stand for the bucket in " + address.url());
         }
         S3Login login = !credentials.isEmpty() ? login(credentials)
                 : configured.map(S3Endpoint::login)

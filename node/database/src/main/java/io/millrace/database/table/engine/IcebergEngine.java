@@ -47,7 +47,8 @@ public final class IcebergEngine implements OutboxEngine {
     public void check(Catalog after, boolean isNew) {
         if (after.tables().anyMatch(view -> view.innerTable().equals(Optional.of(entry.name())))) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "A view cannot have the engine " + entry.engineName() + ". Create the table first, and then the view with TO");
+                    "A view cannot have the engine " + entry.engineName()
+                            + ". Create the table first, and then the view with TO");
         }
         Definitions.checkColumns(describe(), services.server());
         trial().check(isNew);
@@ -102,7 +103,8 @@ public final class IcebergEngine implements OutboxEngine {
 
             @Override
             public BlockStream scan(ScanRequest request, QueryContext context) {
-                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Iceberg table " + entry.name() + " can only be written."
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Iceberg table " + entry.name()
+                        + " can only be written."
                         + " Read it with Spark, Trino, DuckDB, pyiceberg or ClickHouse. To query the same rows here,"
                         + " add a view that writes them to a MergeTree table too");
             }

@@ -73,7 +73,9 @@ final class FileSource implements TableSource {
     public BlockStream scan(ScanRequest request, QueryContext context) {
         FileSet all = files.apply(context);
         try {
-            List<DataFile> read = request.predicate().map(predicate -> wanted(all.files(), predicate)).orElseGet(all::files);
+            List<DataFile> read = request.predicate()
+                    .map(predicate -> wanted(all.files(), predicate))
+                    .orElseGet(all::files);
             all.expect(read, encoding.isColumnar());
             return new Scan(request.columns(), all, read.iterator(), context);
         } catch (RuntimeException e) {

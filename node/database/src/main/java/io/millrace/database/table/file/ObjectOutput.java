@@ -120,7 +120,8 @@ final class ObjectOutput implements InsertOutput {
         long most = asked <= 0 ? MAX_PARTITIONS : Math.min(asked, MAX_PARTITIONS);
         if (open.size() >= most) {
             throw new UserException(ErrorCode.TOO_MANY_PARTS, "PARTITION BY gives more than " + most + " objects. Write"
-                    + " them in several inserts, or raise max_partitions_per_insert_block (up to " + MAX_PARTITIONS + ")");
+                    + " them in several inserts, or raise max_partitions_per_insert_block (up to " + MAX_PARTITIONS
+                    + ")");
         }
         BlockEncoder encoder = OutputFormats.encoder(encoding.format(), schema, encoding.settings());
         StagedObject staged = stage(key(partition));
@@ -148,7 +149,8 @@ final class ObjectOutput implements InsertOutput {
             return new StagedObject(store, StagedObject.nextKey(store, key, memory::checkRunning), false,
                     memory::checkRunning);
         }
-        throw new UserException(ErrorCode.BAD_ARGUMENTS, "The object " + store.location() + "/" + key + " exists already."
+        throw new UserException(ErrorCode.BAD_ARGUMENTS, "The object " + store.location() + "/" + key
+                + " exists already."
                 + " Replace it with s3_truncate_on_insert = 1, or write another with s3_create_new_file_on_insert = 1");
     }
 
@@ -161,10 +163,14 @@ final class ObjectOutput implements InsertOutput {
         open.values().forEach(each -> each.rows.finish());
         List<StagedObject> committed = new ArrayList<>();
         try {
-            open.values().stream().map(each -> each.staged).sorted(Comparator.comparing(StagedObject::replaces)).forEach(each -> {
-                each.commit();
-                committed.add(each);
-            });
+            open.values()
+                    .stream()
+                    .map(each -> each.staged)
+                    .sorted(Comparator.comparing(StagedObject::replaces))
+                    .forEach(each -> {
+                        each.commit();
+                        committed.add(each);
+                    });
         } catch (UserException e) {
             throw undone(committed, e);
         }
@@ -181,7 +187,8 @@ final class ObjectOutput implements InsertOutput {
         }
         return left.isEmpty() ? failure
                 : new UserException(failure.code(), failure.getMessage() + ". " + left.size() + " objects were written"
-                        + " and could not be taken back: " + String.join(", ", left.stream().limit(20).toList()), failure);
+                        + " and could not be taken back: " + String.join(", ", left.stream().limit(20).toList()),
+                        failure);
     }
 
     @Override

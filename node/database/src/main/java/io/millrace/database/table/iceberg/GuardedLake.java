@@ -30,7 +30,8 @@ record GuardedLake(TableEntry table, IcebergAddress address, ServerDefaults serv
     public ObjectStore openDirectory(Path directory) {
         if (!address.isLocal()) {
             throw new UserException(ErrorCode.PATH_ACCESS_DENIED,
-                    "The Iceberg table is in the directory " + directory + ", which only the engine IcebergLocal may write to");
+                    "The Iceberg table is in the directory " + directory
+                            + ", which only the engine IcebergLocal may write to");
         }
         return new DirectoryStore(directory(directory.toString()));
     }

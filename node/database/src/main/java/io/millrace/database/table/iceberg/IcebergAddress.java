@@ -46,7 +46,8 @@ public final class IcebergAddress {
     private static final String TOKEN = "session_token";
     private static final String FORMAT = "format";
     private static final String COMPRESSION = "compression_method";
-    private static final Set<String> S3_KEYS = Set.of("url", "filename", KEY, SECRET, TOKEN, "no_sign_request", "region",
+    private static final Set<String> S3_KEYS = Set.of("url", "filename", KEY, SECRET, TOKEN, "no_sign_request",
+            "region",
             FORMAT, COMPRESSION);
     private static final Set<String> LOCAL_KEYS = Set.of("path", FORMAT, COMPRESSION);
     /** The settings that replace an argument. */
@@ -68,7 +69,8 @@ public final class IcebergAddress {
     public IcebergAddress(DdlStatement.Storage storage, Map<String, NamedCollection> collections) {
         this.engine = Objects.requireNonNull(storage.engine());
         this.collection = CollectionArguments.name(engine)
-                .map(name -> Optional.ofNullable(collections.get(name)).orElseThrow(() -> NamedCollection.missing(name)));
+                .map(name -> Optional.ofNullable(collections.get(name))
+                        .orElseThrow(() -> NamedCollection.missing(name)));
         this.own = collection.isPresent() ? overrides() : positional();
         addSettings(Settings.texts(storage.settings()));
         this.keys = collection.map(this::over).orElse(own);
@@ -117,7 +119,8 @@ public final class IcebergAddress {
         if (texts.get(1).equalsIgnoreCase("NOSIGN")) {
             return List.of("url", "no_sign_request", FORMAT, COMPRESSION);
         }
-        return texts.size() > 3 && SecretText.isIcebergFormat(texts.get(3)) ? List.of("url", KEY, SECRET, FORMAT, COMPRESSION)
+        return texts.size() > 3 && SecretText.isIcebergFormat(texts.get(3))
+                ? List.of("url", KEY, SECRET, FORMAT, COMPRESSION)
                 : List.of("url", KEY, SECRET, TOKEN, FORMAT, COMPRESSION);
     }
 
@@ -158,7 +161,8 @@ public final class IcebergAddress {
         Map<String, String> all = new HashMap<>(isLocal() ? Settings.texts(
                 shared.entries().values().stream().map(entry -> new Setting(entry.key(), entry.value())).toList())
                 : S3Access.keysOf(shared, own));
-        if (Stream.concat(CATALOG_HOSTS.stream(), CATALOG_SECRETS.stream()).anyMatch(each -> own.containsKey(each.key()))) {
+        if (Stream.concat(CATALOG_HOSTS.stream(), CATALOG_SECRETS.stream())
+                .anyMatch(each -> own.containsKey(each.key()))) {
             CATALOG_SECRETS.forEach(secret -> all.remove(secret.key()));
         }
         all.putAll(own);
@@ -204,7 +208,8 @@ public final class IcebergAddress {
         S3Address folder = S3Address.parse(url);
         String endpoint = IcebergSetting.OBJECT_STORAGE_ENDPOINT.in(keys);
         if (!endpoint.isEmpty() && !(endpoint + "/").startsWith(folder.endpoint() + "/") && !url.startsWith(endpoint)) {
-            throw bad("Setting object_storage_endpoint must name the same server as the engine's URL. It can be left out");
+            throw bad(
+                    "Setting object_storage_endpoint must name the same server as the engine's URL. It can be left out");
         }
         return hasCatalog() ? inCatalog(Optional.of(folder.endpoint()).filter(_ -> !url.matches("(?is)s3:.*")))
                 : new LakePlace.InBucket(folder);
@@ -221,7 +226,8 @@ public final class IcebergAddress {
             throw unsupported("Only iceberg_format_version = 2 is written");
         }
         if (!IcebergSetting.ICEBERG_USE_VERSION_HINT.isUsualIn(keys)) {
-            throw unsupported("A table without a catalog always gets version-hint.text. Leave iceberg_use_version_hint out");
+            throw unsupported(
+                    "A table without a catalog always gets version-hint.text. Leave iceberg_use_version_hint out");
         }
         if (hasCatalog() && !IcebergSetting.STORAGE_CATALOG_TYPE.in(keys).equalsIgnoreCase("rest")) {
             throw unsupported("The only storage_catalog_type is 'rest'");
@@ -283,7 +289,8 @@ public final class IcebergAddress {
         } catch (URISyntaxException _) {
             // Its message would quote a password in the URL.
         }
-        throw bad("Setting " + setting.key() + " must be a URL with http:// or https://, and without user, query or fragment");
+        throw bad("Setting " + setting.key()
+                + " must be a URL with http:// or https://, and without user, query or fragment");
     }
 
     private UserException bad(String why) {

@@ -43,7 +43,8 @@ public record IcebergDefinition(TableEntry table) {
         Map<String, String> settings = settings();
         return new OutboxRules(IcebergSetting.ICEBERG_OUTBOX_MAX_BLOCKS.numberIn(settings, 1, MAX_BLOCKS),
                 IcebergSetting.ICEBERG_OUTBOX_MAX_BYTES.numberIn(settings, 1, MAX_BYTES),
-                Duration.ofMillis(IcebergSetting.ICEBERG_COMMIT_INTERVAL_MS.numberIn(settings, 0, Duration.ofDays(1).toMillis())),
+                Duration.ofMillis(
+                        IcebergSetting.ICEBERG_COMMIT_INTERVAL_MS.numberIn(settings, 0, Duration.ofDays(1).toMillis())),
                 IcebergSetting.ICEBERG_COMMIT_BYTES.numberIn(settings, 1, 1L << 30));
     }
 
@@ -81,6 +82,7 @@ public record IcebergDefinition(TableEntry table) {
         Map<String, String> old = new IcebergDefinition(before).settings();
         Map<String, String> now = settings();
         return Stream.of(IcebergSetting.values())
-                .filter(setting -> setting.role() == role && !Objects.equals(old.get(setting.key()), now.get(setting.key())));
+                .filter(setting -> setting.role() == role
+                        && !Objects.equals(old.get(setting.key()), now.get(setting.key())));
     }
 }

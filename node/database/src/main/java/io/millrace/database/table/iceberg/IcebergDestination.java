@@ -43,7 +43,8 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
         this.services = services;
         this.layout = definition.layout();
         this.rules = definition.rules();
-        this.lastCommit = previous.map(before -> before.lastCommit).orElseGet(() -> new AtomicReference<>(Optional.empty()));
+        this.lastCommit = previous.map(before -> before.lastCommit)
+                .orElseGet(() -> new AtomicReference<>(Optional.empty()));
     }
 
     private GuardedLake access() {
@@ -84,7 +85,9 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
                 throw e;
             }
             throw new UserException(e.code(), e.getMessage() + ". "
-                    + (access.address().isLocal() ? "Node " + services.storage().nodeName() + " must see its directory. " : "")
+                    + (access.address().isLocal()
+                            ? "Node " + services.storage().nodeName() + " must see its directory. "
+                            : "")
                     + "Rows wait until it is back. To begin a new one there, create a second table AS " + entry.name()
                     + ", and drop that again", e);
         }
@@ -95,10 +98,16 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
         if (!access.address().isLocal() || definition.hasSharedDirectory()) {
             return;
         }
-        long nodeCount = services.storage().topologies().current().withEmptied().mapToLong(shard -> shard.nodes().size()).sum();
+        long nodeCount = services.storage()
+                .topologies()
+                .current()
+                .withEmptied()
+                .mapToLong(shard -> shard.nodes().size())
+                .sum();
         if (nodeCount > 1) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, "IcebergLocal would split table " + entry.name()
-                    + " between the disks of " + nodeCount + " nodes. Use IcebergS3. Or, if all nodes mount the same directory"
+                    + " between the disks of " + nodeCount
+                    + " nodes. Use IcebergS3. Or, if all nodes mount the same directory"
                     + " at the same path, set iceberg_shared_directory = 1");
         }
     }

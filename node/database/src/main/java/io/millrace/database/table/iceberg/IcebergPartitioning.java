@@ -24,7 +24,8 @@ import java.util.Objects;
 record IcebergPartitioning(TableEntry table) {
     /** ClickHouse's spellings. They mean UTC, whatever zone the column has. */
     private static final Map<String, Transform> OF_TIME = Map.of("toYearNumSinceEpoch", Transform.YEAR,
-            "toMonthNumSinceEpoch", Transform.MONTH, "toRelativeDayNum", Transform.DAY, "toRelativeHourNum", Transform.HOUR);
+            "toMonthNumSinceEpoch", Transform.MONTH, "toRelativeDayNum", Transform.DAY, "toRelativeHourNum",
+            Transform.HOUR);
     /** These divide rows in the same way, but only in UTC. */
     private static final Map<String, Transform> OF_CALENDAR = Map.of("toYear", Transform.YEAR, "toStartOfYear",
             Transform.YEAR, "toYYYYMM", Transform.MONTH, "toStartOfMonth", Transform.MONTH, "toRelativeMonthNum",

@@ -102,8 +102,10 @@ final class LakeSender implements OutboxSender {
         if (found.isEmpty()) {
             var _ = queue.sync();
         } else if (!queue.syncAndKnows(found.get().index(), found.get().mark())) {
-            LOG.warn("The progress {} of {} in its Iceberg table does not fit its outbox: the cluster was restored from an"
-                    + " older copy. All waiting rows are sent, some perhaps again", found.get().index(), target.table());
+            LOG.warn(
+                    "The progress {} of {} in its Iceberg table does not fit its outbox: the cluster was restored from an"
+                            + " older copy. All waiting rows are sent, some perhaps again",
+                    found.get().index(), target.table());
             return Optional.empty();
         }
         return found;

@@ -192,8 +192,9 @@ final class PreparedWrites implements PreparedInsert {
                 case TableWrite.Messages(KafkaAccess topic, Outbox outbox) -> {
                     Optional<Outbox.Admitted> admitted = r.viewPath().isEmpty() ? Optional.empty()
                             : outbox.admit(topic, r.block(), terms.ranges());
-                    admitted.ifPresentOrElse(parcel -> toOutbox.accept(outbox, parcel), () -> beforeCommit.add(r.viewPath().isEmpty() ? () -> topic.produce(r.block())
-                            : () -> topic.deliver(r.block())));
+                    admitted.ifPresentOrElse(parcel -> toOutbox.accept(outbox, parcel),
+                            () -> beforeCommit.add(r.viewPath().isEmpty() ? () -> topic.produce(r.block())
+                                    : () -> topic.deliver(r.block())));
                 }
                 case TableWrite.Outgoing(OutboxDestination destination, Outbox outbox) ->
                     toOutbox.accept(outbox, outbox.admit(destination, r.block(), terms.ranges()).orElseThrow());

@@ -111,7 +111,8 @@ public final class ShardWrites {
                 .current()
                 .shards()
                 .stream()
-                .map(shard -> table.kind().has(TableKind.Feature.OUTBOX) ? TablePath.of(Outbox.idOf(table.uuid()), shard.name())
+                .map(shard -> table.kind().has(TableKind.Feature.OUTBOX)
+                        ? TablePath.of(Outbox.idOf(table.uuid()), shard.name())
                         : paths().pathIn(table, shard))
                 .distinct()
                 .toList();

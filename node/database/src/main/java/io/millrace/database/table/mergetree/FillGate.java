@@ -29,7 +29,8 @@ public final class FillGate {
                 Optional<String> cold = replica.changes().absentColdPart();
                 if (cold.isPresent()) {
                     throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE, "This node cannot read table "
-                            + table.fullName() + " yet: " + cold.get() + ". Send the query to another node, or try again later");
+                            + table.fullName() + " yet: " + cold.get()
+                            + ". Send the query to another node, or try again later");
                 }
                 ReplicaSummary view = replica.view();
                 throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,

@@ -49,7 +49,8 @@ final class ColumnWay {
         this.source = source;
         stops.add(new Stop(source, followViews(source, List.of())));
         if (stops.stream()
-                .noneMatch(stop -> Set.of(TableKind.MERGE_TREE, TableKind.MEMORY, TableKind.ICEBERG).contains(stop.table().kind()))) {
+                .noneMatch(stop -> Set.of(TableKind.MERGE_TREE, TableKind.MEMORY, TableKind.ICEBERG)
+                        .contains(stop.table().kind()))) {
             obstacles
                     .add("no view takes them to a table that stores rows. Write one as SELECT * FROM " + source.name());
         }

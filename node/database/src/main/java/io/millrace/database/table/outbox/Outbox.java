@@ -220,10 +220,12 @@ public final class Outbox {
         Optional<String> obstacle = table == null ? create(patience) : Optional.empty();
         if (obstacle.isPresent() && destination.delivery() == ViewDelivery.EXACTLY_ONCE) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    "Table " + destination.table() + " has kafka_view_delivery = 'exactly_once', but " + obstacle.get());
+                    "Table " + destination.table() + " has kafka_view_delivery = 'exactly_once', but "
+                            + obstacle.get());
         }
         if (table().filter(open -> destination.rules().isFull(open.totals())).isPresent()) {
-            throw new UserException(ErrorCode.TOO_MANY_PARTS, "The outbox is full" + destination.kind().limits + ". " + backlog());
+            throw new UserException(ErrorCode.TOO_MANY_PARTS,
+                    "The outbox is full" + destination.kind().limits + ". " + backlog());
         }
         return table();
     }
@@ -302,7 +304,8 @@ public final class Outbox {
     public void requireSent() {
         if (!drains(destination.kind().dropPatience)) {
             throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. " + backlog()
-                    + ". Try again later, or discard them with " + destination.kind().howToDiscard(destination.table()));
+                    + ". Try again later, or discard them with "
+                    + destination.kind().howToDiscard(destination.table()));
         }
     }
 

@@ -76,7 +76,8 @@ public record S3Access(Supplier<S3Endpoints> endpoints, Supplier<Map<String, Nam
         }
         keys.putAll(overrides);
         if (keys.getOrDefault("url", "").isEmpty()) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Named collection " + collection.name() + " has no key url");
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Named collection " + collection.name() + " has no key url");
         }
         if (leaves(collection, keys) && !logsInItself && S3Place.CREDENTIALS.stream().anyMatch(keys::containsKey)) {
             throw new UserException(ErrorCode.ACCESS_DENIED, "The credentials of named collection " + collection.name()

@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
  * @param rest    a key or a pattern below the folder, without the URL's escapes
  */
 public record S3Path(S3Place folder, String shown, String rest, boolean hasWildcards) {
-    private static final Pattern QUERY = Pattern.compile("(?i)[?&](?:X-Amz-[\\w-]++|versionId|Signature|AWSAccessKeyId)=");
+    private static final Pattern QUERY = Pattern
+            .compile("(?i)[?&](?:X-Amz-[\\w-]++|versionId|Signature|AWSAccessKeyId)=");
 
     /** @throws UserException BAD_ARGUMENTS (36) */
     public static S3Path of(S3Place place) {
@@ -29,8 +30,9 @@ public record S3Path(S3Place folder, String shown, String rest, boolean hasWildc
         boolean hasWildcards = !fixed.equals(url);
         String folder = fixed.substring(0, fixed.lastIndexOf('/') + 1);
         if (!folder.matches("(?s)[^/]*+//[^/]++/.*")) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "A URL of S3 is https://bucket.s3.region.amazonaws.com/key,"
-                    + " http://host:port/bucket/key or s3://bucket/key, with wildcards only in the key");
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "A URL of S3 is https://bucket.s3.region.amazonaws.com/key,"
+                            + " http://host:port/bucket/key or s3://bucket/key, with wildcards only in the key");
         }
         S3Address address = S3Address.parse(folder);
         String rest = decoded(url.substring(folder.length()));

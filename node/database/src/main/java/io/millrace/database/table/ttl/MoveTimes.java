@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * Otherwise it goes by the granule statistics. These can be some hours early where months are added, which does a move no harm.
  * Any thread.
  */
-record MoveTimes(List<Expiry> moves, Optional<Expiry> deletion, TableLayout layout, AddedColumns added, PartIndex index) {
+record MoveTimes(List<Expiry> moves, Optional<Expiry> deletion, TableLayout layout, AddedColumns added,
+        PartIndex index) {
     /** Empty unless the table's policy has a cold disk. */
     static Optional<TierRules> rulesOf(StorageNames names, TableLayout layout, PartIndex index,
             Supplier<QueryContext> contexts) {

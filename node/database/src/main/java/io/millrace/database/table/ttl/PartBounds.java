@@ -82,7 +82,8 @@ final class PartBounds {
     }
 
     /** Gives these columns of all rows of one part in order, then null. */
-    static Supplier<@Nullable Block> rows(PartSnapshot part, List<String> wanted, TableLayout layout, AddedColumns added,
+    static Supplier<@Nullable Block> rows(PartSnapshot part, List<String> wanted, TableLayout layout,
+            AddedColumns added,
             Allowance allowance) {
         List<TableColumn> columns = added.withRequired(wanted, part.parts())
                 .stream()

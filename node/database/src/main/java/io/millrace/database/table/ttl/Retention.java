@@ -89,8 +89,9 @@ public final class Retention implements TableRetention, AutoCloseable {
     @Override
     public void place(TableEntry entry, TableReplica replica, Supplier<QueryContext> contexts) {
         try {
-            tiers.follow(replica, MoveTimes.rulesOf(new StorageNames(entry, tiers.policies()), replica.storage().layout(),
-                    replica.storage().index(), contexts));
+            tiers.follow(replica,
+                    MoveTimes.rulesOf(new StorageNames(entry, tiers.policies()), replica.storage().layout(),
+                            replica.storage().index(), contexts));
         } catch (UserException e) {
             // An early release stored a TTL unchecked.
             LOG.warn("The parts of table {} are not moved: {}", entry.name(), e.describe());

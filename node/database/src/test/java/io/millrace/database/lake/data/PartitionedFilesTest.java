@@ -68,7 +68,8 @@ final class PartitionedFilesTest {
             if (type instanceof TimeType) {
                 Append.bits(column, ((Number) value).longValue());
             } else {
-                byte[] bytes = ByteText.encode(value instanceof BigDecimal exact ? exact.toPlainString() : value.toString());
+                byte[] bytes = ByteText
+                        .encode(value instanceof BigDecimal exact ? exact.toPlainString() : value.toString());
                 text.parse(bytes, 0, bytes.length, column);
             }
         }
@@ -84,8 +85,9 @@ final class PartitionedFilesTest {
             case Types.DoubleType _ -> random.nextInt(9) == 0 ? Double.NaN : random.nextGaussian();
             case Types.DateType _ -> random.nextInt(-25_000, 120_000);
             case Types.TimestampType _ -> random.nextLong(-99_999, 99_999) * 3_600_000_000L - random.nextInt(2);
-            case Types.DecimalType decimal -> new BigDecimal(new BigInteger(1 + random.nextInt(3 * decimal.precision()), random)
-                    .multiply(BigInteger.valueOf(random.nextBoolean() ? 1 : -1)), decimal.scale());
+            case Types.DecimalType decimal ->
+                new BigDecimal(new BigInteger(1 + random.nextInt(3 * decimal.precision()), random)
+                        .multiply(BigInteger.valueOf(random.nextBoolean() ? 1 : -1)), decimal.scale());
             case Types.UUIDType _ -> new UUID(random.nextLong(), random.nextLong());
             default -> random.ints(random.nextInt(20), 0, POINTS.length)
                     .mapToObj(i -> Character.toString(POINTS[i]))
@@ -93,9 +95,11 @@ final class PartitionedFilesTest {
         };
     }
 
-    private List<DataFile> write(Schema schema, List<LakePartitionField> fields, PartitionedFiles.Sizes sizes, Stream<Block> blocks) {
+    private List<DataFile> write(Schema schema, List<LakePartitionField> fields, PartitionedFiles.Sizes sizes,
+            Stream<Block> blocks) {
         org.apache.iceberg.Schema table = LakeTypes.schemaOf(schema);
-        try (PartitionedFiles files = new PartitionedFiles(new MatchedColumns(schema, table), LakePartitioning.specOf(table, fields),
+        try (PartitionedFiles files = new PartitionedFiles(new MatchedColumns(schema, table),
+                LakePartitioning.specOf(table, fields),
                 new PartitionedFiles.Folder(store, "", ""), sizes, scratch)) {
             blocks.forEach(files::write);
             return files.finish();
@@ -103,8 +107,10 @@ final class PartitionedFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"Bool|IDENTITY", "Int32|IDENTITY BUCKET TRUNCATE", "Int64|IDENTITY BUCKET TRUNCATE",
-        "Date32|IDENTITY YEAR MONTH DAY BUCKET", "DateTime64(6)|IDENTITY YEAR MONTH DAY HOUR BUCKET", "UUID|IDENTITY BUCKET",
+    @CsvSource(delimiter = '|', value = {"Bool|IDENTITY", "Int32|IDENTITY BUCKET TRUNCATE",
+        "Int64|IDENTITY BUCKET TRUNCATE",
+        "Date32|IDENTITY YEAR MONTH DAY BUCKET", "DateTime64(6)|IDENTITY YEAR MONTH DAY HOUR BUCKET",
+        "UUID|IDENTITY BUCKET",
         "Decimal(9, 2)|IDENTITY BUCKET TRUNCATE", "Decimal(18, 0)|IDENTITY BUCKET TRUNCATE",
         "Decimal(30, 4)|IDENTITY BUCKET TRUNCATE", "LowCardinality(Nullable(String))|IDENTITY BUCKET TRUNCATE"})
     @SuppressWarnings("unchecked") // the library's transforms are bound to a type only at run time
@@ -127,7 +133,8 @@ final class PartitionedFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Bool", "Int32", "Int64", "Float64", "Decimal(9, 2)", "Decimal(30, 4)", "String", "LowCardinality(String)"})
+    @ValueSource(strings = {"Bool", "Int32", "Int64", "Float64", "Decimal(9, 2)", "Decimal(30, 4)", "String",
+        "LowCardinality(String)"})
     void boundsEncloseTheValues(String type) {
         Schema schema = schemaOf(type);
         Type.PrimitiveType to = LakeTypes.schemaOf(schema).findType("c").asPrimitiveType();
@@ -154,7 +161,8 @@ final class PartitionedFilesTest {
         Schema schema = schemaOf("Int64");
         List<DataFile> files = write(schema, List.of(new LakePartitionField("c", Transform.TRUNCATE, 100)),
                 new PartitionedFiles.Sizes(1 << 20, 10_000), IntStream.range(0, 10)
-                        .mapToObj(block -> blockOf(schema, IntStream.range(0, 300).mapToObj(i -> 100 * i + block).toList())));
+                        .mapToObj(block -> blockOf(schema,
+                                IntStream.range(0, 300).mapToObj(i -> 100 * i + block).toList())));
         assertThat(files).hasSize(300).allSatisfy(file -> {
             long first = file.partition().get(0, Long.class);
             assertThat(file.recordCount()).isEqualTo(10);

@@ -24,11 +24,13 @@ final class FitRowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"Int128|38 digits", "Array(UInt256)|38 digits", "Decimal(39, 2)|Decimal(38, 2)",
+    @CsvSource(delimiter = '|', value = {"Int128|38 digits", "Array(UInt256)|38 digits",
+        "Decimal(39, 2)|Decimal(38, 2)",
         "DateTime64(9)|DateTime64(6)", "Time64(7)|Time64(6)", "Dynamic|toString", "Variant(String, Int8)|toString",
         "Tuple()|another type", "Map(Array(Int8), Int8)|single values"})
     void refusesATypeWithTheRemedy(String type, String remedy) {
-        assertThatThrownBy(() -> IcebergTables.check(description(BUCKET, schema("c " + type)))).isInstanceOf(UserException.class)
+        assertThatThrownBy(() -> IcebergTables.check(description(BUCKET, schema("c " + type))))
+                .isInstanceOf(UserException.class)
                 .hasMessageContainingAll("Column c", remedy);
     }
 
@@ -38,8 +40,10 @@ final class FitRowsTest {
                 .hasMessageContaining("same name");
         for (LakePartitionField field : List.of(new LakePartitionField("d", Transform.HOUR, 0),
                 new LakePartitionField("d", Transform.BUCKET, 0), new LakePartitionField("none", Transform.IDENTITY, 0),
-                new LakePartitionField("l", Transform.IDENTITY, 0), new LakePartitionField("f", Transform.IDENTITY, 0))) {
-            assertThatThrownBy(() -> IcebergTables.check(description(BUCKET, schema("d Date", "l Array(Int8)", "f FixedString(2)"), field)))
+                new LakePartitionField("l", Transform.IDENTITY, 0),
+                new LakePartitionField("f", Transform.IDENTITY, 0))) {
+            assertThatThrownBy(() -> IcebergTables
+                    .check(description(BUCKET, schema("d Date", "l Array(Int8)", "f FixedString(2)"), field)))
                     .isInstanceOf(UserException.class)
                     .hasMessageContaining("cannot partition");
         }
@@ -53,7 +57,8 @@ final class FitRowsTest {
         "Time;23:59:59;24:00:00;time of day", "Time64(3);00:00:00;-00:00:00.001;time of day"})
     void refusesAValueWithTheRemedy(String type, String fit, String unfit, String remedy) {
         check(rows(schema("c " + type), Stream.of(fit)));
-        assertThatThrownBy(() -> check(rows(schema("c " + type), Stream.of(fit, unfit)))).isInstanceOf(UserException.class)
+        assertThatThrownBy(() -> check(rows(schema("c " + type), Stream.of(fit, unfit))))
+                .isInstanceOf(UserException.class)
                 .hasMessageContainingAll("column c", remedy);
     }
 
@@ -73,7 +78,8 @@ final class FitRowsTest {
     @Test
     void refusesRowsWithoutAPartitionOrWithTooMany() {
         Schema columns = schema("c Int32");
-        assertThatThrownBy(() -> check(rows(columns, Stream.of("-2147483648")), new LakePartitionField("c", Transform.TRUNCATE, 10)))
+        assertThatThrownBy(() -> check(rows(columns, Stream.of("-2147483648")),
+                new LakePartitionField("c", Transform.TRUNCATE, 10)))
                 .hasMessageContaining("has no partition");
         Block many = rows(columns, IntStream.rangeClosed(0, 10_000).mapToObj(Integer::toString));
         check(many, new LakePartitionField("c", Transform.BUCKET, 16));

@@ -158,7 +158,10 @@ final class IcebergTableTest {
         store.put("data/compacted.parquet", store.get(old.location().substring("s3://lake/t/".length())).orElseThrow());
         lake.asAnotherEngine(BUCKET, foreign -> foreign.newRewrite()
                 .deleteFile(old)
-                .addFile(DataFiles.builder(foreign.spec()).copy(old).withPath("s3a://lake/t/data/compacted.parquet").build())
+                .addFile(DataFiles.builder(foreign.spec())
+                        .copy(old)
+                        .withPath("s3a://lake/t/data/compacted.parquet")
+                        .build())
                 .commit());
         lake.open(BUCKET, Duration.ofHours(2)).keepUp("w");
         assertThat(lake.keys(".parquet")).containsExactly("t/data/compacted.parquet");
@@ -175,7 +178,9 @@ final class IcebergTableTest {
         set(TableProperties.MANIFEST_MIN_MERGE_COUNT, "4");
         append(table, "w", 0);
         lake.asAnotherEngine(BUCKET,
-                foreign -> foreign.manageSnapshots().createTag("first", foreign.currentSnapshot().snapshotId()).commit());
+                foreign -> foreign.manageSnapshots()
+                        .createTag("first", foreign.currentSnapshot().snapshotId())
+                        .commit());
         LongStream.range(1, 12).forEach(id -> append(table, "w", id));
         table.keepUp("w");
         lake.asAnotherEngine(BUCKET, foreign -> assertThat(foreign.snapshots()).hasSize(12));
@@ -217,7 +222,8 @@ final class IcebergTableTest {
         append(table, wider, List.of(rows(IDS, Stream.of("1")), rows(wider, Stream.of("2|['x']"))));
         lake.asAnotherEngine(BUCKET, foreign -> {
             assertThat(foreign.schemas()).hasSize(2);
-            assertThat(foreign.schema().asStruct()).hasToString("struct<1: id: required long, 2: a.b: optional list<string>>");
+            assertThat(foreign.schema().asStruct())
+                    .hasToString("struct<1: id: required long, 2: a.b: optional list<string>>");
         });
         assertThat(lake.dataFiles(BUCKET)).extracting(DataFile::recordCount).containsExactly(2L);
     }
@@ -233,7 +239,8 @@ final class IcebergTableTest {
         Schema ours = schema("t Tuple(n Int8)", "id UInt16");
         append(table, ours, List.of(rows(ours, Stream.of("(-1)|1", "(12)|2", "(-10)|3"))));
         assertThat(lake.dataFiles(BUCKET)).extracting(file -> file.partition().get(0, Long.class) + " "
-                + file.partition().get(1, String.class) + " " + file.recordCount()).containsExactly("-10 null 2", "10 null 1");
+                + file.partition().get(1, String.class) + " " + file.recordCount())
+                .containsExactly("-10 null 2", "10 null 1");
 
         lake.asAnotherEngine(BUCKET, foreign -> foreign.updateSchema().renameColumn("id", "key").commit());
         assertThatThrownBy(() -> table.addColumns(ours)).hasMessageContaining("dropped or renamed");
@@ -243,7 +250,8 @@ final class IcebergTableTest {
     @CsvSource(delimiter = '|', value = {"id String|does not take the values of String", "id UInt64|does not take",
         "id Nullable(Int64)|Take Nullable away", "other Int64|requires the column id"})
     void refusesATableThatDoesNotFit(String column, String message) {
-        assertThatThrownBy(() -> IcebergTables.create(description(BUCKET, schema(column)), lake)).hasMessageContaining(message);
+        assertThatThrownBy(() -> IcebergTables.create(description(BUCKET, schema(column)), lake))
+                .hasMessageContaining(message);
     }
 
     @Test

@@ -79,8 +79,10 @@ final class PyicebergIT {
     }
 
     private static Block block(Schema columns, int fromId) {
-        return rows(columns, IntStream.range(fromId, fromId + 500).mapToObj(id -> id + "|"
-                + COLUMNS.stream().map(column -> column[1 + id % 3]).collect(Collectors.joining("|")) + "|[" + id + "]"));
+        return rows(columns, IntStream.range(fromId, fromId + 500)
+                .mapToObj(id -> id + "|"
+                        + COLUMNS.stream().map(column -> column[1 + id % 3]).collect(Collectors.joining("|")) + "|["
+                        + id + "]"));
     }
 
     static void fill(LakePlace place, LakeAccess access) {
@@ -108,7 +110,8 @@ final class PyicebergIT {
             Path output = directory.resolve("output");
             ProcessBuilder command = new ProcessBuilder(python.toString(), "src/test/python/read_lake.py",
                     json.writeValueAsString(Map.of("directory", directory.resolve("plain").toString())),
-                    json.writeValueAsString(Map.of("table", "db.t", "uri", catalog.url().toString(), "token", catalog.token)));
+                    json.writeValueAsString(
+                            Map.of("table", "db.t", "uri", catalog.url().toString(), "token", catalog.token)));
             command.environment().putAll(Map.of("AWS_EC2_METADATA_DISABLED", "true", "NO_PROXY", "127.0.0.1"));
             Process reader = command.redirectErrorStream(true).redirectOutput(output.toFile()).start();
             try {

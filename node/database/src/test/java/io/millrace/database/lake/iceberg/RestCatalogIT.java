@@ -77,7 +77,8 @@ final class RestCatalogIT {
     @Test
     void renewsItsTokenAndTheKeysOfTheTable() {
         catalog.token = "token-2";
-        catalog.tableConfig = Map.of("s3.endpoint", "http://127.0.0.1:2/", "s3.access-key-id", "vended", "s3.secret-access-key",
+        catalog.tableConfig = Map.of("s3.endpoint", "http://127.0.0.1:2/", "s3.access-key-id", "vended",
+                "s3.secret-access-key",
                 "x", "client.region", "north");
         append(table, "w", 1);
         assertThat(lake.opened).last().isEqualTo("http://127.0.0.1:2/lake/house/a/b c/t vended north");
@@ -93,7 +94,8 @@ final class RestCatalogIT {
     void showsNoSecret() {
         for (CatalogLogin login : List.of(new CatalogLogin.Bearer("hush"), new CatalogLogin.Bearer("hush\n"),
                 new CatalogLogin.Client("id", "hush+", "", Optional.empty()))) {
-            assertThatThrownBy(() -> lake.open(catalog.place(login, "a"), Duration.ZERO)).isInstanceOf(UserException.class)
+            assertThatThrownBy(() -> lake.open(catalog.place(login, "a"), Duration.ZERO))
+                    .isInstanceOf(UserException.class)
                     .hasMessageMatching(".*(status 401.*HIDDEN|one word).*")
                     .hasMessageNotContaining("hush");
         }

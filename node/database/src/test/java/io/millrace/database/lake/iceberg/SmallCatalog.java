@@ -48,7 +48,8 @@ final class SmallCatalog implements AutoCloseable {
     /** In place of the answer to the next commit, which is done all the same. */
     volatile int nextCommitStatus;
 
-    private final ObjectMapper json = new ObjectMapper().setVisibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
+    private final ObjectMapper json = new ObjectMapper()
+            .setVisibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
             .setPropertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE);
     private final InMemoryCatalog catalog = new InMemoryCatalog();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -68,7 +69,8 @@ final class SmallCatalog implements AutoCloseable {
     }
 
     LakePlace place(CatalogLogin login, String... namespace) {
-        return new LakePlace.InCatalog(url(), "w", List.of(namespace), "t", login, Optional.empty(), Duration.ofMinutes(1));
+        return new LakePlace.InCatalog(url(), "w", List.of(namespace), "t", login, Optional.empty(),
+                Duration.ofMinutes(1));
     }
 
     private void handle(HttpExchange exchange) throws IOException {
@@ -77,8 +79,10 @@ final class SmallCatalog implements AutoCloseable {
         String login = exchange.getRequestHeaders().getFirst("Authorization");
         try {
             if (path.equals("/v1/oauth/tokens")) {
-                boolean isRight = URLDecoder.decode(body, StandardCharsets.UTF_8).contains("client_secret=" + SECRET + "&");
-                answer(exchange, isRight ? 200 : 401, isRight ? Map.of("access_token", token) : error("wrong: " + body));
+                boolean isRight = URLDecoder.decode(body, StandardCharsets.UTF_8)
+                        .contains("client_secret=" + SECRET + "&");
+                answer(exchange, isRight ? 200 : 401,
+                        isRight ? Map.of("access_token", token) : error("wrong: " + body));
             } else if (!("Bearer " + token).equals(login)) {
                 answer(exchange, 401, error("wrong: " + login));
             } else if (path.equals("/v1/config")) {
@@ -95,17 +99,21 @@ final class SmallCatalog implements AutoCloseable {
 
     private void route(HttpExchange exchange, String[] steps, String body) throws IOException {
         if (steps.length == 1) {
-            answer(exchange, 200, CatalogHandlers.createNamespace(catalog, json.readValue(body, CreateNamespaceRequest.class)));
+            answer(exchange, 200,
+                    CatalogHandlers.createNamespace(catalog, json.readValue(body, CreateNamespaceRequest.class)));
             return;
         }
         Namespace namespace = Namespace.of(steps[1].split("\u001F"));
         if (steps.length == 2) {
             answer(exchange, 200, CatalogHandlers.loadNamespace(catalog, namespace));
         } else if (steps.length == 3) {
-            answer(exchange, 200, CatalogHandlers.createTable(catalog, namespace, json.readValue(body, CreateTableRequest.class)));
+            answer(exchange, 200,
+                    CatalogHandlers.createTable(catalog, namespace, json.readValue(body, CreateTableRequest.class)));
         } else if (body.isEmpty()) {
             answer(exchange, 200, LoadTableResponse.builder()
-                    .withTableMetadata(((BaseTable) catalog.loadTable(TableIdentifier.of(namespace, steps[3]))).operations().current())
+                    .withTableMetadata(
+                            ((BaseTable) catalog.loadTable(TableIdentifier.of(namespace, steps[3]))).operations()
+                                    .current())
                     .addAllConfig(tableConfig)
                     .build());
         } else {

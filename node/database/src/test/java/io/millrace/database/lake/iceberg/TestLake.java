@@ -70,7 +70,8 @@ final class TestLake implements LakeAccess {
 
     @Override
     public ObjectStore openBucket(S3Address folder, Optional<S3Login.Keys> vendedKeys, Optional<String> region) {
-        opened.add(folder.url() + " " + vendedKeys.map(S3Login.Keys::accessKeyId).orElse("-") + " " + region.orElse("-"));
+        opened.add(
+                folder.url() + " " + vendedKeys.map(S3Login.Keys::accessKeyId).orElse("-") + " " + region.orElse("-"));
         ObjectStore store = bucket.at(folder.folder() + "/");
         return (ObjectStore) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ObjectStore.class},
                 (_, method, arguments) -> {
@@ -127,7 +128,8 @@ final class TestLake implements LakeAccess {
     }
 
     static LakeDescription description(LakePlace place, Schema columns, LakePartitionField... partitioning) {
-        return new LakeDescription(columns, List.of(partitioning), place, LakeDescription.USUAL_FILE_BYTES, Duration.ofHours(1));
+        return new LakeDescription(columns, List.of(partitioning), place, LakeDescription.USUAL_FILE_BYTES,
+                Duration.ofHours(1));
     }
 
     /** With a clock that is ahead. */
@@ -176,7 +178,8 @@ final class TestLake implements LakeAccess {
                 .planWith(MoreExecutors.newDirectExecutorService())
                 .planFiles()
                 .forEach(task -> {
-                    assertThat(table.io().newInputFile(task.file().location()).getLength()).isEqualTo(task.file().fileSizeInBytes());
+                    assertThat(table.io().newInputFile(task.file().location()).getLength())
+                            .isEqualTo(task.file().fileSizeInBytes());
                     files.add(task.file());
                 }));
         return files;

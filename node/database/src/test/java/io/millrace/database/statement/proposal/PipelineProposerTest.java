@@ -13,9 +13,9 @@ import io.millrace.ingest.settings.SettingValue;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Setting;
-import io.millrace.values.type.Block;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -137,7 +137,8 @@ final class PipelineProposerTest {
     void anyNamesOfFieldsGiveAPipelineThatRunsAndCanBeFedBack() {
         List<String> pieces = List.of("a", "op", "after", "select", "from", " ", ".", "`", "'", "\\\\", "\\\"", "\\n",
                 "--", ",", "é",
-                "1", "source", "ts_ms", "new_fields", "_offset", "_timestamp_ms", "kafka_time", "is_deleted", "message", "_at", "null", "*");
+                "1", "source", "ts_ms", "new_fields", "_offset", "_timestamp_ms", "kafka_time", "is_deleted", "message",
+                "_at", "null", "*");
         Random random = new Random(31);
         for (int round = 0; round < 30; round++) {
             messages.clear();
@@ -151,7 +152,8 @@ final class PipelineProposerTest {
                     .map(name -> "\"" + name + "\":" + NOW.toEpochMilli())
                     .collect(Collectors.joining(",", "{", "}"));
             isCompacted = round % 3 == 1;
-            add("{\"id\":1}", round % 3 == 2 ? "{\"op\":\"c\",\"ts_ms\":1,\"source\":{\"lsn\":1},\"after\":" + row + "}" : row);
+            add("{\"id\":1}",
+                    round % 3 == 2 ? "{\"op\":\"c\",\"ts_ms\":1,\"source\":{\"lsn\":1},\"after\":" + row + "}" : row);
             Proposal proposal = propose();
             assertThat(note(proposal, "accepted")).as(row).isEqualTo("1");
             assertThat(lines(propose(lines(proposal, Proposal.Kind.COLUMN).stream()

@@ -54,7 +54,8 @@ final class ObjectOutputTest {
                 List.of(new NullableType(StringType.STRING)), NAMES, this::context);
         try (ObjectOutput output = new ObjectOutput(bucket.at("out/"), "{_partition_id}/rows.csv",
                 Optional.of(partitionBy), encoding("CSV"), NAMES, context())) {
-            Stream.of(partitions).forEach(value -> output.write(new Block(NAMES, List.of(ColumnShapes.string(value)), 1)));
+            Stream.of(partitions)
+                    .forEach(value -> output.write(new Block(NAMES, List.of(ColumnShapes.string(value)), 1)));
             output.commit();
         }
     }
@@ -101,7 +102,8 @@ final class ObjectOutputTest {
                 .toList(), rowCount);
         for (String format : List.of("Parquet", "ORC")) {
             ObjectStore store = bucket.at("");
-            try (ObjectOutput output = new ObjectOutput(store, format, Optional.empty(), encoding(format), wide, context())) {
+            try (ObjectOutput output = new ObjectOutput(store, format, Optional.empty(), encoding(format), wide,
+                    context())) {
                 output.write(rows);
                 output.commit();
             }

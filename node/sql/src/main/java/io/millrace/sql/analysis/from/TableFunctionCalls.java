@@ -92,7 +92,8 @@ final class TableFunctionCalls {
     }
 
     private FromClause dictionary(FromItem.Table t) {
-        return from.table(t, analyzer.context().principal().may(new Need(Privilege.DICT_GET, GrantTarget.table(t.name()))));
+        return from.table(t,
+                analyzer.context().principal().may(new Need(Privilege.DICT_GET, GrantTarget.table(t.name()))));
     }
 
     private FromClause cluster(FromItem.Function f) {
@@ -159,7 +160,8 @@ final class TableFunctionCalls {
                                 "Unknown table function " + f.call().name()));
         TableGuard guard = new TableGuard(analyzer, name);
         return guard.granted(
-                guard.filtered(from.subquery(planned, f.alias(), FromAnalyzer.qualifiers(f.alias(), database, f.call().name()))),
+                guard.filtered(from.subquery(planned, f.alias(),
+                        FromAnalyzer.qualifiers(f.alias(), database, f.call().name()))),
                 _ -> false);
     }
 
