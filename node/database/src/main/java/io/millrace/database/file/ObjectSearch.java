@@ -29,7 +29,7 @@ public final class ObjectSearch {
      */
     public static List<StoredObject> matching(ObjectStore store, String pattern, int enough, Runnable checkRunning) {
         Map<String, List<List<PathGlob.Name>>> pathsByStart = new TreeMap<>();
-        PathGlob.parse(pattern)
+        PathGlob.parseKeys(pattern)
                 .forEach(path -> pathsByStart.computeIfAbsent(fixedStart(path), _ -> new ArrayList<>()).add(path));
         return StoreCall.run(() -> {
             Map<String, StoredObject> found = new TreeMap<>();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -87,6 +88,13 @@ public final class PathGlob {
             }
         }
         return paths;
+    }
+
+    /** As {@link #parse}, for the keys of objects. There ClickHouse lets {@code **} pass slashes also inside a name. */
+    static List<List<Name>> parseKeys(String pattern) {
+        return parse(Stream.of(pattern.split("/", -1))
+                .map(name -> name.equals("**") ? name : name.replaceAll("\\*{2,}", "{*,*/**/*}"))
+                .collect(Collectors.joining("/")));
     }
 
     /** Whether the names of a whole path match one of the results of {@link #parse}. */

@@ -53,6 +53,21 @@ final class ObjectFilesTest {
         }
     }
 
+    /** The answers are ClickHouse's. */
+    @Test
+    void twoStarsInsideANamePassSlashes() {
+        List.of("a.csv", "x/a.csv", "x/y/b.csv", "xa.csv").forEach(key -> store.put(key, new byte[1]));
+        assertThat(keys("**.csv")).containsExactly("a.csv", "x/a.csv", "x/y/b.csv", "xa.csv");
+        assertThat(keys("***.csv")).isEqualTo(keys("**.csv"));
+        assertThat(keys("**a.csv")).containsExactly("a.csv", "x/a.csv", "xa.csv");
+        assertThat(keys("x**")).containsExactly("x/a.csv", "x/y/b.csv", "xa.csv");
+        assertThat(keys("x**/b.csv")).containsExactly("x/y/b.csv");
+    }
+
+    private List<String> keys(String pattern) {
+        return listed(pattern).files().stream().map(file -> file.path().substring(2)).toList();
+    }
+
     @Test
     void anyRangesGiveTheirBytesWithinTheMemory() {
         Random random = new Random(2);
