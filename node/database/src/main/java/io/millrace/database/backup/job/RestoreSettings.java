@@ -64,7 +64,7 @@ public record RestoreSettings(JobSettings job, Optional<String> password, boolea
         written.onlyDefault("replica_num_in_backup", SettingType.UINT64, "0", "a backup has one copy of each shard");
         written.onlyDefault("restore_broken_parts_as_detached", SettingType.BOOL, "0",
                 "restore the other tables or partitions by name");
-        written.onlyDefault("storage_policy", new SettingType.Text("String"), "", "there are no storage policies");
+        written.onlyDefault("storage_policy", new SettingType.Text("String"), "", "a table keeps its own policy");
         written.refuseUnknown();
         if (read.allowsNonEmptyTables && read.replacesExistingTables) {
             throw new UserException(ErrorCode.WRONG_BACKUP_SETTINGS,
