@@ -28,7 +28,7 @@ final class MutatingRecipe implements MergeRecipe {
 
     /**
      * @param read           the parts that the merge reads
-     * @param lastMutationId later mutations are left for later; no part may have had one of them
+     * @param lastMutationId later mutations are left for later; none of them may have changed a part
      */
     MutatingRecipe(MergeRecipe base, PartIndex index, List<VisiblePart> read, long lastMutationId) {
         this(base, index, read, lastMutationId, base::rule);
@@ -46,8 +46,9 @@ final class MutatingRecipe implements MergeRecipe {
                 .stream()
                 .filter(each -> read.stream().map(VisiblePart::fact).anyMatch(each::isPendingFor))
                 .toList();
+        // One piece of a repair may have been found unchanged by a later mutation, which the other pieces still lack.
         this.dataVersion = read.stream()
-                .mapToLong(part -> part.fact().dataVersion())
+                .mapToLong(part -> Math.min(part.fact().dataVersion(), lastMutationId))
                 .reduce(mutations.lastId(), Math::max);
         requireSchema(base, applied);
         TableLayout merged = read.size() > 1 ? base.layout().on(ProjectionRecipe.Occasion.MERGE) : base.layout();

@@ -6,6 +6,7 @@ import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationCommand;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +125,30 @@ final class RepairOrderIT {
                 assertThat(repaired.parts()).extracting(part -> sum(recipe.read(part))).containsExactly(expected);
             }
             assertThat(replica.storage().prepared()).isEmpty();
+        }
+    }
+
+    @Test
+    void aLaterMutationThatChangesNoRowOfOnePieceStaysPending() throws IOException {
+        Summing recipe = new Summing(TestNode.LAYOUT, new MergeSettings(100, 0, 0, 0, 0));
+        try (TestNode node = new TestNode(new MemoryZooKeeper(InstantSource.system()), "a", dir, Failpoints.NONE);
+                Merges merges = new Merges(node.context, MergeLimits.of(1, 64 << 20), new MemoryBudget(1 << 30))) {
+            TableReplica replica = node.open();
+            TableMerges table = merges.register(replica, () -> recipe);
+            VisiblePart first = insert(node, replica);
+            VisiblePart second = insert(node, replica);
+            table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, PATIENCE),
+                    Allowance.unlimited());
+            PartFact missing = replica.storage().partSet().getFirst().fact();
+            long laterMutation = missing.mutatedUpTo() + 100;
+            List<VisiblePart> pieces = List.of(first,
+                    new VisiblePart(second.stored(), second.fact().advancedTo(laterMutation), second.origin(), 0));
+
+            table.repairs().merge(missing, pieces, Allowance.unlimited(), _ -> {});
+
+            pieces.forEach(piece -> piece.stored().release());
+            assertThat(replica.storage().partSet()).extracting(part -> part.fact().mutatedUpTo())
+                    .containsExactly(missing.mutatedUpTo());
         }
     }
 
