@@ -4,11 +4,13 @@ import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.series.Series;
 import io.millrace.clustertests.series.SeriesCell;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The command {@code cluster-tests/backups}, and its short form. */
+@Tag("slow")
 final class BackupCellsIT {
     private static final Series SERIES = new Series("backups", "W1");
 
