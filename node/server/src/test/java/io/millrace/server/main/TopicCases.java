@@ -191,19 +191,19 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
 
     void aCompactedTopicWithAvroKeysBecomesItsLatestValues() throws Exception {
         try (MockRegistry registry = new MockRegistry()) {
-            int key = registry.add("prices-key", "AVRO", ID_KEY);
-            int value = registry.add("prices-value", "AVRO", ID_KEY.replace("\"id\"", "\"n\""));
-            createCompacted("prices", 2);
+            int key = registry.add("tariffs-key", "AVRO", ID_KEY);
+            int value = registry.add("tariffs-value", "AVRO", ID_KEY.replace("\"id\"", "\"n\""));
+            createCompacted("tariffs", 2);
             // These keys differ only in bytes that are no UTF-8.
-            send("prices", 0, avro(key, 0x80, 1), avro(value, 2));
-            send("prices", 0, avro(key, 0x82, 1), avro(value, 4));
-            send("prices", 0, avro(key, 0x84, 1), avro(value, 6));
-            send("prices", 1, avro(key, 0x82, 1), avro(value, 8));
-            send("prices", 1, avro(key, 0x84, 1), null);
-            create("'" + broker.bootstrap() + "', 'prices', format_avro_schema_registry_url = '" + registry.url()
+            send("tariffs", 0, avro(key, 0x80, 1), avro(value, 2));
+            send("tariffs", 0, avro(key, 0x82, 1), avro(value, 4));
+            send("tariffs", 0, avro(key, 0x84, 1), avro(value, 6));
+            send("tariffs", 1, avro(key, 0x82, 1), avro(value, 8));
+            send("tariffs", 1, avro(key, 0x84, 1), null);
+            create("'" + broker.bootstrap() + "', 'tariffs', format_avro_schema_registry_url = '" + registry.url()
                     + "'");
-            await("SELECT n FROM $.prices FINAL ORDER BY kafka_key", "1\n4");
-            assertThat(ask("DROP TABLE prices_mv")).isEmpty();
+            await("SELECT n FROM $.tariffs FINAL ORDER BY kafka_key", "1\n4");
+            assertThat(ask("DROP TABLE tariffs_mv")).isEmpty();
         }
     }
 
