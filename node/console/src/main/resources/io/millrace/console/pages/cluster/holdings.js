@@ -56,7 +56,7 @@ export function Disks() {
         h(
           'div',
           { class: 'stack' },
-          /** @type {any[]} */ (disks).map((disk) => h(disk.is_remote ? ColdDisk : Disk, disk)),
+          /** @type {any[]} */ (disks).map((disk) => (disk.is_remote ? h(ColdDisk, disk) : h(Disk, disk))),
         ),
     }),
   );
