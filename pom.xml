@@ -50,30 +50,30 @@
     <brotli4j.version>1.23.0</brotli4j.version>
     <clickhouse-java.version>0.11.2</clickhouse-java.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <commons-io.version>2.20.0</commons-io.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <commons-lang3.version>3.21.0</commons-lang3.version>
     <curator.version>5.9.0</curator.version>
     <aws-msk.version>2.4.0</aws-msk.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <errorprone.version>2.50.0</errorprone.version>
-    <grpc.version>1.83.0</grpc.version>
-    <guava.version>33.7.1-jre</guava.version>
+    <grpc.version>1.83.1</grpc.version>
+    <guava.version>33.7.2-jre</guava.version>
     <helm-java.version>0.0.19</helm-java.version>
     <housepower.version>2.7.1</housepower.version>
     <iceberg.version>1.12.0</iceberg.version>
-    <jackson.version>2.22.1</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
     <jedis.version>5.2.0</jedis.version>
-    <jline.version>3.30.13</jline.version>
+    <jline.version>3.30.17</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.3.2</kafka.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <logback.version>1.5.38</logback.version>
-    <lz4.version>1.10.2</lz4.version>
+    <lz4.version>1.16.0</lz4.version>
     <metrics.version>4.1.12.1</metrics.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <orc-format.version>1.1.1</orc-format.version>
     <parquet.version>1.16.0</parquet.version>
@@ -81,17 +81,17 @@
     <protobuf.version>4.36.2</protobuf.version>
     <re2j.version>1.8</re2j.version>
     <roaringbitmap.version>1.6.30</roaringbitmap.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11.1</nimbus.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <selenium.version>4.53.0</selenium.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <snappy.version>1.1.10.7</snappy.version>
+    <snappy.version>1.1.10.12</snappy.version>
     <xz.version>1.12</xz.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
     <!-- The last of the servers without persistent watches; for tests. -->
     <zookeeper.older.version>3.5.10</zookeeper.older.version>
-    <zstd.version>1.5.6-10</zstd.version>
+    <zstd.version>1.5.7-29</zstd.version>
 
     <!-- Every warning is an error. Off is what would only be suppressed again and again:
          processing, options, classfile, path: about the class path, not about this code;
@@ -867,12 +867,7 @@
                 <requirePluginVersions/>
                 <reactorModuleConvergence/>
                 <banDuplicatePomDependencyVersions/>
-                <requireUpperBoundDeps>
-                  <excludes>
-                    <!-- ArchUnit asks for 2.0.18, a patch of the same API. -->
-                    <exclude>org.slf4j:slf4j-api</exclude>
-                  </excludes>
-                </requireUpperBoundDeps>
+                <requireUpperBoundDeps/>
                 <bannedDependencies>
                   <message>One way to log: slf4j-api, bound to Logback by whoever has a main method.</message>
                   <excludes>
