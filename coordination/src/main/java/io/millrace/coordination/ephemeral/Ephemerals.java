@@ -244,7 +244,7 @@ public final class Ephemerals implements AutoCloseable {
                 leave();
             } else if (before != next) {
                 if (next == HoldState.BLOCKED) {
-                    LOG.info("{} is held by another session: {}", path, blocker);
+                    LOG.info("{} is held by another session: {}", path, blocker.lines().findFirst().orElse(""));
                 } else {
                     LOG.debug("ephemeral {}: {} -> {}", path, before, next);
                 }
