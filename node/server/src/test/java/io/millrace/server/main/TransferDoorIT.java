@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -176,6 +177,29 @@ final class TransferDoorIT {
             for (int i = 0; i < 20; i++) {
                 assertThatThrownBy(() -> client.fetchState(peer, UUID.randomUUID()))
                         .isInstanceOf(DistrustException.class);
+            }
+        }
+    }
+
+    @Test
+    void questionsShareOneHandshakeUntilThePeerRestarts() throws Exception {
+        AtomicInteger connections = new AtomicInteger();
+        TransferGuard door = new TransferGuard(() -> {
+            connections.incrementAndGet();
+            return secret("a/1");
+        }, tls(authority, authority, "good"));
+        TransferClient client = new TransferClient("c", TIMEOUT, TIMEOUT,
+                new ClientGuard(known("a/1"), tls(authority, authority, "good"), false));
+        int port = 0;
+        for (int start = 1; start <= 2; start++) {
+            try (TransferServer server = TransferServer.start("127.0.0.1", port, "c", SOURCE, TIMEOUT, door)) {
+                port = server.port();
+                for (int i = 0; i < 3; i++) {
+                    assertThat(client.fetchState(new PeerAddress("127.0.0.1", port, true), UUID.randomUUID())
+                            .parts()
+                            .getFirst()).hasSize(100_000);
+                }
+                assertThat(connections).hasValue(start);
             }
         }
     }

@@ -34,6 +34,10 @@ final class PeerConnector {
         return guard;
     }
 
+    int stallTimeoutMs() {
+        return (int) stallTimeout.toMillis();
+    }
+
     /** @throws DistrustException when one does not believe the other */
     Socket connect(PeerAddress peer) throws IOException, RefusedException {
         if (!peer.isSecure() && !guard.allowsPlain()) {
@@ -68,7 +72,7 @@ final class PeerConnector {
         Socket socket = new Socket(Proxy.NO_PROXY);
         try {
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout((int) stallTimeout.toMillis());
+            socket.setSoTimeout(stallTimeoutMs());
             // Resolved anew for each connection: addresses change when nodes restart.
             socket.connect(new InetSocketAddress(peer.host(), peer.port()), (int) connectTimeout.toMillis());
             return peer.isSecure() ? secured(socket, peer) : socket;

@@ -8,7 +8,7 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,9 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Over TCP. Stateless but for its settings; a call never blocks longer without progress than the stall time. */
+/** Over TCP. For any thread; a call never blocks longer without progress than the stall time. */
 public final class TransferClient implements PartTransfers {
+    private static final Logger LOG = LoggerFactory.getLogger(TransferClient.class);
     private static final int CHUNK_BYTES = 256 << 10;
     /** An insert waits for this answer, and can ask another replica. */
     private static final Duration COPY_TIMEOUT = Duration.ofSeconds(2);
@@ -26,6 +30,7 @@ public final class TransferClient implements PartTransfers {
     private final String clusterId;
     private final PeerConnector connector;
     private final PeerConnector impatient;
+    private final KeptConnections kept = new KeptConnections();
     private final Complaints complaints = new Complaints();
 
     /** As of a cluster without certificates and secret. */
@@ -45,15 +50,29 @@ public final class TransferClient implements PartTransfers {
         return connector.guard().address(advertised);
     }
 
+    /** Reads the rest of an answer. */
     @FunctionalInterface
-    private interface Exchange<T> {
-        T with(Socket socket) throws IOException, RefusedException;
+    private interface Rest<T> {
+        T read(ByteBuffer firstPayload, InputStream in) throws IOException, RefusedException;
     }
 
-    /** One question on a connection of its own. Distrust is logged here, because it is asked again and again. */
-    private <T> T ask(PeerConnector by, PeerAddress peer, Exchange<T> exchange) throws IOException, RefusedException {
-        try (Socket socket = by.connect(peer)) {
-            T answer = exchange.with(socket);
+    private record Question(PeerAddress peer, ByteBuffer request, byte answerType) {}
+
+    private record Begun(KeptConnections.Connection connection, ByteBuffer firstPayload) {}
+
+    /** Distrust is logged here, because it is asked again and again. */
+    private <T> T ask(PeerConnector by, Question question, Rest<T> rest) throws IOException, RefusedException {
+        PeerAddress peer = question.peer();
+        try {
+            Begun begun = begin(by, question);
+            T answer;
+            try {
+                answer = rest.read(begun.firstPayload(), begun.connection().socket().getInputStream());
+            } catch (IOException | RefusedException | RuntimeException e) {
+                begun.connection().close();
+                throw e;
+            }
+            begun.connection().keepOrClose();
             complaints.settled(peer.toString());
             return answer;
         } catch (DistrustException e) {
@@ -62,17 +81,40 @@ public final class TransferClient implements PartTransfers {
         }
     }
 
+    private Begun begin(PeerConnector by, Question question) throws IOException, RefusedException {
+        Optional<KeptConnections.Connection> old = kept.take(question.peer());
+        if (old.isPresent()) {
+            try {
+                old.get().socket().setSoTimeout(by.stallTimeoutMs());
+                return begin(old.get(), question);
+            } catch (SocketException | SSLException | EOFException ended) {
+                old.get().close();
+                LOG.debug("The kept connection to {} has ended", question.peer(), ended);
+            }
+        }
+        return begin(kept.adopt(question.peer(), by.connect(question.peer())), question);
+    }
+
+    private static Begun begin(KeptConnections.Connection connection, Question question)
+            throws IOException, RefusedException {
+        try {
+            Frames.send(connection.socket(), question.request());
+            // Unbuffered: behind the first frame may come raw bytes.
+            return new Begun(connection,
+                    Frames.receive(new DataInputStream(connection.socket().getInputStream()), question.answerType()));
+        } catch (IOException | RefusedException | RuntimeException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
     @Override
     public PartHeader fetchPart(PeerAddress peer, PartId part, IncomingFile file, HeaderCheck check)
             throws IOException, RefusedException {
-        return ask(connector, peer, socket -> {
-            long offset = file.sizeBytes();
-            ByteBuffer request = Frames.request(clusterId, Frames.GET_PART, 24);
-            request.putLong(part.high()).putLong(part.low()).putLong(offset);
-            Frames.send(socket, request);
-            // Unbuffered: behind the header's frame come raw bytes.
-            DataInputStream in = new DataInputStream(socket.getInputStream());
-            ByteBuffer payload = Frames.receive(in, Frames.PART);
+        long offset = file.sizeBytes();
+        ByteBuffer request = Frames.request(clusterId, Frames.GET_PART, 24);
+        request.putLong(part.high()).putLong(part.low()).putLong(offset);
+        return ask(connector, new Question(peer, request, Frames.PART), (payload, in) -> {
             long size = payload.getLong();
             long from = payload.getLong();
             PartHeader header = new PartHeader(size, Frames.text(payload));
@@ -112,12 +154,10 @@ public final class TransferClient implements PartTransfers {
     }
 
     private TableState fetchRecords(PeerAddress peer, byte type, UUID table) throws IOException, RefusedException {
-        return ask(connector, peer, socket -> {
-            ByteBuffer request = Frames.request(clusterId, type, 16);
-            request.putLong(table.getMostSignificantBits()).putLong(table.getLeastSignificantBits());
-            Frames.send(socket, request);
-            DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), CHUNK_BYTES));
-            ByteBuffer payload = Frames.receive(in, Frames.STATE);
+        ByteBuffer request = Frames.request(clusterId, type, 16);
+        request.putLong(table.getMostSignificantBits()).putLong(table.getLeastSignificantBits());
+        return ask(connector, new Question(peer, request, Frames.STATE), (payload, rest) -> {
+            DataInputStream in = new DataInputStream(new BufferedInputStream(rest, CHUNK_BYTES));
             long appliedIndex = payload.getLong();
             int count = payload.getInt();
             String hash = Frames.text(payload);
@@ -137,9 +177,7 @@ public final class TransferClient implements PartTransfers {
     @Override
     public boolean holds(PeerAddress peer, CopyQuestion question) throws IOException, RefusedException {
         byte[] argument = question.encode();
-        return ask(impatient, peer, socket -> {
-            Frames.send(socket, Frames.request(clusterId, Frames.HAS_COPY, argument.length).put(argument));
-            return Frames.receive(new DataInputStream(socket.getInputStream()), Frames.COPY).get() == 1;
-        });
+        ByteBuffer request = Frames.request(clusterId, Frames.HAS_COPY, argument.length).put(argument);
+        return ask(impatient, new Question(peer, request, Frames.COPY), (payload, _) -> payload.get() == 1);
     }
 }
