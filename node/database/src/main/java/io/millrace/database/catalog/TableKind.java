@@ -30,7 +30,7 @@ public enum TableKind {
     REDIS(Feature.PRIMARY_KEY),
     /** Reads and writes another table. */
     BUFFER(Feature.ADD_COLUMN),
-    /** Reads and writes another table, on a cluster of one shard. */
+    /** Reads and writes another table, on all shards. */
     DISTRIBUTED(Feature.ADD_COLUMN, Feature.SETTINGS),
     /** Reads all tables whose names match. */
     MERGE(Feature.ADD_COLUMN),
