@@ -172,7 +172,8 @@ final class KafkaSettingsParser {
             throw bad("The number of consumers can not be bigger than " + most
                     + ". A single consumer can read any number of"
                     + " partitions. Extra consumers are relatively expensive, and using a lot of them can lead to high memory"
-                    + " and CPU usage. Set kafka_disable_num_consumers_limit = 1 to allow it");
+                    + " and CPU usage. To allow it, set kafka_disable_num_consumers_limit = 1 in the default profile"
+                    + " of every node, and restart them");
         }
         atLeastOne("kafka_max_block_size");
         atLeastOne("kafka_poll_max_batch_size");

@@ -91,6 +91,12 @@ final class KafkaTableSettingsTest {
     }
 
     @Test
+    void tooManyConsumersAreRefusedWithThePlaceOfTheSettingThatAllowsThem() {
+        assertThatThrownBy(() -> with("kafka_num_consumers", SettingValue.number(5000)))
+                .hasMessageContaining("kafka_disable_num_consumers_limit = 1 in the default profile");
+    }
+
+    @Test
     void settingsOfTheFormatAreKeptApart() {
         KafkaTableSettings s = with("format_csv_delimiter", SettingValue.string("|"));
         assertThat(s.formatSettings()).containsExactly(Map.entry("format_csv_delimiter", "|"));
