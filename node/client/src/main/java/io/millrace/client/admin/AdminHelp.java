@@ -57,7 +57,7 @@ final class AdminHelp {
               millrace admin consumers --all --watch 2
               millrace admin pause default.github_queue --all
 
-            Users and passwords are those of the node's configuration; a user with a readonly profile can only read.
+            Users, passwords and grants are the same as for SQL. A user with a readonly profile can only read.
 
               MILLRACE_PASSWORD=... millrace admin members --user operator
 
