@@ -18,8 +18,10 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.time.TimeType;
 import java.time.ZoneId;
 import java.util.HashSet;
 import java.util.List;
@@ -119,11 +121,20 @@ public sealed interface Bound {
             this.type = declaredType.valueType();
             this.declaredType = declaredType;
             this.kernel = kernel;
-            this.mayThrow = function.has(Trait.MAY_THROW)
+            this.mayThrow = function.has(Trait.MAY_THROW) || failsInThisForm(function.name(), arguments, type)
                     || this.arguments.stream().anyMatch(a -> a.mayThrow() || a.type() instanceof MixedType);
             this.isVolatile = function.has(Trait.VOLATILE) && !function.name().equals("materialize")
                     || this.arguments.stream().anyMatch(Bound::isVolatile);
             this.hash = Objects.hash(function.name(), this.arguments);
+        }
+
+        /** A decimal divided by zero, and a time before its origin. The usual forms never fail, and are faster without the trait. */
+        private static boolean failsInThisForm(String function, List<Bound> arguments, DataType type) {
+            return switch (function) {
+                case "divide" -> TypeTraits.plain(type) instanceof DecimalType;
+                case "toStartOfInterval" -> TimeType.isTime(TypeTraits.plain(arguments.getLast().type()));
+                default -> false;
+            };
         }
 
         /** Casts a value of the type {@code from}. */

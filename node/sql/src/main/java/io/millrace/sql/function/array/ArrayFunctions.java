@@ -56,8 +56,8 @@ public final class ArrayFunctions implements FunctionFamily {
         r.add("arrayReverse", (a, c) -> reverse(a), RAW);
         r.add("arrayEnumerate", (a, c) -> enumerate(a), RAW);
         r.add("arrayFlatten", List.of("flatten"), (a, c) -> flatten(a), RAW);
-        r.add("range", (a, c) -> range(a));
-        r.add("arrayWithConstant", (a, c) -> withConstant(a), RAW);
+        r.add("range", (a, c) -> range(a), Trait.MAY_THROW);
+        r.add("arrayWithConstant", (a, c) -> withConstant(a), Trait.HANDLES_NULLS, Trait.MAY_THROW);
         r.add("emptyArrayToSingle", (a, c) -> {
             Signatures.count("emptyArrayToSingle", a, 1);
             DataType element = Signatures.element("emptyArrayToSingle", a, 0);

@@ -38,7 +38,7 @@ public final class ArrayPartFunctions implements FunctionFamily {
         r.add("arraySlice", (a, c) -> slice(a), RAW);
         r.add("arrayPopBack", (a, c) -> without("arrayPopBack", a, 0, 1), RAW);
         r.add("arrayPopFront", (a, c) -> without("arrayPopFront", a, 1, 0), RAW);
-        r.add("arrayResize", (a, c) -> resize(a, c), RAW);
+        r.add("arrayResize", (a, c) -> resize(a, c), Trait.HANDLES_NULLS, Trait.MAY_THROW);
         r.add("arrayRotateLeft", (a, c) -> rotate("arrayRotateLeft", a, 1), RAW);
         r.add("arrayRotateRight", (a, c) -> rotate("arrayRotateRight", a, -1), RAW);
         r.add("arrayShiftLeft", (a, c) -> shift("arrayShiftLeft", a, c, 1), RAW);

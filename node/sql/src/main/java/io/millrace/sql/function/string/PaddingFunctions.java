@@ -21,9 +21,9 @@ public final class PaddingFunctions implements FunctionFamily {
 
     @Override
     public void register(FunctionRegistry.Registration r) {
-        r.add("leftPad", List.of("lpad"), (a, c) -> pad("leftPad", a, true), Trait.ANY_CASE);
-        r.add("rightPad", List.of("rpad"), (a, c) -> pad("rightPad", a, false), Trait.ANY_CASE);
-        r.add("repeat", (a, c) -> repeat(a), Trait.ANY_CASE);
+        r.add("leftPad", List.of("lpad"), (a, c) -> pad("leftPad", a, true), Trait.MAY_THROW, Trait.ANY_CASE);
+        r.add("rightPad", List.of("rpad"), (a, c) -> pad("rightPad", a, false), Trait.MAY_THROW, Trait.ANY_CASE);
+        r.add("repeat", (a, c) -> repeat(a), Trait.MAY_THROW, Trait.ANY_CASE);
         r.add("space", (a, c) -> {
             Signatures.count("space", a, 1);
             Signatures.integer("space", a, 0);
@@ -36,7 +36,7 @@ public final class PaddingFunctions implements FunctionFamily {
                     }
                 });
             });
-        }, Trait.ANY_CASE);
+        }, Trait.MAY_THROW, Trait.ANY_CASE);
     }
 
     private static Resolved pad(String name, List<Argument> a, boolean left) {

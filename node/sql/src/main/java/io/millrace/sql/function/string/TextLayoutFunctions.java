@@ -37,7 +37,7 @@ public final class TextLayoutFunctions implements FunctionFamily {
         r.add("printf", (a, c) -> printf(a), Trait.ANY_CASE);
         r.add("normalizeQuery", (a, c) -> Kernels.mapString("normalizeQuery", a,
                 (bytes, from, end, out) -> SqlWords.normalize(Arrays.copyOfRange(bytes, from, end), out)));
-        r.add("bar", (a, c) -> bar(a));
+        r.add("bar", (a, c) -> bar(a), Trait.MAY_THROW);
         r.add("initcap", (a, c) -> {
             Resolved text = Kernels.mapString("initcap", a, TextLayoutFunctions::capitalized);
             return a.getFirst().type() instanceof FixedStringType fixed

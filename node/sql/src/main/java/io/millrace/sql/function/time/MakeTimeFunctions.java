@@ -7,6 +7,7 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
@@ -33,7 +34,7 @@ public final class MakeTimeFunctions implements FunctionFamily {
         r.add("makeDate", (a, c) -> date("makeDate", a, DateType.DATE, 1970, 0xFFFF));
         r.add("makeDate32", (a, c) -> date("makeDate32", a, DateType.DATE32, 1900, 120_529));
         r.add("makeDateTime", (a, c) -> dateTime(a, c));
-        r.add("makeDateTime64", (a, c) -> dateTime64(a, c));
+        r.add("makeDateTime64", (a, c) -> dateTime64(a, c), Trait.MAY_THROW);
     }
 
     private static void numbers(String name, List<Argument> a, int count) {
