@@ -6,6 +6,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.TimeOfDayType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -130,7 +131,8 @@ final class CellWriter {
             case MINUS_INFINITY -> role == ColumnRole.FLOAT ? "-inf" : null;
             case NOTHING, NONE -> number(text, isComma);
         };
-        if (value == null || role == ColumnRole.INTEGER && value.contains(".")) {
+        if (value == null || role == ColumnRole.INTEGER && value.contains(".")
+                || role == ColumnRole.FLOAT && meaning == CellWords.Meaning.NONE && isTooLarge(value)) {
             throw reading.survey()
                     .excerpt(record)
                     .error(doesNotFit() + ". Correct it, or if it means no value, name it with "
@@ -142,6 +144,13 @@ final class CellWriter {
 
     private String doesNotFit() {
         return "is no value of type " + ColumnRole.inner(reading.field().type()).text();
+    }
+
+    /** The reader of a float would take it for infinity. */
+    private boolean isTooLarge(String number) {
+        return Double.isInfinite(ColumnRole.inner(reading.field().type()).equals(NumberType.FLOAT32)
+                ? Float.parseFloat(number)
+                : Double.parseDouble(number));
     }
 
     private static @Nullable String number(String text, boolean hasDecimalComma) {

@@ -70,7 +70,8 @@ record ColumnReading(ColumnSurvey survey, Field field, boolean hasDecimalComma, 
         boolean arePlainDates = survey.dates.count == survey.filledCount && survey.dates.unusual == null;
         return switch (role()) {
             case TEXT -> true;
-            case FLOAT, DECIMAL -> arePlainNumbers;
+            case FLOAT -> arePlainNumbers && numbers.digits(false).whole < Math.log10(Float.MAX_VALUE);
+            case DECIMAL -> arePlainNumbers;
             case INTEGER -> arePlainNumbers && !numbers.digits(false).hasFraction;
             case DATE -> arePlainDates && !survey.dates.hasTime;
             case TIME -> arePlainDates;

@@ -49,8 +49,9 @@ final class NestedSurvey {
     private void addNumber(byte[] b, int from, int to) {
         int point = PlainCells.pointOfNumber(b, from, to);
         elements.add(point != to ? Element.FRACTION : to - from > 18 ? Element.OTHER : Element.INTEGER);
-        if (point >= 0 && to - from > NumberSurvey.EXACT_FLOAT_DIGITS && !exceedsFloat64) {
-            exceedsFloat64 = NumberSurvey.exceedsFloat64(new String(b, from, to - from, StandardCharsets.US_ASCII));
+        if ((point < 0 || to - from > NumberSurvey.EXACT_FLOAT_DIGITS) && !exceedsFloat64) {
+            String number = new String(b, from, to - from, StandardCharsets.US_ASCII);
+            exceedsFloat64 = point < 0 ? NumberSurvey.isBeyondFloat64(number) : NumberSurvey.exceedsFloat64(number);
         }
     }
 

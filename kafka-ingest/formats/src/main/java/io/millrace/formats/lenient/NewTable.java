@@ -58,7 +58,8 @@ final class NewTable {
             if (!survey.numbers.exceedsInt64) {
                 return "Int64";
             }
-            return survey.numbers.unusual != null && digits.whole > MAX_DECIMAL_DIGITS ? "Float64" : "String";
+            boolean areFloats = survey.numbers.unusual != null && digits.whole > MAX_DECIMAL_DIGITS;
+            return areFloats && !survey.numbers.exceedsFloat64 ? "Float64" : "String";
         }
         boolean isLargeAmount = digits.significant > NumberSurvey.EXACT_FLOAT_DIGITS && digits.whole > 12;
         if ((survey.numbers.exceedsFloat64 || isLargeAmount) && survey.notFinite == null

@@ -17,6 +17,8 @@ final class NumberSurvey {
     /** So many tell all floats apart, and some programs always print them. */
     private static final MathContext PRINTED_FLOAT = new MathContext(17);
     private static final Pattern EXPONENT = Pattern.compile("\\d[eE][-+]?\\d");
+    private static final Pattern NOT_ZERO_WITH_EXPONENT = Pattern
+            .compile("-?(?=[0.]*+[1-9])\\d++(\\.\\d++)?[eE][-+]?\\d++");
 
     /** The most digits under one reading, without zeros at the ends. */
     static final class Digits {
@@ -122,8 +124,8 @@ final class NumberSurvey {
         unusual = unusual == null ? column.excerpt(record) : unusual;
         exceedsInt64 |= (any.length() > 18 || any.contains("E")) && exceedsInt64(any);
         // Whoever writes an exponent has a float, with however many digits.
-        exceedsFloat64 |= any.length() > EXACT_FLOAT_DIGITS && column.target == null
-                && !EXPONENT.matcher(text).find() && exceedsFloat64(any);
+        exceedsFloat64 |= (any.length() > EXACT_FLOAT_DIGITS || any.contains("E")) && column.target == null
+                && (EXPONENT.matcher(text).find() ? isBeyondFloat64(any) : exceedsFloat64(any));
         areSerials = areSerials && isSerial(any);
         note(column, record, any.startsWith("-"), number.unit());
     }
@@ -135,6 +137,15 @@ final class NumberSurvey {
 
     private static boolean exceedsInt64(String number) {
         return new BigDecimal(number).abs().compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0;
+    }
+
+    /** Whether the text is a number with an exponent that would become infinite or zero. */
+    static boolean isBeyondFloat64(String text) {
+        if (!NOT_ZERO_WITH_EXPONENT.matcher(text).matches()) {
+            return false;
+        }
+        double nearest = Double.parseDouble(text);
+        return nearest == 0 || Double.isInfinite(nearest);
     }
 
     static boolean exceedsFloat64(String number) {

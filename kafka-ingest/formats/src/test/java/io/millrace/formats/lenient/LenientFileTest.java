@@ -222,6 +222,29 @@ class LenientFileTest {
     }
 
     @Test
+    void makesNoInfinityOrZeroOfANumber() {
+        assertThat(LoadedFile.of("a,b,c\n1e999,-1e-999,1e308\n1.5,2,0e5\n", "").columns())
+                .isEqualTo("a String; b String; c Float64");
+        assertThat(LoadedFile.of("{\"a\":1e999,\"b\":[1e999],\"c\":[1e-999],\"d\":[1e9,0e1]}", "").columns())
+                .isEqualTo("a String; b String; c String; d Array(Float64)");
+        refuses("n\n1\n-1e999\n", "n Nullable(Float64)", "Line 3, column n: '-1e999' is no value of type Float64");
+        refuses("n\n1e39\n", "n Float32", "Line 2, column n: '1e39'");
+        refuses("n\n" + "9".repeat(39) + "\n", "n Float32", "Line 2, column n");
+        assertThat(LoadedFile.of("n\n3e38\ninf\n", "n Float32").cells()).isEqualTo("3e38|inf");
+    }
+
+    @Test
+    void takesNoJsonArrayForAHeader() {
+        for (String text : List.of("[[1,2],[3,4]]", "\uFEFF[\n [\"a\", 1],\n [\"b\", 2]\n]\n", "[[null,-1],[3,4]]")) {
+            refuses(text, "", "may be rows or columns");
+        }
+        assertThat(LoadedFile.of("[[1,2],[3,4]]", "", "format=JSONCompactColumns").cells()).isEqualTo("1,3|2,4");
+        assertThat(LoadedFile.of("[-1,2]\n[3,4]\n", "").cells()).isEqualTo("-1,2|3,4");
+        assertThat(LoadedFile.of("\uFEFF[null,true]\n[3,false]\n", "").cells()).isEqualTo("null,true|3,false");
+        assertThat(LoadedFile.of("[[page]],[nullable]\n1,2\n", "").cells()).isEqualTo("1,2");
+    }
+
+    @Test
     void doesNotTakeHoursForMinutes() {
         refuses("t\n09:30:00\n10:15\n", "t Nullable(Time)", "Line 3, column t: '10:15' may be hours and minutes");
         assertThat(LoadedFile.of("t\n10:15:00\n", "t Time").cells()).isEqualTo("10:15:00");
