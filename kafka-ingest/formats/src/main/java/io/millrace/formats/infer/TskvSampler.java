@@ -1,7 +1,9 @@
 package io.millrace.formats.infer;
 
 import io.millrace.formats.layout.EscapingRule;
+import io.millrace.formats.layout.Lines;
 import io.millrace.values.text.FieldText;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
 import java.nio.charset.StandardCharsets;
@@ -14,11 +16,13 @@ final class TskvSampler {
         FoundColumns columns = new FoundColumns(settings, FoundColumns.Notation.TEXT);
         FieldText text = new FieldText(settings);
         FieldGuesser guesser = new FieldGuesser(settings);
+        boolean allowsCrLf = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_CRLF_END_OF_LINE);
         in.skipByteOrderMark();
         while (!in.isAtEnd() && in.hasRoom(settings)) {
+            int end = allowsCrLf ? Lines.beforeCrLf(in.bytes, in.at, in.end, true) : in.end;
             do {
                 int from = in.at;
-                in.at = text.escaped(in.bytes, from, in.end);
+                in.at = text.escaped(in.bytes, from, end);
                 int sign = equalsSign(in.bytes, from, in.at);
                 if (sign < in.at) {
                     text.escaped(in.bytes, from, sign);
@@ -28,7 +32,7 @@ final class TskvSampler {
                     throw in.incorrect("The field '" + ParseFailure.shown(in.bytes, from, in.at, 80) + "' has no '='");
                 }
             } while (in.skip('\t'));
-            in.at = Math.min(in.end, in.at + 1);
+            in.at = Lines.skip(in.bytes, in.at, in.end, 1);
             in.rowCount++;
         }
         return columns;

@@ -1,6 +1,7 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.layout.ByteOrderMark;
+import io.millrace.formats.layout.Lines;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.FieldText;
@@ -12,6 +13,7 @@ import io.millrace.values.type.Schema;
 /** TSKV: {@code name=value} separated by tabs, in any order. */
 final class TskvReader extends RowReader {
     private final boolean skipUnknown;
+    private final boolean allowsCrLf;
     private final byte[] nullText;
     private final JsonKeys keys;
     /** The number of the row that last had the field; negative when its key was in another letter case. */
@@ -21,6 +23,7 @@ final class TskvReader extends RowReader {
     TskvReader(Schema schema, FormatSettings settings) {
         super(new FieldReaders(schema, settings));
         this.skipUnknown = settings.isOn(FormatSetting.INPUT_FORMAT_SKIP_UNKNOWN_FIELDS);
+        this.allowsCrLf = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_CRLF_END_OF_LINE);
         this.nullText = ByteText.encode(settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION));
         this.seenInRow = new long[schema.size()];
         this.keys = new JsonKeys(new ColumnNames(schema, settings));
@@ -41,6 +44,10 @@ final class TskvReader extends RowReader {
         int q = p;
         if (b[q] == '\n') {
             q++;
+        } else if (allowsCrLf) {
+            int stop = Lines.beforeCrLf(b, q, end, true);
+            q = stop > q ? pairs(b, q, stop) : stop;
+            q = q == stop ? Lines.skip(b, q, end, 1) : q;
         } else {
             q = pairs(b, q, end);
         }

@@ -63,7 +63,7 @@ final class TsvReader extends HeaderedReader {
         if (crlf || endsAtCr) {
             return false;
         }
-        int stop = beforeCrLf(b, p, end);
+        int stop = Lines.beforeCrLf(b, p, end, !raw);
         crlf = stop + 1 < end && b[stop] == '\r';
         endsAtCr = !crlf && skipLines == 0 && Lines.hasOnlyReturns(b, p, end);
         return crlf || endsAtCr;
@@ -113,7 +113,7 @@ final class TsvReader extends HeaderedReader {
         FieldText text = fields.context.field;
         int q = p;
         while (true) {
-            int endOfLine = crlf ? beforeCrLf(b, q, end) : end;
+            int endOfLine = crlf ? Lines.beforeCrLf(b, q, end, !raw) : end;
             q = raw ? text.raw(b, q, endOfLine) : text.escaped(b, q, endOfLine);
             if (hasHeader && text.length > 0 && text.source[text.from + text.length - 1] == '\r') {
                 throw carriageReturn(q);
@@ -157,7 +157,7 @@ final class TsvReader extends HeaderedReader {
         if (last && crlf && p < endOfData && b[p] == '\r') {
             return p + field(column, true, EMPTY_LINE, 0, 1);
         }
-        int end = last && crlf ? beforeCrLf(b, p, endOfData) : endOfData;
+        int end = last && crlf ? Lines.beforeCrLf(b, p, endOfData, !raw) : endOfData;
         boolean empty = p >= end || b[p] == (last ? '\n' : '\t');
         if (emptyAsDefault && empty) {
             fields.appendOmitted(column);
@@ -172,15 +172,6 @@ final class TsvReader extends HeaderedReader {
         }
         ValueReader reader = fields.get(column);
         return raw ? reader.raw(b, p, end) : reader.escaped(b, p, end);
-    }
-
-    /** The end of the line that {@code p} is in, without its carriage return, which a text would take for its own. */
-    private int beforeCrLf(byte[] b, int p, int end) {
-        int q = p;
-        while (q < end && b[q] != '\n') {
-            q += b[q] == '\\' && !raw && q + 1 < end ? 2 : 1;
-        }
-        return q > p && b[q - 1] == '\r' ? q - 1 : q;
     }
 
     @Override

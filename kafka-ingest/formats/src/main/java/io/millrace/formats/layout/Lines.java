@@ -24,6 +24,15 @@ public final class Lines {
         return hasReturn;
     }
 
+    /** The end of the line that {@code p} is in, without its carriage return, which a text would take for its own. */
+    public static int beforeCrLf(byte[] b, int p, int end, boolean hasEscapes) {
+        int q = p;
+        while (q < end && b[q] != '\n') {
+            q += b[q] == '\\' && hasEscapes && q + 1 < end ? 2 : 1;
+        }
+        return q > p && b[q - 1] == '\r' ? q - 1 : q;
+    }
+
     public static int indexOfReturn(byte[] b, int p, int end) {
         int q = p;
         while (q < end && b[q] != '\r') {
