@@ -1,6 +1,6 @@
 package io.millrace.values.error;
 
-/** ClickHouse's error codes that this system reports; numbers and names are ClickHouse's. */
+/** Error codes, with ClickHouse's numbers and names. A few are never reported, but {@code errorCodeToName} gives their names. */
 public enum ErrorCode {
     UNSUPPORTED_METHOD(1),
     UNSUPPORTED_PARAMETER(2),
