@@ -87,7 +87,7 @@ public final class MathFunctions implements FunctionFamily {
             Signatures.integer("roundToExp2", a, 0);
             boolean isSigned = TypeTraits.isSigned(a.getFirst().type());
             return ArithmeticFunctions.longs(a.getFirst().type(), a,
-                    (x, y) -> isSigned && x < 0 ? -Long.highestOneBit(-x) : Long.highestOneBit(x));
+                    (x, y) -> isSigned && x < 0 ? 0 : Long.highestOneBit(x));
         });
     }
 

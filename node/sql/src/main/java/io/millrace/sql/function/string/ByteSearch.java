@@ -161,7 +161,7 @@ final class ByteSearch implements RegularExpression.Search {
         if (anchor == Kind.WORD_EDGE || anchor == Kind.NO_WORD_EDGE) {
             return isWordEdge(at) == (anchor == Kind.WORD_EDGE);
         }
-        return at == end || (anchor == Kind.END_OF_LAST_LINE && at == end - 1 && text[at] == '\n');
+        return at == end;
     }
 
     private boolean isFirstTry(long[] pairs, int step, int at) {

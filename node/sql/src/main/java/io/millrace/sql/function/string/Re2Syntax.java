@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes RE2's character classes, scripts, named groups and braces as Java reads them. */
+/** Writes RE2's character classes, scripts, escapes, named groups, braces and {@code $} as Java reads them. */
 final class Re2Syntax {
     private static final Pattern POSIX = Pattern.compile("\\[:(\\^?)([a-z]+):]");
     private static final Pattern REPETITION = Pattern.compile("\\{\\d+(,\\d*)?}");
@@ -16,6 +16,12 @@ final class Re2Syntax {
     private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\([pP])\\{(\\^?)(\\w+)}");
     /** Java has no {@code P} and no underscore in a name, and no function reads the names. */
     private static final Pattern NAMED_GROUP = Pattern.compile("\\(\\?(P<|<(?=\\p{Alnum}*+_))\\w++>");
+    /** One digit from 1 to 7 alone is no code. */
+    private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{2,3}|0)");
+    /** In Java, {@code \s} also has the vertical tab, and {@code \v} has all ends of lines. */
+    private static final Map<String, String> SPACES = Map.of("\\s", "[\\t\\n\\f\\r\\ ]", "\\S", "[^\\t\\n\\f\\r\\ ]",
+            "\\v", "\\x0B");
+    private static final Pattern MULTI_LINE = Pattern.compile("\\(\\?[a-zA-Z]*m");
     private static final Set<String> SCRIPTS = Stream.of(Character.UnicodeScript.values())
             .map(Enum::name)
             .collect(Collectors.toUnmodifiableSet());
@@ -27,6 +33,8 @@ final class Re2Syntax {
         Matcher posix = POSIX.matcher(regexp);
         Matcher unicode = UNICODE_CLASS.matcher(regexp);
         Matcher named = NAMED_GROUP.matcher(regexp);
+        Matcher octal = OCTAL.matcher(regexp);
+        boolean isMultiLine = false;
         int classStart = -1;
         for (int at = 0, end; at < regexp.length(); at = end) {
             char c = regexp.charAt(at);
@@ -45,6 +53,22 @@ final class Re2Syntax {
                 out.append(unicodeClass(unicode.group(3), unicode.group(1).equals("P") == unicode.group(2).isEmpty()));
                 continue;
             }
+            if (c == '\\' && octal.region(at, regexp.length()).lookingAt()) {
+                out.append("\\x{").append(Integer.toHexString(Integer.parseInt(octal.group(1), 8))).append('}');
+                end = octal.end();
+                continue;
+            }
+            if (c == '\\') {
+                String escape = regexp.substring(at, end);
+                out.append(SPACES.getOrDefault(escape, escape));
+                continue;
+            }
+            if (classStart < 0 && c == '$' && !isMultiLine) {
+                out.append("\\z"); // Java's $ also matches before a last line feed
+                continue;
+            }
+            isMultiLine |= classStart < 0 && c == '('
+                    && MULTI_LINE.matcher(regexp).region(at, regexp.length()).lookingAt();
             if (classStart >= 0 ? c == '[' || c == '&'
                     : c == '{' && !REPETITION.matcher(regexp).region(at, regexp.length()).lookingAt()) {
                 out.append('\\');
@@ -53,7 +77,7 @@ final class Re2Syntax {
             } else if (c == ']' && at > classStart) {
                 classStart = -1;
             }
-            out.append(regexp, at, end);
+            out.append(c);
         }
         return out.toString();
     }

@@ -53,7 +53,7 @@ final class RegexpCompiler {
         this.at = ignoresCase ? IGNORE_CASE.length() : 0;
     }
 
-    /** @param regexp in Java's syntax; {@code .} matches every character */
+    /** @param regexp as {@link Re2Syntax#toJava} writes it; {@code .} matches every character */
     static Optional<RegexpProgram> compile(String regexp) {
         if (regexp.length() > MOST_CHARS) {
             return Optional.empty();
@@ -172,13 +172,13 @@ final class RegexpCompiler {
             return giveUp(); // a repetition of a repetition
         }
         if (take("[")) {
-            return bracket();
+            return one(bracket());
         }
         if (take(".")) {
             return one(opposite(new BitSet()));
         }
-        if (isAt("^$")) {
-            return anchor(regexp.charAt(at++) == '^' ? Kind.START : Kind.END_OF_LAST_LINE);
+        if (take("^")) {
+            return anchor(Kind.START);
         }
         if (isEscapeOf("AzbB")) {
             at += 2;
@@ -189,7 +189,7 @@ final class RegexpCompiler {
                 default -> Kind.NO_WORD_EDGE;
             });
         }
-        return isEscapeOf("dDwWsS") ? one(namedSet()) : text(character());
+        return isEscapeOf("dDwW") ? one(namedSet()) : text(character());
     }
 
     private boolean isEscapeOf(String letters) {
@@ -245,26 +245,28 @@ final class RegexpCompiler {
                 false);
     }
 
-    private Fragment bracket() {
+    private BitSet bracket() {
         boolean isOpposite = take("^");
         BitSet set = new BitSet();
         do {
-            if (at == regexp.length() || isAt("[]")) {
-                return giveUp();
+            if (at == regexp.length() || isAt("]")) {
+                giveUp();
+                return set;
             }
-            if (isEscapeOf("dDwWsS")) {
-                set.or(namedSet());
+            if (isAt("[") || isEscapeOf("dDwW")) {
+                set.or(take("[") ? bracket() : namedSet());
                 continue;
             }
             int first = character();
-            boolean isRange = !regexp.startsWith("-]", at) && take("-");
+            boolean isRange = !regexp.startsWith("-]", at) && !regexp.startsWith("-[", at) && take("-");
             int last = isRange ? character() : first;
             if (first < 0 || last < first || last >= ASCII_END) {
-                return giveUp();
+                giveUp();
+                return set;
             }
             set.set(first, last + 1);
         } while (!take("]"));
-        return one(isOpposite ? opposite(inAnyCase(set)) : inAnyCase(set));
+        return isOpposite ? opposite(inAnyCase(set)) : inAnyCase(set);
     }
 
     private BitSet namedSet() {
@@ -272,11 +274,7 @@ final class RegexpCompiler {
         at += 2;
         BitSet set = new BitSet();
         for (int value = 0; value < ASCII_END; value++) {
-            set.set(value, switch (Character.toLowerCase(name)) {
-                case 'd' -> Character.isDigit(value);
-                case 'w' -> ByteSearch.isWord(value);
-                default -> value == ' ' || (value >= '\t' && value <= '\r');
-            });
+            set.set(value, Character.toLowerCase(name) == 'd' ? Character.isDigit(value) : ByteSearch.isWord(value));
         }
         return Character.isUpperCase(name) ? opposite(set) : set;
     }

@@ -25,9 +25,7 @@ final class RegexpProgram {
         /** Goes {@code number} steps on, or back. */
         JUMP,
         /** Notes where group {@code number / 2} starts or, if the number is odd, ends. */
-        MARK, START, END,
-        /** At the end, or before a line feed that ends the text. */
-        END_OF_LAST_LINE, WORD_EDGE, NO_WORD_EDGE, MATCH
+        MARK, START, END, WORD_EDGE, NO_WORD_EDGE, MATCH
     }
 
     /**
@@ -100,8 +98,7 @@ final class RegexpProgram {
                 case JUMP -> {
                     // It leads nowhere else.
                 }
-                case TRY_NEXT, TRY_OTHER, MARK, START, END, END_OF_LAST_LINE, WORD_EDGE, NO_WORD_EDGE ->
-                    reached.push(at + 1);
+                case TRY_NEXT, TRY_OTHER, MARK, START, END, WORD_EDGE, NO_WORD_EDGE -> reached.push(at + 1);
             }
         }
     }

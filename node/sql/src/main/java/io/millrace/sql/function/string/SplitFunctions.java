@@ -156,11 +156,10 @@ public final class SplitFunctions implements FunctionFamily {
             return arrays(n, (row, add) -> {
                 RegularExpression.Search search = pattern.in(in, row);
                 long made = 0;
-                while (made < most && search.find()) {
-                    if (!search.isEmpty()) {
-                        add.accept(search.takeBefore());
-                        made++;
-                    }
+                // As in ClickHouse, an empty match ends the splitting.
+                while (made < most && search.find() && !search.isEmpty()) {
+                    add.accept(search.takeBefore());
+                    made++;
                 }
                 if (made < most) {
                     add.accept(search.rest());

@@ -20,7 +20,8 @@ class ByteSearchTest {
     private static final long SEED = Long.getLong("seed", 1);
     private static final int ROUNDS = Integer.getInteger("rounds", 1500);
     private static final List<String> ATOMS = List.of("a", "a", "b", "ab", "K", "/", "-", "é", "字", ".", ".", "\\.",
-            "\\n", "[ab]", "[^/]", "[^a-c]", "[\\w.-]", "[+-/]", "[^\\W7]", "\\d", "\\w", "\\W", "\\s", "\\S");
+            "\\n", "[ab]", "[^/]", "[^a-c]", "[\\w.-]", "[+-/]", "[^\\W7]", "\\d", "\\w", "\\W", "\\s", "\\S",
+            "[^\\s/]", "[\\S ]", "[\\s-a]");
     private static final List<String> ANCHORS = List.of("^", "$", "\\A", "\\z", "\\b", "\\B");
     private static final List<String> REPEATS = List.of("", "", "", "", "*", "*", "+", "?", "*?", "+?", "??", "{2}",
             "{0,2}", "{1,}", "{1,3}?");
@@ -48,7 +49,7 @@ class ByteSearchTest {
 
     private String regexp() {
         return Stream.generate(() -> (random.nextInt(6) == 0 ? "(?i)" : "") + regexp(2))
-                .filter(regexp -> regexp.length() < 50 && RegexpCompiler.compile(regexp).isPresent())
+                .filter(regexp -> regexp.length() < 50 && RegexpCompiler.compile(Re2Syntax.toJava(regexp)).isPresent())
                 .findFirst()
                 .orElseThrow();
     }

@@ -17,7 +17,7 @@ class Re2SyntaxTest {
     @Test
     void withoutANamedClassItOnlyAddsEscapes() {
         Random random = new Random(SEED);
-        String alphabet = "[]^{}\\&,1aQEx.*";
+        String alphabet = "[]^{}\\&,8aQEx.*";
         for (int round = 0; round < 20_000; round++) {
             String regexp = random.ints(random.nextInt(10), 0, alphabet.length())
                     .mapToObj(i -> alphabet.substring(i, i + 1))
