@@ -70,10 +70,18 @@ public final class KeyedTables {
      * Distributed table is reached, and so are its own views, but not its destination. Rows for a Kafka table leave the node.
      */
     public List<TableEntry> reachedFrom(TableEntry table) {
-        return closure(List.of(table), each -> Stream.concat(
-                each.kind() == TableKind.KAFKA && !each.equals(table) ? Stream.empty()
-                        : viewsBySource.getOrDefault(each.name(), List.of()).stream(),
-                behind(each).stream()));
+        return closure(List.of(table), each -> Stream.concat(viewsOf(each, table), behind(each).stream()));
+    }
+
+    /** Whether views lead its rows to a topic or a lake. They wait in the writer's shard, also if a Distributed table is on their way. */
+    public boolean fillsOutbox(TableEntry table) {
+        return closure(List.of(table), each -> Stream.concat(viewsOf(each, table), destination(each).stream())).stream()
+                .anyMatch(each -> !each.equals(table) && each.kind().has(TableKind.Feature.OUTBOX));
+    }
+
+    private Stream<TableEntry> viewsOf(TableEntry table, TableEntry start) {
+        return table.kind() == TableKind.KAFKA && !table.equals(start) ? Stream.empty()
+                : viewsBySource.getOrDefault(table.name(), List.of()).stream();
     }
 
     /**
@@ -92,11 +100,14 @@ public final class KeyedTables {
 
     /** Where a materialized view or a Buffer table has its rows. */
     private Optional<TableEntry> behind(TableEntry table) {
-        return table.kind() == TableKind.DISTRIBUTED ? Optional.empty()
-                : table.target()
-                        .or(table::innerTable)
-                        .or(() -> TableArguments.destination(table))
-                        .flatMap(catalog::attached);
+        return table.kind() == TableKind.DISTRIBUTED ? Optional.empty() : destination(table);
+    }
+
+    private Optional<TableEntry> destination(TableEntry table) {
+        return table.target()
+                .or(table::innerTable)
+                .or(() -> TableArguments.destination(table))
+                .flatMap(catalog::attached);
     }
 
     private Stream<TableEntry> namedBy(TableEntry view) {

@@ -12,14 +12,14 @@ import java.util.stream.Stream;
  *
  * @param keyed     the keyed tables that they write
  * @param read      the tables that they read besides their source
- * @param writesOwn whether they write any table of the shard
+ * @param writesOwn whether they write any table or outbox of the shard
  */
 public record ShardNeeds(List<TableEntry> keyed, List<TableEntry> read, boolean writesOwn) {
     public static ShardNeeds of(TableEntry kafka, KeyedTables catalog) {
         Predicate<TableEntry> isOfShard = table -> !ShardPaths.isOneLog(table);
         return new ShardNeeds(catalog.keyedFrom(kafka).stream().filter(isOfShard).toList(),
                 catalog.readFrom(kafka).stream().filter(isOfShard).toList(),
-                catalog.reachedFrom(kafka)
+                catalog.fillsOutbox(kafka) || catalog.reachedFrom(kafka)
                         .stream()
                         .filter(table -> table.kind().has(TableKind.Feature.REPLICA))
                         .anyMatch(isOfShard));

@@ -131,9 +131,15 @@ final class ShardedBlock {
      */
     BooleanSupplier isOwnShardClosed() {
         Topologies topologies = shards.storage().topologies();
-        boolean hasRows = routes.containsKey(ownShard);
+        boolean hasRows = routes.containsKey(ownShard) || fillsOutbox();
         boolean isPlaced = isPlaced(ownShard);
         return () -> hasRows && topologies.known().filter(now -> !takesRows(now, now.ownShard(), isPlaced)).isPresent();
+    }
+
+    /** A shard that is leaving still sends them. One that has left may be stopped and dropped at any moment. */
+    private boolean fillsOutbox() {
+        return own.stream()
+                .anyMatch(each -> !each.viewPath().isEmpty() && each.table().entry().kind().has(TableKind.Feature.OUTBOX));
     }
 
     /** Throws what keeps a shard from taking its rows, as far as this node knows. */
@@ -143,6 +149,11 @@ final class ShardedBlock {
                 String why = "Shard " + ownShard
                         + " is being removed from the cluster, or was removed, and takes no rows of its own."
                         + " Write through a Distributed table, or on a node of another shard";
+                throw isFromKafka ? new RetriableException(why) : new UserException(ErrorCode.TABLE_IS_READ_ONLY, why);
+            }
+            if (fillsOutbox() && !routes.containsKey(ownShard)) {
+                String why = "Shard " + ownShard + " was removed from the cluster, and takes no rows for a topic or a lake."
+                        + " Write on a node of another shard";
                 throw isFromKafka ? new RetriableException(why) : new UserException(ErrorCode.TABLE_IS_READ_ONLY, why);
             }
             throw new ShardAwayException(ownShard, "it is being removed from the cluster");

@@ -6,6 +6,7 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.sql.syntax.QualifiedName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,23 @@ final class KeyedTablesTest {
 
         assertThat(names(catalog, "k", KeyedTables::readFrom)).containsExactlyInAnyOrder("joined", "viewed", "listed",
                 "got");
+    }
+
+    @Test
+    void aViewIntoAnOutboxWritesTheOwnShardEvenBehindADistributedTable() {
+        List<String> statements = new ArrayList<>(List.of("CREATE TABLE k" + KAFKA, "CREATE TABLE out" + KAFKA,
+                "CREATE TABLE spread" + COLUMNS + "MergeTree ORDER BY n",
+                "CREATE TABLE d" + COLUMNS + "Distributed('default', 'default', 'spread', n)",
+                "CREATE MATERIALIZED VIEW v TO d AS SELECT n, s FROM k"));
+        assertThat(writesOwn(statements)).isFalse();
+
+        statements.add("CREATE MATERIALIZED VIEW sender TO out AS SELECT n, s FROM spread");
+        assertThat(writesOwn(statements)).isTrue();
+    }
+
+    private static boolean writesOwn(List<String> statements) {
+        Catalog catalog = Catalogs.after(statements.toArray(String[]::new));
+        return ShardNeeds.of(catalog.require(QualifiedName.of("default", "k")), new KeyedTables(catalog)).writesOwn();
     }
 
     private static List<String> names(Catalog catalog, String table,
