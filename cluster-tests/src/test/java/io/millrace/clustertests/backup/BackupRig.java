@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -57,9 +56,10 @@ final class BackupRig implements SeriesRig, AutoCloseable {
         cluster.startAll();
         awaitShards();
         Topics.create(cluster.bootstrap(), ChangeProducer.TOPIC, ChangeHistory.PARTITIONS);
-        Shop.create(first());
+        first().sql().run("CREATE DATABASE " + Shop.NAME);
+        Shop.create(first().sql(Shop.NAME));
         producer = new ChangeProducer(cluster.bootstrap(), history, seed, violations::add);
-        clerk = new Clerk(nodes());
+        clerk = new Clerk(nodes(), Duration.ofMillis(400));
     }
 
     static Cluster.Spec spec() {
@@ -189,7 +189,7 @@ final class BackupRig implements SeriesRig, AutoCloseable {
         producer.pause();
         for (Node node : nodes()) {
             awaitRight(node, Shop.NAME);
-            awaitNothingWrong(node + " has each INSERT and mutation once", () -> clerk.judge(node.sql(Shop.NAME)));
+            Await.nothingWrong(node + " has each INSERT and mutation once", PATIENCE, () -> clerk.judge(node.sql(Shop.NAME)));
         }
         assertThat(violations).isEmpty();
         for (String shard : Set.copyOf(shards)) {
@@ -218,22 +218,9 @@ final class BackupRig implements SeriesRig, AutoCloseable {
     }
 
     private void awaitRight(Node node, String database) throws InterruptedException {
-        awaitNothingWrong(node + " has each message once in " + database,
+        Await.nothingWrong(node + " has each message once in " + database, PATIENCE,
                 () -> Shop.judgeStream(node.sql(database), history));
         comparedRowCount += history.ends().stream().mapToLong(Long::longValue).sum() + 2L * history.totals().size();
-    }
-
-    private interface Judge {
-        Optional<String> wrong() throws Exception;
-    }
-
-    /** Rows may be late. Those that are lost or doubled stay so. */
-    private static void awaitNothingWrong(String what, Judge judge) throws InterruptedException {
-        AtomicReference<Optional<String>> wrong = new AtomicReference<>(Optional.empty());
-        Await.until(what, PATIENCE, () -> {
-            wrong.set(judge.wrong());
-            return wrong.get().isEmpty();
-        }, () -> wrong.get().orElse("it does not answer"));
     }
 
     @Override

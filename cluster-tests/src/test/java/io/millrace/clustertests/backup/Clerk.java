@@ -17,9 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Sends INSERTs, mutations and OPTIMIZE on its own thread, to one node after the other. As a careful client does, it repeats an INSERT
  * with its token until it is acknowledged. Steered by the test's thread.
  */
-final class Clerk implements AutoCloseable {
+public final class Clerk implements AutoCloseable {
     private static final int BATCH_ROWS = 10;
-    private static final Duration PAUSE = Duration.ofMillis(400);
     private static final String LATER = " SETTINGS distributed_ddl_task_timeout = 0";
     private static final List<String> CHORES = List.of(
             "ALTER TABLE counters ON CLUSTER default UPDATE n = n + 1 WHERE 1" + LATER,
@@ -27,6 +26,7 @@ final class Clerk implements AutoCloseable {
             "OPTIMIZE TABLE totals");
 
     private final List<Node> nodes;
+    private final Duration rest;
     private final Semaphore turn = new Semaphore(1, true);
     private final Thread thread;
     private final AtomicLong batchCount = new AtomicLong();
@@ -34,8 +34,10 @@ final class Clerk implements AutoCloseable {
     private volatile String lastError = "none";
     private int requestCount;
 
-    Clerk(List<Node> nodes) {
+    /** @param rest between two INSERTs */
+    public Clerk(List<Node> nodes, Duration rest) {
         this.nodes = nodes;
+        this.rest = rest;
         thread = Thread.ofPlatform().name("clerk").start(this::run);
     }
 
@@ -45,18 +47,18 @@ final class Clerk implements AutoCloseable {
     }
 
     /** Returns when no INSERT is open. */
-    void pause() throws InterruptedException {
+    public void pause() throws InterruptedException {
         assertThat(turn.tryAcquire(BackupRig.PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .as("the INSERT is acknowledged; " + lastError)
                 .isTrue();
     }
 
-    void resume() {
+    public void resume() {
         turn.release();
     }
 
     /** Waits until one more INSERT and one more mutation or merge have been accepted. */
-    void awaitWork() throws InterruptedException {
+    public void awaitWork() throws InterruptedException {
         long batches = batchCount.get();
         long chores = choreCount.get();
         Await.until("the clerk works", BackupRig.PATIENCE,
@@ -72,7 +74,7 @@ final class Clerk implements AutoCloseable {
     }
 
     /** While paused: each INSERT must be there once, and each mutation must have reached all rows of all shards or none. */
-    Optional<String> judge(SqlClient sql) throws IOException, InterruptedException {
+    public Optional<String> judge(SqlClient sql) throws IOException, InterruptedException {
         long rows = batchCount.get() * BATCH_ROWS;
         List<List<Long>> inserted = Shop.numbers(sql, "SELECT count(), uniqExact(key), max(key + 1) FROM inserted_all")
                 .toList();
@@ -92,14 +94,14 @@ final class Clerk implements AutoCloseable {
                         + "' SELECT number, "
                         + batchCount.get() + " FROM numbers(" + batchCount.get() * BATCH_ROWS + ", " + BATCH_ROWS + ")";
                 while (!isAccepted(insert)) {
-                    Thread.sleep(PAUSE);
+                    Thread.sleep(rest);
                 }
                 batchCount.incrementAndGet();
                 if (round % 2 == 0 && isAccepted(CHORES.get(round / 2 % CHORES.size()))) {
                     choreCount.incrementAndGet();
                 }
                 turn.release();
-                Thread.sleep(PAUSE);
+                Thread.sleep(rest);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();

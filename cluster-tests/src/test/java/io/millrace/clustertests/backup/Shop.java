@@ -4,7 +4,6 @@ import io.millrace.clustertests.oracle.ChangeHistory;
 import io.millrace.clustertests.oracle.ChangeHistory.Latest;
 import io.millrace.clustertests.oracle.ChangeHistory.Offsets;
 import io.millrace.clustertests.oracle.ChangeProducer;
-import io.millrace.clustertests.process.Node;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,18 +15,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The database of the cells, and its comparison with what was sent. Each table has a Distributed table {@code <name>_all}. */
-final class Shop {
-    static final String NAME = "shop";
+public final class Shop {
+    public static final String NAME = "shop";
     static final int COUNTERS = 200;
-    static final List<String> TABLES = List.of("events", "totals", "latest", "inserted", "counters");
+    public static final List<String> TABLES = List.of("events", "totals", "latest", "inserted", "counters");
     private static final String WHOLE = " SETTINGS fallback_to_stale_replicas_for_distributed_queries = 0";
     private static final String MESSAGE = "key, deleted, _partition AS partition, _offset AS offset";
 
     private Shop() {}
 
-    static void create(Node node) throws IOException, InterruptedException {
-        node.sql().run("CREATE DATABASE " + NAME);
-        SqlClient sql = node.sql(NAME);
+    /** @param sql in the empty database */
+    public static void create(SqlClient sql) throws IOException, InterruptedException {
         sql.run("CREATE TABLE changes (key UInt32, deleted UInt8) ENGINE = Kafka('{broker}', '" + ChangeProducer.TOPIC
                 + "', 'changes', 'JSONEachRow') SETTINGS kafka_flush_interval_ms = 1500");
         table(sql, "events",
@@ -68,7 +66,7 @@ final class Shop {
     }
 
     /** What is wrong in the plain, the Summing and the Replacing target, once the stream has paused. */
-    static Optional<String> judgeStream(SqlClient sql, ChangeHistory history) throws IOException, InterruptedException {
+    public static Optional<String> judgeStream(SqlClient sql, ChangeHistory history) throws IOException, InterruptedException {
         List<Offsets> offsets = offsets(sql);
         List<Latest> latest = numbers(sql, "SELECT key, offset FROM latest_all FINAL WHERE NOT deleted")
                 .map(row -> new Latest(Math.toIntExact(row.getFirst()), row.getLast()))

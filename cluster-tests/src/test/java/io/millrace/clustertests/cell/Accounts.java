@@ -3,10 +3,8 @@ package io.millrace.clustertests.cell;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.clustertests.oracle.Topics;
-import io.millrace.clustertests.process.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.zookeeper.KeeperException;
@@ -15,22 +13,12 @@ import org.apache.zookeeper.ZooKeeper;
 /** The ledgers in ZooKeeper against the topic: what was consumed is what the topic has, and went somewhere. Stateless. */
 final class Accounts {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int SESSION_MS = 60_000;
-    private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(2);
 
     private Accounts() {}
 
-    /** Connected: a request that waits for the connection fails with the first server that does not answer. */
-    static ZooKeeper connect(Rig rig) throws IOException, InterruptedException {
-        ZooKeeper zooKeeper = new ZooKeeper(rig.cluster().zooKeeperConnect(), SESSION_MS, event -> {
-        });
-        Await.until("ZooKeeper takes a client", CONNECT_TIMEOUT, () -> zooKeeper.getState().isConnected());
-        return zooKeeper;
-    }
-
     static void check(Rig rig, List<String> violations) throws Exception {
         Map<Integer, Long> ends = Topics.endOffsets(rig.cluster().bootstrap(), Rig.TOPIC);
-        try (ZooKeeper zooKeeper = connect(rig)) {
+        try (ZooKeeper zooKeeper = rig.cluster().connectToZooKeeper()) {
             for (Map.Entry<Integer, Long> end : ends.entrySet()) {
                 JsonNode ledger = ledger(zooKeeper, end.getKey());
                 JsonNode counters = ledger.get("counters");
@@ -47,7 +35,7 @@ final class Accounts {
 
     /** How many messages the ledgers say are committed. */
     static long committed(Rig rig) throws IOException, KeeperException, InterruptedException {
-        try (ZooKeeper zooKeeper = connect(rig)) {
+        try (ZooKeeper zooKeeper = rig.cluster().connectToZooKeeper()) {
             long sum = 0;
             for (int partition = 0; partition < Rig.PARTITIONS; partition++) {
                 sum += ledger(zooKeeper, partition).get("nextOffset").asLong();
@@ -59,7 +47,7 @@ final class Accounts {
     /** The ledger of another topic partition. */
     static JsonNode ledger(Rig rig, String group, String topic, int partition)
             throws IOException, KeeperException, InterruptedException {
-        try (ZooKeeper zooKeeper = connect(rig)) {
+        try (ZooKeeper zooKeeper = rig.cluster().connectToZooKeeper()) {
             return ledger(zooKeeper, group, topic, partition);
         }
     }

@@ -79,7 +79,7 @@ final class Artefacts {
 
     /** How many znodes there are below the root. */
     static int znodeCount(Rig rig) throws IOException, InterruptedException, KeeperException {
-        try (ZooKeeper zooKeeper = Accounts.connect(rig)) {
+        try (ZooKeeper zooKeeper = rig.cluster().connectToZooKeeper()) {
             return zooKeeper.getAllChildrenNumber("/millrace");
         }
     }

@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /** Two replicas of the {@link Warehouse} under a stream and a {@link Churn}, each with its own proxy to S3. Owned by the test's thread. */
@@ -192,7 +191,7 @@ final class ColdRig implements SeriesRig, AutoCloseable {
     }
 
     private static void awaitNone(Node node, String query) throws InterruptedException {
-        awaitNothingWrong(node + " has no rows for " + query,
+        Await.nothingWrong(node + " has no rows for " + query, PATIENCE,
                 () -> Optional.of(node.sql().run(query)).filter(rows -> !rows.isEmpty()));
     }
 
@@ -229,7 +228,7 @@ final class ColdRig implements SeriesRig, AutoCloseable {
         pauseStream();
         comparedRowCount += book.count() * nodes().size();
         for (Node node : nodes()) {
-            awaitNothingWrong(node + " has each mutation and drop once", () -> churn.judge(node.sql()));
+            Await.nothingWrong(node + " has each mutation and drop once", PATIENCE, () -> churn.judge(node.sql()));
         }
         if (isThoroughNext) {
             isThoroughNext = false;
@@ -262,25 +261,13 @@ final class ColdRig implements SeriesRig, AutoCloseable {
     private void awaitMessages() throws InterruptedException {
         producer.check();
         for (Node node : nodes()) {
-            awaitNothingWrong(node + " has each message once", () -> {
+            Await.nothingWrong(node + " has each message once", PATIENCE, () -> {
                 node.sql().run("SYSTEM DROP FILESYSTEM CACHE");
                 TableComparison rows = TableComparison.of(node.sql(), Warehouse.MESSAGES, Warehouse.COLUMNS, book);
                 assertThat(rows.isOnlyBehind()).as(node + " has " + rows).isTrue();
                 return rows.isEqual() ? Optional.empty() : Optional.of(rows.toString());
             });
         }
-    }
-
-    private interface Judge {
-        Optional<String> wrong() throws Exception;
-    }
-
-    private static void awaitNothingWrong(String what, Judge judge) throws InterruptedException {
-        AtomicReference<Optional<String>> wrong = new AtomicReference<>(Optional.empty());
-        Await.until(what, PATIENCE, () -> {
-            wrong.set(judge.wrong());
-            return wrong.get().isEmpty();
-        }, () -> wrong.get().orElse("it does not answer"));
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -28,6 +29,7 @@ public final class RecordingProducer implements AutoCloseable {
     private final ProducerRecordBook book;
     private final RandomGenerator random;
     private final double ratePerSecond;
+    private final LongFunction<String> moreFields;
     private final KafkaProducer<byte[], byte[]> producer;
     private final AtomicLong allowed = new AtomicLong();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
@@ -41,6 +43,13 @@ public final class RecordingProducer implements AutoCloseable {
     public RecordingProducer(String bootstrap, String topic, ProducerRecordBook book, RandomGenerator random,
             long total,
             double ratePerSecond) {
+        this(bootstrap, topic, book, random, total, ratePerSecond, _ -> "");
+    }
+
+    /** @param moreFields by sequence number, JSON members with a comma before each */
+    public RecordingProducer(String bootstrap, String topic, ProducerRecordBook book, RandomGenerator random,
+            long total, double ratePerSecond, LongFunction<String> moreFields) {
+        this.moreFields = moreFields;
         this.topic = topic;
         this.book = book;
         this.random = random;
@@ -137,7 +146,7 @@ public final class RecordingProducer implements AutoCloseable {
         String body = body(random);
         CRC32C crc = new CRC32C();
         crc.update(body.getBytes(StandardCharsets.UTF_8));
-        byte[] message = ("{\"sequence\":" + sequence + ",\"body\":\"" + escaped(body) + "\"}")
+        byte[] message = ("{\"sequence\":" + sequence + moreFields.apply(sequence) + ",\"body\":\"" + escaped(body) + "\"}")
                 .getBytes(StandardCharsets.UTF_8);
         // what becomes of it, the callback is told
         var _ = producer.send(new ProducerRecord<>(topic, partition, null, message), (metadata, failed) -> {

@@ -1,6 +1,9 @@
 package io.millrace.clustertests.oracle;
 
 import io.millrace.clustertests.process.Await;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,12 +13,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -91,18 +96,29 @@ public final class Topics {
 
     /** The offsets of all messages of partition 0, as a consumer without a group sees them. */
     public static List<Long> offsets(String bootstrap, String topic) {
-        Map<String, Object> settings = Map.of(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
-        TopicPartition partition = new TopicPartition(topic, 0);
         List<Long> offsets = new ArrayList<>();
+        read(Map.of(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap), topic, record -> offsets.add(record.offset()));
+        return offsets;
+    }
+
+    /** Compares the committed messages of partition 0 with a record. Each is a TabSeparated row of partition, offset, sequence and body. */
+    public static TableComparison compare(String bootstrap, String topic, ProducerRecordBook book) throws IOException {
+        ByteArrayOutputStream rows = new ByteArrayOutputStream();
+        read(Map.of(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap, ConsumerConfig.ISOLATION_LEVEL_CONFIG,
+                "read_committed"), topic, record -> rows.writeBytes(record.value()));
+        return TableComparison.of(new ByteArrayInputStream(rows.toByteArray()), true, book);
+    }
+
+    private static void read(Map<String, Object> settings, String topic, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+        TopicPartition partition = new TopicPartition(topic, 0);
         try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(),
                 new ByteArrayDeserializer())) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             long end = consumer.endOffsets(List.of(partition)).get(partition);
             while (consumer.position(partition) < end) {
-                consumer.poll(Duration.ofMillis(200)).forEach(record -> offsets.add(record.offset()));
+                consumer.poll(Duration.ofMillis(200)).forEach(reader);
             }
         }
-        return offsets;
     }
 }

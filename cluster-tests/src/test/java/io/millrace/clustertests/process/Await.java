@@ -1,6 +1,8 @@
 package io.millrace.clustertests.process;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /** Waits for conditions, with deadlines. */
@@ -12,7 +14,21 @@ public final class Await {
         boolean holds() throws Exception;
     }
 
+    /** Says what is wrong, if anything is. It may fail while there is no answer yet. */
+    public interface Judge {
+        Optional<String> wrong() throws Exception;
+    }
+
     private Await() {}
+
+    /** Rows may be late. Those that are lost or doubled stay so, and the deadline passes. */
+    public static void nothingWrong(String what, Duration timeout, Judge judge) throws InterruptedException {
+        AtomicReference<Optional<String>> wrong = new AtomicReference<>(Optional.empty());
+        until(what, timeout, () -> {
+            wrong.set(judge.wrong());
+            return wrong.get().isEmpty();
+        }, () -> wrong.get().orElse("it does not answer"));
+    }
 
     /**
      * Waits until {@code condition} holds; an exception counts as "not yet".

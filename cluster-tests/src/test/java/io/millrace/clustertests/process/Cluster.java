@@ -1,6 +1,7 @@
 package io.millrace.clustertests.process;
 
 import io.millrace.clustertests.fault.NodeNetwork;
+import io.millrace.clustertests.sql.Login;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.zookeeper.ZooKeeper;
 
 /**
  * ZooKeeper, a Kafka broker and nodes, each in its own process. Driven by one thread; {@link #abandon} may come from a shutdown hook.
@@ -22,6 +24,7 @@ public final class Cluster {
     public static final Duration START_TIMEOUT = Duration.ofMinutes(4);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final int KILLED = 137;
+    private static final int CLIENT_SESSION_MS = 60_000;
     private static final int SERVICE_HEAP_MB = 512;
     private static final int MEMBER_HEAP_MB = 192;
 
@@ -176,9 +179,15 @@ public final class Cluster {
     /** A stopped node with another distribution; not started. It keeps its place among the nodes. */
     public Node with(Distribution other, Node node) {
         Node changed = new Node(node.name(), node.ports(), node.directory(), node.log(),
-                process(other, List.of(), node.name(), node.directory().resolve("config.yaml")));
+                process(other, List.of(), node.name(), node.directory().resolve("config.yaml")), node.login());
         nodes.replaceAll(each -> each.name().equals(node.name()) ? changed : each);
         return changed;
+    }
+
+    /** For nodes whose configurations the test has secured. */
+    public void logInWith(Login login) {
+        nodes.replaceAll(
+                node -> new Node(node.name(), node.ports(), node.directory(), node.log(), node.process(), login));
     }
 
     private ChildProcess process(Distribution of, List<String> moreOptions, String name, Path config) {
@@ -220,7 +229,7 @@ public final class Cluster {
                         proxies.bootstrap(name),
                         System.getProperty("millrace.tests.log", "information"), log, moreYaml),
                 StandardCharsets.UTF_8);
-        return new Node(name, nodePorts, home, log, process(distribution, jvmOptions, name, config));
+        return new Node(name, nodePorts, home, log, process(distribution, jvmOptions, name, config), Login.OPEN);
     }
 
     private static int nodeHeapMb() {
@@ -343,6 +352,14 @@ public final class Cluster {
     /** Of the servers themselves, not of a proxy. */
     public String zooKeeperConnect() {
         return String.join(",", zooKeeperPorts.stream().map(port -> HOST + ":" + port).toList());
+    }
+
+    /** The caller closes it. It is connected, because a request that waits for the connection fails with the first server that is away. */
+    public ZooKeeper connectToZooKeeper() throws IOException, InterruptedException {
+        ZooKeeper client = new ZooKeeper(zooKeeperConnect(), CLIENT_SESSION_MS, _ -> {
+        });
+        Await.until("ZooKeeper takes a client", START_TIMEOUT, () -> client.getState().isConnected());
+        return client;
     }
 
     public ChildProcess broker() {

@@ -1,9 +1,9 @@
 package io.millrace.clustertests.process;
 
+import io.millrace.clustertests.sql.Login;
 import io.millrace.clustertests.sql.SqlClient;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -24,30 +24,30 @@ import java.time.Duration;
  *            its log
  * @param process
  *            the process
+ * @param login
+ *            of its administrator
  */
-public record Node(String name, Ports ports, Path directory, Path log, ChildProcess process) {
-    private static final HttpClient PINGS = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
-
+public record Node(String name, Ports ports, Path directory, Path log, ChildProcess process, Login login) {
     /** What a node listens on. */
     public record Ports(int http, int rpc, int transfer) {}
 
     public URI http() {
-        return URI.create("http://" + Cluster.HOST + ":" + ports.http());
+        return URI.create(login.scheme() + "://" + Cluster.HOST + ":" + ports.http());
     }
 
     /** Statements in database {@code default}, without a session. */
     public SqlClient sql() {
-        return new SqlClient(http(), "default");
+        return sql("default");
     }
 
     public SqlClient sql(String database) {
-        return new SqlClient(http(), database);
+        return new SqlClient(http(), login, database);
     }
 
     public boolean answersPing() throws InterruptedException {
         HttpRequest ping = HttpRequest.newBuilder(http().resolve("/ping")).timeout(Duration.ofSeconds(2)).build();
         try {
-            return PINGS.send(ping, HttpResponse.BodyHandlers.ofString()).statusCode() == 200;
+            return login.http().send(ping, HttpResponse.BodyHandlers.ofString()).statusCode() == 200;
         } catch (IOException notYet) {
             return false;
         }

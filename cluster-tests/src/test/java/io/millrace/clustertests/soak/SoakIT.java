@@ -5,6 +5,7 @@ import io.millrace.clustertests.cell.Calm;
 import io.millrace.clustertests.cell.Mix;
 import io.millrace.clustertests.cell.RecordFile;
 import io.millrace.clustertests.cell.Rig;
+import io.millrace.clustertests.fault.Weather;
 import io.millrace.clustertests.process.Cluster;
 import java.io.IOException;
 import java.util.Locale;
@@ -93,7 +94,7 @@ class SoakIT {
         for (int phase = 1; System.nanoTime() < endNs; phase++) {
             long calmNs = Math.min(endNs, System.nanoTime() + CALM_MINUTES * 60_000_000_000L);
             long weatherCount;
-            try (Weather weather = new Weather(rig, random.nextLong())) {
+            try (Weather weather = new Weather(rig.cluster().networks(), random.nextLong())) {
                 while (System.nanoTime() < calmNs) {
                     Mix.Draw draw = Mix.draw(random, ONLY);
                     picture.show("phase " + phase + " " + draw.name(), faults + weather.firedCount(), compared);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -14,38 +13,40 @@ import java.util.List;
 /** Runs statements on one node. Immutable. */
 public final class SqlClient {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final HttpClient HTTP = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5))
-            .build();
 
     private final URI node;
+    private final Login login;
     private final String parameters;
     private final Duration timeout;
 
-    private SqlClient(URI node, String parameters, Duration timeout) {
+    private SqlClient(URI node, Login login, String parameters, Duration timeout) {
         this.node = node;
+        this.login = login;
         this.parameters = parameters;
         this.timeout = timeout;
     }
 
     public SqlClient(URI node, String database) {
-        this(node, "database=" + encoded(database), TIMEOUT);
+        this(node, Login.OPEN, database);
+    }
+
+    public SqlClient(URI node, Login login, String database) {
+        this(node, login, "database=" + encoded(database), TIMEOUT);
     }
 
     /** Statements of one session: {@code USE} and {@code SET} last. */
     public static SqlClient session(URI node, String id) {
-        return new SqlClient(node, "session_id=" + encoded(id) + "&session_timeout=600", TIMEOUT);
+        return new SqlClient(node, Login.OPEN, "session_id=" + encoded(id) + "&session_timeout=600", TIMEOUT);
     }
 
     /** The same by a user with a password. */
     public SqlClient as(String user, String password) {
-        return new SqlClient(node, parameters + "&user=" + encoded(user) + "&password=" + encoded(password), timeout);
+        return new SqlClient(node, login.as(user, password), parameters, timeout);
     }
 
     /** The same with another deadline for each statement. */
     public SqlClient within(Duration other) {
-        return new SqlClient(node, parameters, other);
+        return new SqlClient(node, login, parameters, other);
     }
 
     /**
@@ -58,7 +59,7 @@ public final class SqlClient {
      *             if the node cannot be reached or does not answer in time
      */
     public String run(String statement) throws IOException, InterruptedException {
-        HttpResponse<String> response = HTTP.send(request(statement),
+        HttpResponse<String> response = login.http().send(request(statement),
                 HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
         if (response.statusCode() != 200) {
             throw error(response, response.body());
@@ -68,12 +69,11 @@ public final class SqlClient {
 
     /** Runs an INSERT whose data follow the statement; they are sent as they are read. */
     public void insert(String statement, InputStream data) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest
-                .newBuilder(URI.create(node + "/?" + parameters + "&query=" + encoded(statement)))
+        HttpRequest request = login.request(URI.create(node + "/?" + parameters + "&query=" + encoded(statement)))
                 .timeout(timeout)
                 .POST(HttpRequest.BodyPublishers.ofInputStream(() -> data))
                 .build();
-        HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+        HttpResponse<String> response = login.http().send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
         if (response.statusCode() != 200) {
             throw error(response, response.body());
         }
@@ -81,7 +81,7 @@ public final class SqlClient {
 
     /** The answer as it comes; the caller closes it. */
     public InputStream open(String query) throws IOException, InterruptedException {
-        HttpResponse<InputStream> response = HTTP.send(request(query), HttpResponse.BodyHandlers.ofInputStream());
+        HttpResponse<InputStream> response = login.http().send(request(query), HttpResponse.BodyHandlers.ofInputStream());
         if (response.statusCode() != 200) {
             try (InputStream body = response.body()) {
                 throw error(response, new String(body.readAllBytes(), StandardCharsets.UTF_8));
@@ -91,7 +91,7 @@ public final class SqlClient {
     }
 
     private HttpRequest request(String statement) {
-        return HttpRequest.newBuilder(URI.create(node + "/?" + parameters))
+        return login.request(URI.create(node + "/?" + parameters))
                 .timeout(timeout)
                 .POST(HttpRequest.BodyPublishers.ofString(statement, StandardCharsets.UTF_8))
                 .build();

@@ -1,26 +1,22 @@
-package io.millrace.clustertests.soak;
+package io.millrace.clustertests.fault;
 
-import io.millrace.clustertests.cell.Rig;
-import io.millrace.clustertests.fault.FaultProxy;
 import io.millrace.clustertests.fault.FaultProxy.Direction;
 import io.millrace.clustertests.fault.FaultProxy.Shot;
-import io.millrace.clustertests.fault.MultiFault;
-import io.millrace.clustertests.fault.NodeNetwork;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Small troubles of the network beside the planned faults. Its own thread {@code weather}; ended for each calm. */
-final class Weather implements AutoCloseable {
+public final class Weather implements AutoCloseable {
     private static final int LONGEST_PAUSE_MS = 4_000;
 
-    private final Rig rig;
+    private final List<NodeNetwork> networks;
     private final Random random;
     private final AtomicLong fired = new AtomicLong();
     private final Thread thread;
 
-    Weather(Rig rig, long seed) {
-        this.rig = rig;
+    public Weather(List<NodeNetwork> networks, long seed) {
+        this.networks = networks;
         this.random = new Random(seed);
         thread = Thread.ofPlatform().daemon().name("weather").start(this::run);
     }
@@ -37,7 +33,6 @@ final class Weather implements AutoCloseable {
     }
 
     private void trouble() {
-        List<NodeNetwork> networks = rig.cluster().networks();
         NodeNetwork network = networks.get(random.nextInt(networks.size()));
         List<FaultProxy> proxies = network.all();
         FaultProxy any = proxies.get(random.nextInt(proxies.size()));
@@ -59,7 +54,7 @@ final class Weather implements AutoCloseable {
         fired.incrementAndGet();
     }
 
-    long firedCount() {
+    public long firedCount() {
         return fired.get();
     }
 

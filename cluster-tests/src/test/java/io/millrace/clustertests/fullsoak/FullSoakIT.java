@@ -1,0 +1,186 @@
+package io.millrace.clustertests.fullsoak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.clustertests.cell.RecordFile;
+import io.millrace.clustertests.fault.Weather;
+import io.millrace.clustertests.oracle.ChangeProducer;
+import io.millrace.clustertests.oracle.LakeReader;
+import io.millrace.clustertests.oracle.Topics;
+import io.millrace.clustertests.process.Await;
+import io.millrace.clustertests.process.Cluster;
+import io.millrace.clustertests.process.ClusterFixture;
+import io.millrace.clustertests.process.Node;
+import io.millrace.storage.s3.SeaweedFs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The command {@code cluster-tests/full-soak}, and its short form. */
+@Tag("slow")
+final class FullSoakIT {
+    private static final int MINUTES = Integer.getInteger("fullSoak.minutes", 2);
+    private static final long SEED = Long.getLong("fullSoak.seed", 1);
+    private static final Duration PHASE = Duration.ofMinutes(4);
+    private static final int PHASES_PER_REBALANCE = 4;
+    /** Between two faults, so that the cluster also works. */
+    private static final Duration RESPITE = Duration.ofSeconds(6);
+
+    @RegisterExtension
+    static final ClusterFixture FIXTURE = ClusterFixture.laidOut(Site.spec());
+
+    private final Random random = new Random(SEED);
+    private final List<String> violations = new CopyOnWriteArrayList<>();
+    private final List<Mishap> deck = new ArrayList<>();
+    private final long startNs = System.nanoTime();
+    private long faultCount;
+
+    @Test
+    @Timeout(100 * 3_600)
+    void everyTargetEqualsWhatWasSentAndABackupBringsItAllBack() throws Exception {
+        Path store = FIXTURE.cluster().directory().resolve("s3");
+        LakeReader lake = new LakeReader(FIXTURE.cluster().directory().resolve("logs"));
+        try (SeaweedFs s3 = new SeaweedFs(store);
+                Site site = new Site(FIXTURE.cluster(), s3);
+                Load load = new Load(site, SEED, violations::add)) {
+            Inspection inspection = new Inspection(site, load, lake);
+            try {
+                soak(site, load, inspection);
+                restore(site, load, inspection);
+            } catch (Exception | AssertionError failed) {
+                record(inspection, 1);
+                throw new AssertionError("again: cluster-tests/full-soak --minutes " + MINUTES + " --seed " + SEED + "\n" + failed, failed);
+            }
+            record(inspection, 0);
+            say("passed: " + load.messageCount() + " messages, " + faultCount + " faults, "
+                    + inspection.comparedRowCount() + " rows compared");
+        }
+        Cluster.deleteTree(store);
+    }
+
+    /** Ends with the load paused. */
+    private void soak(Site site, Load load, Inspection inspection) throws Exception {
+        long endNs = System.nanoTime() + Duration.ofMinutes(MINUTES).toNanos();
+        load.mutate();
+        load.pauseStreams();
+        load.clerk().pause();
+        inspection.compareTables();
+        try (Dashboards dashboards = new Dashboards(site.nodes(), load.history(), load.ends(), violations::add)) {
+            for (int phase = 0; phase == 0 || System.nanoTime() < endNs; phase++) {
+                long answersBefore = dashboards.answerCount();
+                load.resumeStreams();
+                load.clerk().resume();
+                load.mutate();
+                storm(site, phase % PHASES_PER_REBALANCE == 0, Math.min(endNs, System.nanoTime() + PHASE.toNanos()));
+                check(site, load, inspection);
+                assertThat(dashboards.answerCount()).as("answers to dashboards").isGreaterThan(answersBefore);
+                dashboards.raise(load.ends());
+                if (phase % PHASES_PER_REBALANCE == 1) {
+                    replaceDisk(site);
+                }
+            }
+            say("dashboards got " + dashboards.answerCount() + " answers, and these errors by code: " + dashboards.refusals());
+        }
+        assertThat(violations).isEmpty();
+    }
+
+    private void storm(Site site, boolean hasRebalance, long endNs) throws Exception {
+        if (hasRebalance) {
+            rebalance(site, "--remove");
+            rebalance(site, "--keep");
+            site.awaitMembers();
+        }
+        do {
+            strike(site);
+            Thread.sleep(RESPITE);
+        } while (System.nanoTime() < endNs);
+    }
+
+    /** Empties the second shard, or fills it again. A fault meets the moves. */
+    private void rebalance(Site site, String option) throws Exception {
+        say("rebalance " + option);
+        site.admin("rebalance start --detach " + option + " " + Site.SECOND_SHARD);
+        strike(site);
+        site.admin("rebalance start");
+    }
+
+    /** Each kind comes once before any comes again. */
+    private void strike(Site site) throws Exception {
+        if (deck.isEmpty()) {
+            deck.addAll(List.of(Mishap.values()));
+            Collections.shuffle(deck, random);
+        }
+        Mishap mishap = deck.removeLast();
+        Node victim = site.nodes().get(random.nextInt(site.nodes().size()));
+        say(mishap + ", at " + victim);
+        try (Weather weather = new Weather(site.cluster().networks(), random.nextLong())) {
+            mishap.strike(site, victim, random);
+            faultCount += 1 + weather.firedCount();
+        }
+        site.heal();
+        assertThat(violations).isEmpty();
+    }
+
+    /** Only after a check: an INSERT without a quorum may be lost with its only copy. */
+    private void replaceDisk(Site site) throws Exception {
+        Node victim = site.nodes().get(random.nextInt(site.nodes().size()));
+        say(victim + " gets an empty disk");
+        victim.process().kill();
+        Cluster.deleteTree(victim.data());
+        faultCount++;
+        site.heal();
+    }
+
+    private void check(Site site, Load load, Inspection inspection) throws Exception {
+        load.clerk().awaitWork();
+        load.clerk().pause();
+        load.pauseStreams();
+        say("comparing " + load.messageCount() + " messages");
+        inspection.compareTables();
+        inspection.compareOutputs();
+        inspection.compareStorage();
+        assertThat(violations).isEmpty();
+        say("all equal; " + Ceilings.check(site));
+    }
+
+    /** The streams run during the backup and after it. Kafka forgets what came before, so those rows can only come from the backup. */
+    private void restore(Site site, Load load, Inspection inspection) throws Exception {
+        Dashboards.Floor stored = load.ends();
+        load.resumeStreams();
+        String made = "SELECT name FROM system.backups WHERE status = 'BACKUP_CREATED' AND start_time > toDateTime("
+                + site.sql().value("SELECT toUnixTimestamp(now()) + 5") + ") ORDER BY start_time LIMIT 1 FORMAT TSVRaw";
+        Await.until("the schedule makes a backup", Site.PATIENCE, () -> !site.sql().run(made).isEmpty());
+        String backup = site.sql().run(made).strip();
+        say("restoring " + backup + " into an empty cluster");
+        site.replaceCluster();
+        load.pauseStreams();
+        Topics.deleteBelow(site.cluster().bootstrap(), ChangeProducer.TOPIC, stored.changes());
+        Topics.deleteBelow(site.cluster().bootstrap(), Clicks.TOPIC, stored.clicks());
+        // The lake and the outgoing topic keep what came after the backup, and get it again.
+        site.sql().run("RESTORE ALL FROM " + backup + " SETTINGS allow_duplicates = 1, password = '" + Site.BACKUP_PASSWORD + "'");
+        inspection.compareTables();
+    }
+
+    private void record(Inspection inspection, int violationCount) throws IOException, InterruptedException {
+        if (Boolean.getBoolean("fullSoak.record")) {
+            RecordFile.ofSourceTree()
+                    .add(RecordFile.SOAK + " of " + MINUTES + " minutes with everything on", 1, faultCount,
+                            inspection.comparedRowCount(), violationCount);
+        }
+    }
+
+    private void say(String what) {
+        Duration time = Duration.ofNanos(System.nanoTime() - startNs);
+        System.out.printf(Locale.ROOT, "%3d:%02d  %s%n", time.toMinutes(), time.toSecondsPart(), what);
+    }
+}

@@ -1,0 +1,105 @@
+package io.millrace.clustertests.fullsoak;
+
+import io.millrace.clustertests.backup.Clerk;
+import io.millrace.clustertests.backup.Shop;
+import io.millrace.clustertests.oracle.ChangeHistory;
+import io.millrace.clustertests.oracle.ChangeProducer;
+import io.millrace.clustertests.oracle.ProducerRecordBook;
+import io.millrace.clustertests.oracle.RecordingProducer;
+import io.millrace.clustertests.oracle.Topics;
+import io.millrace.clustertests.process.Await;
+import io.millrace.clustertests.sql.SqlClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** All that is sent to the cluster, and the record of it. Owned by the test's thread. */
+final class Load implements AutoCloseable {
+    private static final int CLICKS_PER_SECOND = 50;
+    private static final Duration CLERK_REST = Duration.ofSeconds(3);
+
+    private final Site site;
+    private final ChangeHistory history = new ChangeHistory();
+    private final ProducerRecordBook book = new ProducerRecordBook(Clicks.PARTITIONS);
+    private final ChangeProducer changes;
+    private final RecordingProducer clicks;
+    private final Clerk clerk;
+    private int mutationCount;
+
+    /** Creates the topics, users and tables, and begins. */
+    Load(Site site, long seed, Consumer<String> violations) throws Exception {
+        this.site = site;
+        String bootstrap = site.cluster().bootstrap();
+        Topics.create(bootstrap, ChangeProducer.TOPIC, ChangeHistory.PARTITIONS);
+        Topics.create(bootstrap, Clicks.TOPIC, Clicks.PARTITIONS);
+        Topics.create(bootstrap, Clicks.OUT_TOPIC, 1);
+        Team.create(site.sql());
+        Shop.create(owner());
+        owner().run("ALTER TABLE changes MODIFY SETTING kafka_flush_interval_ms = 5000");
+        Clicks.create(owner());
+        changes = new ChangeProducer(bootstrap, history, seed, violations);
+        clicks = new RecordingProducer(bootstrap, Clicks.TOPIC, book, new Random(seed), Long.MAX_VALUE,
+                CLICKS_PER_SECOND, Clicks::field);
+        clicks.allow(Long.MAX_VALUE);
+        clicks.start();
+        clerk = new Clerk(site.nodes(), CLERK_REST);
+    }
+
+    private SqlClient owner() {
+        return Team.as(Team.OWNER, site.nodes().getFirst()).within(Site.PATIENCE);
+    }
+
+    ChangeHistory history() {
+        return history;
+    }
+
+    ProducerRecordBook book() {
+        return book;
+    }
+
+    Clerk clerk() {
+        return clerk;
+    }
+
+    int mutationCount() {
+        return mutationCount;
+    }
+
+    long messageCount() {
+        return book.count() + history.ends().stream().mapToLong(Long::longValue).sum();
+    }
+
+    Dashboards.Floor ends() {
+        return new Dashboards.Floor(history.ends(), IntStream.range(0, Clicks.PARTITIONS).mapToObj(book::endOffset).toList());
+    }
+
+    /** Changes the oldest clicks, which are soon in S3. It does not wait, so that faults can meet the mutation. */
+    void mutate() throws IOException, InterruptedException {
+        String touched = "sequence < " + Clicks.TOUCHED;
+        Await.until("the first clicks are stored", Site.PATIENCE,
+                () -> owner().number("SELECT count() FROM clicks_all WHERE " + touched) == Clicks.TOUCHED);
+        owner().run("ALTER TABLE clicks ON CLUSTER default UPDATE touched = touched + 1 WHERE " + touched);
+        mutationCount++;
+    }
+
+    /** Returns when the broker has all that is in the records. */
+    void pauseStreams() throws InterruptedException {
+        changes.pause();
+        clicks.quiesce(Site.PATIENCE);
+        clicks.check();
+    }
+
+    void resumeStreams() {
+        changes.resume();
+        clicks.resume();
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        clerk.close();
+        clicks.close();
+        changes.close();
+    }
+}
