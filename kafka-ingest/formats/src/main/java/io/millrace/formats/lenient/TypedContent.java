@@ -34,10 +34,14 @@ final class TypedContent implements FileContent {
     /** Their columns are matched by name, as those of a text are. */
     private static final Set<String> WITH_SCHEMA = Set.of("Parquet", "ORC", "Arrow", "ArrowStream", "Avro");
     private static final Pattern SAVED_BY_PEOPLE = Pattern.compile("(?i)CSV|TSV|JSON(EachRow|L|Lines)?|NDJSON");
-    /** Perhaps after a byte order mark, as ISO 8859-1 shows it. */
-    private static final String ARRAY = "(?:\\xEF\\xBB\\xBF)?\\s*+\\[\\s*+";
+    /** A byte order mark, as ISO 8859-1 shows it, and spaces. */
+    private static final String START = "(?:\\xEF\\xBB\\xBF)?\\s*+";
+    private static final String ARRAY = START + "\\[\\s*+";
     private static final String ELEMENT = "[\\[\\s]*+(?:\"|-?\\d|(?:true|false|null)\\b)";
     private static final Pattern ARRAY_OF_ARRAYS = Pattern.compile(ARRAY + "\\[" + ELEMENT);
+    /** The first line that is no comment or code fence. */
+    private static final Pattern LINE_OF_ARRAY = Pattern.compile(START + "(?:(?://|#|```)[^\\r\\n]*+\\s*+){0,100}+\\["
+            + ELEMENT + "[^\\t\\r\\n]*+(?<=],?)(?!\\t)");
     /** Of the formats with a schema, of JSON with ClickHouse's "meta", and of JSON whose rows are arrays. */
     private static final Pattern TELLING_START = Pattern
             .compile("PAR1\\x15|ORC[^\\x00-\\x07]{0,200}[\\x00-\\x07]|Obj\\x01|ARROW1\\x00"
@@ -84,16 +88,24 @@ final class TypedContent implements FileContent {
         }
         byte[] head = file.head(HEAD_BYTES);
         String start = new String(head, StandardCharsets.ISO_8859_1);
-        if (TELLING_START.matcher(start).lookingAt()) {
-            String format = FormatDetection.ofContent(settings, head, head.length == file.sizeBytes());
-            if (format.startsWith("JSON") && ARRAY_OF_ARRAYS.matcher(start).lookingAt()) {
-                throw new UserException(ErrorCode.INCORRECT_DATA, "The file begins with an array of arrays, which may be"
-                        + " rows or columns. For columns, say JSONCompactColumns with " + LoadOption.FORMAT.shown()
-                        + ". For rows, put each on its own line, without the outer brackets, and say JSONCompactEachRow");
-            }
-            return Optional.of(format);
+        Optional<String> format = TELLING_START.matcher(start).lookingAt()
+                ? Optional.of(FormatDetection.ofContent(settings, head, head.length == file.sizeBytes()))
+                : FormatDetection.ofFileName(file.name()).filter(name -> !SAVED_BY_PEOPLE.matcher(name).matches());
+        refuseUnclearArrays(start, format.orElse("CSV"));
+        return format;
+    }
+
+    private static void refuseUnclearArrays(String start, String format) {
+        if (format.startsWith("JSON") && ARRAY_OF_ARRAYS.matcher(start).lookingAt()) {
+            throw new UserException(ErrorCode.INCORRECT_DATA, "The file begins with an array of arrays, which may be"
+                    + " rows or columns. For columns, say JSONCompactColumns with " + LoadOption.FORMAT.shown()
+                    + ". For rows, put each on its own line, without the outer brackets, and say JSONCompactEachRow");
         }
-        return FormatDetection.ofFileName(file.name()).filter(format -> !SAVED_BY_PEOPLE.matcher(format).matches());
+        if (format.matches("CSV|TSV") && LINE_OF_ARRAY.matcher(start).lookingAt()) {
+            throw new UserException(ErrorCode.INCORRECT_DATA, "The file looks like JSON arrays, but is not valid JSON."
+                    + " Remove comments, code fences and surplus commas. If it is a text with separators, name the"
+                    + " separator with " + LoadOption.SEPARATOR.shown());
+        }
     }
 
     private List<Field> inferred() {

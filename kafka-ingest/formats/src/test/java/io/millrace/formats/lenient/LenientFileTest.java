@@ -238,6 +238,10 @@ class LenientFileTest {
         for (String text : List.of("[[1,2],[3,4]]", "\uFEFF[\n [\"a\", 1],\n [\"b\", 2]\n]\n", "[[null,-1],[3,4]]")) {
             refuses(text, "", "may be rows or columns");
         }
+        for (String text : List.of("// rows\n[1,2]\n[3,4]\n", "```json\n[[1,2],[3,4]]\n```\n", "[1,2,]\n[3,4,]\n")) {
+            refuses(text, "", "looks like JSON arrays");
+        }
+        assertThat(LoadedFile.of("[1,2]\t[3]\n[4]\t[5]\n", "").rows()).hasSize(2);
         assertThat(LoadedFile.of("[[1,2],[3,4]]", "", "format=JSONCompactColumns").cells()).isEqualTo("1,3|2,4");
         assertThat(LoadedFile.of("[-1,2]\n[3,4]\n", "").cells()).isEqualTo("-1,2|3,4");
         assertThat(LoadedFile.of("\uFEFF[null,true]\n[3,false]\n", "").cells()).isEqualTo("null,true|3,false");
