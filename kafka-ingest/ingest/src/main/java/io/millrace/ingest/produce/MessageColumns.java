@@ -21,28 +21,17 @@ import org.jspecify.annotations.Nullable;
 final class MessageColumns {
     private static final int NONE = MappedColumns.NONE;
 
-    private final int key;
-    private final int timestamp;
-    private final int headerNames;
-    private final int headerValues;
-    private final int tombstone;
-    private final List<Integer> payload;
+    private final MappedColumns mapped;
     private final Schema payloadSchema;
 
     /** @param isMapped {@code kafka_map_virtual_columns_on_write} */
     MessageColumns(Schema schema, boolean isMapped) {
-        MappedColumns mapped = MappedColumns.of(schema, isMapped);
-        key = mapped.key();
-        timestamp = mapped.timestamp();
-        headerNames = mapped.headerNames();
-        headerValues = mapped.headerValues();
-        tombstone = mapped.tombstone();
-        payload = mapped.payload();
-        if (payload.isEmpty()) {
+        mapped = MappedColumns.of(schema, isMapped);
+        if (mapped.payload().isEmpty()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "With kafka_map_virtual_columns_on_write = 1, the table has no column left for the message value");
         }
-        payloadSchema = new Schema(payload.stream().map(i -> schema.fields().get(i)).toList());
+        payloadSchema = new Schema(mapped.payload().stream().map(i -> schema.fields().get(i)).toList());
     }
 
     Schema payloadSchema() {
@@ -50,34 +39,35 @@ final class MessageColumns {
     }
 
     Block payload(Block block) {
-        return new Block(payloadSchema, payload.stream().map(i -> block.columns().get(i)).toList(), block.rowCount());
+        return new Block(payloadSchema, mapped.payload().stream().map(i -> block.columns().get(i)).toList(),
+                block.rowCount());
     }
 
     boolean isTombstone(Block block, int row) {
-        return tombstone != NONE && number(block.column(tombstone), row) != 0;
+        return mapped.tombstone() != NONE && number(block.column(mapped.tombstone()), row) != 0;
     }
 
     boolean hasTimestamps() {
-        return timestamp != NONE;
+        return mapped.timestamp() != NONE;
     }
 
     /** Null for the time of sending. */
     @Nullable
     Long timestampMs(Block block, int row) {
-        long seconds = timestamp == NONE ? 0 : number(block.column(timestamp), row);
+        long seconds = mapped.timestamp() == NONE ? 0 : number(block.column(mapped.timestamp()), row);
         // 0 is "now", as in librdkafka. Retention would delete a message of 1970 at once.
         return seconds == 0 ? null : (Long) (seconds * 1000);
     }
 
     /** A message with this value, and all else from the row. */
     OutgoingMessage message(Block block, int row, byte @Nullable [] value) {
-        return new OutgoingMessage(key == NONE ? null : bytes(block.column(key), row), value,
-                timestampMs(block, row), headerNames == NONE ? List.of() : headers(block, row));
+        return new OutgoingMessage(mapped.key() == NONE ? null : bytes(block.column(mapped.key()), row), value,
+                timestampMs(block, row), mapped.headerNames() == NONE ? List.of() : headers(block, row));
     }
 
     private List<Header> headers(Block block, int row) {
-        Column names = elements(block.column(headerNames), row);
-        Column values = elements(block.column(headerValues), row);
+        Column names = elements(block.column(mapped.headerNames()), row);
+        Column values = elements(block.column(mapped.headerValues()), row);
         if (names.rowCount() != values.rowCount()) {
             throw new UserException(ErrorCode.SIZES_OF_ARRAYS_DONT_MATCH,
                     "Row " + (row + 1) + " has " + names.rowCount()
