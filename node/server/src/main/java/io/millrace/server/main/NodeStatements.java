@@ -120,9 +120,9 @@ final class NodeStatements {
         tasks.add(Statement.CheckTable.class, new TableCheck(targets));
         tasks.add(Statement.Kill.class, new KillMutation(targets));
         tasks.add(DdlStatement.class, temporary);
-        tasks.add(DdlStatement.class, new ShardedDdl(changes));
         Population population = new Population(catalog, tables, logged);
         tasks.add(DdlStatement.class, new PartialFill(logged, population));
+        tasks.add(DdlStatement.class, new ShardedDdl(changes, population));
         tasks.add(DdlStatement.class, new SmallTableChange(targets, tables));
         tasks.add(DdlStatement.Optimize.class, new OptimizeTable(targets, tables));
         tasks.add(DdlStatement.Truncate.class, new TruncateTable(targets, tables));

@@ -172,6 +172,25 @@ final class OnClusterIT {
     }
 
     @Test
+    void everyShardChecksWhatIsReplaced() throws Exception {
+        one().run("CREATE TABLE big (k UInt8) ENGINE = MergeTree ORDER BY k",
+                "CREATE TABLE twos (k UInt8) ENGINE = ReplicatedMergeTree('/all/twos', '{replica}') ORDER BY k",
+                "INSERT INTO twos VALUES (2)");
+        two().run("INSERT INTO big VALUES (1)");
+        String populated = "CREATE OR REPLACE MATERIALIZED VIEW big ENGINE = Log POPULATE AS SELECT k FROM twos";
+        for (String statement : List.of("DROP TABLE big", "CREATE OR REPLACE TABLE big (k UInt8) ENGINE = Log",
+                "REPLACE TABLE big ENGINE = Log AS SELECT 2 AS k", "CREATE OR REPLACE VIEW big AS SELECT 2 AS k",
+                populated)) {
+            assertThat(one().ask("max_table_size_to_drop=1", statement)).as(statement)
+                    .contains("Code: 359", "Shard 02");
+        }
+        assertThat(ofBoth("k", "big")).isEqualTo("[][1]");
+
+        assertThat(one().ask("max_table_size_to_drop=1000000", populated)).isEmpty();
+        assertThat(ofBoth("k", "big")).isEqualTo("[2][]");
+    }
+
+    @Test
     void aTableThatIsOneLogIsChangedOnceAndSmallEnginesInEachShard() throws Exception {
         one().run(
                 "CREATE TABLE w (k UInt8, x UInt8) ENGINE = ReplicatedMergeTree('/all/whole', '{replica}') ORDER BY k",

@@ -46,15 +46,20 @@ public record DropLimits(LiveTables tables, SettingValues settings) {
                     .filter(table -> drop.names().stream().anyMatch(name -> name.name().equals(table.database())));
             case DdlStatement.Drop drop ->
                 drop.names().stream().flatMap(name -> checked(name.inDatabase(database), catalog));
-            case DdlStatement.CreateTable create when create.mode() != DdlStatement.CreateMode.CREATE ->
-                checked(create.name().inDatabase(database), catalog);
-            case DdlStatement.CreateView create when create.orReplace() ->
-                checked(create.name().inDatabase(database), catalog);
-            case DdlStatement.CreateMaterializedView create when create.orReplace() ->
-                checked(create.name().inDatabase(database), catalog);
-            default -> Stream.empty();
+            default -> replaced(statement).stream().flatMap(name -> checked(name.inDatabase(database), catalog));
         };
         return dropped.map(table -> table.innerTable().flatMap(catalog::attached).orElse(table));
+    }
+
+    /** The name whose table, if there is one, gives way to a new one. */
+    public static Optional<QualifiedName> replaced(DdlStatement statement) {
+        return switch (statement) {
+            case DdlStatement.CreateTable create when create.mode() != DdlStatement.CreateMode.CREATE ->
+                Optional.of(create.name());
+            case DdlStatement.CreateView create when create.orReplace() -> Optional.of(create.name());
+            case DdlStatement.CreateMaterializedView create when create.orReplace() -> Optional.of(create.name());
+            default -> Optional.empty();
+        };
     }
 
     /** A detached table has no size, but an Iceberg table may still have unsent rows. */

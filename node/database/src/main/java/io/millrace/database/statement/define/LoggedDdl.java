@@ -90,7 +90,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
                 : config.get().ddlTimeout();
     }
 
-    /** Refuses an ALTER or a DROP as {@link #run} would on this node, and changes nothing. */
+    /** Refuses an ALTER, or the loss of a table, as {@link #run} would on this node, and changes nothing. */
     public void check(DdlStatement statement, QueryContext context) {
         String database = context.currentDatabase();
         new DropLimits(tables, context.settings()).check(statement, catalog.catalog(), database);

@@ -14,18 +14,22 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * DDL that depends on rows, on several shards: an ALTER of columns or of the TTL, and a DROP with limits. Each shard checks it first,
- * and rewrites its parts afterwards. Beside nodes that know no orders, only this node's shard does.
+ * DDL that depends on rows, on several shards: an ALTER of columns or of the TTL, and a DROP or CREATE OR REPLACE with limits. Each shard
+ * checks it first, and rewrites its parts afterwards. Beside nodes that know no orders, only this node's shard does.
+ *
+ * @param population runs POPULATE
  */
-public record ShardedDdl(ShardChanges changes) implements StatementTask<DdlStatement> {
+public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.CreateMaterializedView> population)
+        implements
+            StatementTask<DdlStatement> {
 
     @Override
     public boolean takes(DdlStatement statement, QueryContext context) {
-        return (statement instanceof DdlStatement.Drop || statement instanceof DdlStatement.AlterTable)
-                && !desk().isOneShard() && dependsOnRows(statement, context) && desk().nodesBehind().isEmpty();
+        return !desk().isOneShard() && dependsOnRows(statement, context) && desk().nodesBehind().isEmpty();
     }
 
     private boolean dependsOnRows(DdlStatement statement, QueryContext context) {
@@ -44,15 +48,19 @@ public record ShardedDdl(ShardChanges changes) implements StatementTask<DdlState
         QueryContext context = call.context();
         Catalog before = catalog();
         changes.logged().check(statement, context);
+        DdlStatement checked = forShards(statement);
         try {
-            desk().give(statement, OrderTerms.of(Kind.CHECK, statement, before, context), before, "", context)
+            desk().give(checked, OrderTerms.of(Kind.CHECK, checked, before, context), before, "", context)
                     .requireSuccess();
         } catch (UserException e) {
             throw new UserException(e.code(),
                     "Nothing was changed, because not every shard has agreed. " + e.getMessage(), e);
         }
         try {
-            changes.logged().run(statement, call).close();
+            QueryResult result = statement instanceof DdlStatement.CreateMaterializedView view && view.populate()
+                    ? population.run(view, call)
+                    : changes.logged().run(statement, call);
+            result.close();
         } catch (UserException e) {
             if (e.code() == ErrorCode.TIMEOUT_EXCEEDED) { // it is logged, and some node lags
                 var _ = follow(statement, before, context);
@@ -68,6 +76,14 @@ public record ShardedDdl(ShardChanges changes) implements StatementTask<DdlState
             }
         });
         return call.done();
+    }
+
+    /** Of a replacement they check only the drop. The new definition may have secrets, which must not get into an order. */
+    private static DdlStatement forShards(DdlStatement statement) {
+        return DropLimits.replaced(statement)
+                .<DdlStatement> map(name -> new DdlStatement.Drop(DdlStatement.EntityKind.TABLE, false, true,
+                        List.of(name), null, false))
+                .orElse(statement);
     }
 
     private Optional<HostReport> follow(DdlStatement statement, Catalog before, QueryContext context) {
