@@ -7,6 +7,8 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -188,6 +190,26 @@ final class OnClusterIT {
 
         assertThat(one().ask("max_table_size_to_drop=1000000", populated)).isEmpty();
         assertThat(ofBoth("k", "big")).isEqualTo("[2][]");
+    }
+
+    @Test
+    void aWaitForTheLogCanBeKilled() throws Exception {
+        create("lagging");
+        TestNode late = cluster.node("s1r2");
+        late.run("SYSTEM SYNC REPLICA lagging");
+        try {
+            ShardedCluster.AdminRun armed = cluster.admin("s1r2", "failpoint", "arm", "follow.2.before=pause:60000");
+            assertThat(armed.exitCode()).as(armed.text()).isZero();
+            one().run("INSERT INTO lagging VALUES (5, 0)");
+            FutureTask<String> answer = new FutureTask<>(
+                    () -> late.ask("query_id=sync", "SYSTEM SYNC REPLICA lagging"));
+            Thread.ofVirtual().start(answer);
+            late.await("SELECT count() FROM system.processes WHERE query_id = 'sync'", "1");
+            late.ask("KILL QUERY WHERE query_id = 'sync'");
+            assertThat(answer.get(20, TimeUnit.SECONDS)).contains("Code: 394");
+        } finally {
+            cluster.admin("s1r2", "failpoint", "disarm", "follow.2.before");
+        }
     }
 
     @Test

@@ -22,6 +22,8 @@ public record SyncReplica(CatalogHolder catalog, Replicas replicas,
         Ticker ticker) implements StatementTask<Statement.SystemCommand> {
     private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration SYNC_PAUSE = Duration.ofMillis(20);
+    /** Each slice makes the replica read its log. */
+    private static final Duration LOG_SLICE = Duration.ofMillis(500);
 
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
@@ -36,7 +38,7 @@ public record SyncReplica(CatalogHolder catalog, Replicas replicas,
         Deadline deadline = Deadline.after(ticker, SYNC_TIMEOUT);
         try {
             long end = replica.log().lastIndex().orElse(-1);
-            if (!replica.awaitApplied(end, deadline)) {
+            if (!awaitApplied(replica, end, deadline, context)) {
                 throw timeout(table, "its log is applied up to " + replica.view().appliedIndex() + " of " + end);
             }
         } catch (RetriableException | ConflictException e) {
@@ -51,6 +53,21 @@ public record SyncReplica(CatalogHolder catalog, Replicas replicas,
             }
         }
         return call.done();
+    }
+
+    /** In slices, since KILL QUERY interrupts no thread. */
+    private boolean awaitApplied(TableReplica replica, long logIndex, Deadline deadline, QueryContext context) {
+        while (!deadline.isPassed()) {
+            Deadline slice = Deadline.after(ticker, LOG_SLICE);
+            if (replica.awaitApplied(logIndex, slice)) {
+                return true;
+            }
+            context.checkRunning();
+            if (!slice.isPassed()) {
+                return false; // the replica is closed
+            }
+        }
+        return false;
     }
 
     private static UserException timeout(TableEntry table, String why) {
