@@ -296,6 +296,11 @@ final class OnClusterIT {
             assertThat(two().ask("SELECT countIf(dictHas(names, number)) FROM numbers(9)")).as(source.getKey())
                     .isEqualTo(source.getValue());
         }
+        for (String layout : List.of("HASHED()) LIFETIME(0", "DIRECT()")) {
+            one().run("CREATE OR REPLACE DICTIONARY names (k UInt64, x UInt32) PRIMARY KEY k SOURCE(CLICKHOUSE(QUERY"
+                    + " 'SELECT 1 AS k, partitions AS x FROM kafkaTopics(absent)')) LAYOUT(" + layout + ")");
+            assertThat(two().ask("SELECT dictHas(names, 1)")).as(layout).contains("Named collection absent");
+        }
     }
 
     @Test

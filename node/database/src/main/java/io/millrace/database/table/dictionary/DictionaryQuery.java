@@ -23,6 +23,7 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
+import io.millrace.sql.table.TopicTables;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -149,6 +150,11 @@ record DictionaryQuery(DictionaryDefinition meaning) implements DictionarySource
         @Override
         public Optional<TableSource> table(String database, String name) {
             return name.equals(WANTED_KEYS) ? Optional.of(this) : tables.table(database, name);
+        }
+
+        @Override
+        public TopicTables topics(String function) {
+            return tables.topics(function);
         }
 
         @Override

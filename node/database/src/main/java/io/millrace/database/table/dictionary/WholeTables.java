@@ -11,6 +11,7 @@ import io.millrace.sql.table.ClusterCall;
 import io.millrace.sql.table.LookupTable;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
+import io.millrace.sql.table.TopicTables;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,6 +52,11 @@ record WholeTables(TableResolver tables, StorageServices storage,
     @Override
     public TableResolver dictionaries(String function) {
         return tables.dictionaries(function);
+    }
+
+    @Override
+    public TopicTables topics(String function) {
+        return tables.topics(function);
     }
 
     @Override
