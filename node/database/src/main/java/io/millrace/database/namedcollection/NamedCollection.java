@@ -103,7 +103,11 @@ public record NamedCollection(String name, Source source, Map<String, Collection
 
     /** Its CREATE statement, with the secrets. */
     public String statement() {
-        return SqlText.format(new DdlStatement.CreateNamedCollection(false, name, null, List.copyOf(entries.values())));
+        return SqlText.format(create());
+    }
+
+    public DdlStatement.CreateNamedCollection create() {
+        return new DdlStatement.CreateNamedCollection(false, name, null, List.copyOf(entries.values()));
     }
 
     public NamedCollection hidden() {

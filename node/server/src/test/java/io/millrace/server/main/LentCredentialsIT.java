@@ -117,6 +117,22 @@ final class LentCredentialsIT {
     }
 
     @Test
+    void aCollectionMovesAnIcebergTableOnlyForWhoCouldCreateItThere() throws Exception {
+        node.run("CREATE NAMED COLLECTION pond AS path = 'pond'",
+                "CREATE TABLE pond (n Int32) ENGINE = IcebergLocal(pond)", "CREATE USER ida IDENTIFIED WITH no_password",
+                "GRANT NAMED COLLECTION ADMIN ON pond TO ida");
+        String move = "ALTER NAMED COLLECTION pond SET path = 'others'";
+        assertThat(node.ask("user=ida", move)).contains("Code: 497", "READ ON FILE");
+        assertThat(node.ask("user=ida", "ALTER NAMED COLLECTION pond SET format = 'Parquet'")).isEmpty();
+
+        node.run("DROP TABLE pond", "DROP NAMED COLLECTION pond"); // UNDROP can bring the table back
+        String create = "CREATE NAMED COLLECTION pond AS path = 'pond'";
+        assertThat(node.ask("user=ida", create)).contains("Code: 497", "READ ON FILE");
+        node.run("GRANT READ, WRITE ON FILE TO ida");
+        assertThat(node.ask("user=ida", create) + node.ask("user=ida", move)).isEmpty();
+    }
+
+    @Test
     void aCollectionsOwnPasswordGoesElsewhereOnlyForWhoMaySeeIt() throws Exception {
         node.run("CREATE NAMED COLLECTION locked AS kafka_broker_list = '127.0.0.1:4', kafka_sasl_username = 'u',"
                 + " kafka_sasl_password = 'p'", "CREATE USER otto IDENTIFIED WITH no_password",

@@ -35,10 +35,7 @@ record PlanNeeds(Principal author, BackupManifest backup, BiConsumer<DdlStatemen
         if (author.isUnrestricted()) {
             return;
         }
-        plan.staged()
-                .collections()
-                .keySet()
-                .forEach(name -> author.require(new Need(Privilege.CREATE_NAMED_COLLECTION, GrantTarget.named(name))));
+        plan.staged().collections().values().forEach(each -> statementNeeds.accept(each.create(), plan.before()));
         Borrowing.check(author,
                 new CatalogStep(plan.after(),
                         plan.tables()

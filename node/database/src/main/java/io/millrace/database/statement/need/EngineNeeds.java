@@ -123,15 +123,35 @@ public final class EngineNeeds {
 
     /** As for File, TABLE ENGINE does not open the files of others. Nor does it open a catalog, which may be any HTTP server. */
     private static void lake(DdlStatement.Engine engine, DdlStatement.Storage storage, Asking asking) {
+        lakeSource(engine, asking);
+        CollectionArguments.name(engine)
+                .ifPresent(collection -> asking.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION));
+        if (new IcebergAddress(storage, asking.collections().get()).hasCatalog()) {
+            requireBoth(Privilege.URL, asking);
+        }
+    }
+
+    private static void lakeSource(DdlStatement.Engine engine, Asking asking) {
         if (engine.name().equals(EngineName.ICEBERG_LOCAL.text())) {
             requireBoth(Privilege.FILE, asking);
         } else {
             requireSource(engine, Privilege.S3, asking);
         }
-        CollectionArguments.name(engine)
-                .ifPresent(collection -> asking.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION));
-        if (new IcebergAddress(storage, asking.collections().get()).hasCatalog()) {
-            requireBoth(Privilege.URL, asking);
+    }
+
+    /**
+     * An Iceberg table goes where its collection says, also one that UNDROP brings back.
+     *
+     * @param keys those that a statement sets or deletes
+     */
+    static void moveLakes(String collection, Stream<String> keys, Asking asking) {
+        if (keys.anyMatch(IcebergAddress::namesPlace)) {
+            asking.catalog()
+                    .storedTables()
+                    .filter(table -> table.kind() == TableKind.ICEBERG)
+                    .flatMap(table -> table.engine().stream())
+                    .filter(engine -> CollectionArguments.name(engine).equals(Optional.of(collection)))
+                    .forEach(engine -> lakeSource(engine, asking));
         }
     }
 

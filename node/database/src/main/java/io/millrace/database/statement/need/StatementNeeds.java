@@ -170,12 +170,15 @@ public final class StatementNeeds {
             case DdlStatement.CreateNamedCollection s -> {
                 asking.require(GrantTarget.named(s.name()), Privilege.CREATE_NAMED_COLLECTION);
                 EngineNeeds.nameUrls(s.entries().stream().map(DdlStatement.CollectionEntry::key), asking);
+                EngineNeeds.moveLakes(s.name(), s.entries().stream().map(DdlStatement.CollectionEntry::key), asking);
             }
             case DdlStatement.AlterNamedCollection s -> {
                 asking.require(GrantTarget.named(s.name()), Privilege.ALTER_NAMED_COLLECTION);
-                SecretRoutes.checkCollection(s.name(),
-                        Stream.concat(s.set().stream().map(DdlStatement.CollectionEntry::key), s.deleted().stream()),
-                        asking);
+                List<String> changed = Stream
+                        .concat(s.set().stream().map(DdlStatement.CollectionEntry::key), s.deleted().stream())
+                        .toList();
+                SecretRoutes.checkCollection(s.name(), changed.stream(), asking);
+                EngineNeeds.moveLakes(s.name(), changed.stream(), asking);
                 EngineNeeds.nameUrls(s.set().stream().map(DdlStatement.CollectionEntry::key), asking);
                 SharedPlaces.checkCollection(s, asking);
             }

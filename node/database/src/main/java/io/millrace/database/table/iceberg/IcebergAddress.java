@@ -76,6 +76,12 @@ public final class IcebergAddress {
         this.keys = collection.map(this::over).orElse(own);
     }
 
+    /** Whether this key of a named collection has a say in where a table is. */
+    public static boolean namesPlace(String key) {
+        return Set.of("path", "url", "filename").contains(key)
+                || IcebergSetting.find(key).filter(setting -> setting.role() == IcebergSetting.Role.PLACE).isPresent();
+    }
+
     public boolean isLocal() {
         return engine.name().equals(EngineName.ICEBERG_LOCAL.text());
     }
