@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.backup.format.BackupLink;
 import io.millrace.database.backup.place.BackupConfig;
 import io.millrace.database.backup.place.BackupPlace;
 import io.millrace.database.backup.place.BackupPlaces;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +115,23 @@ final class BackupSectionTest {
                 .isEqualTo(BackupPlace.decode(place.encode()));
         assertThat(places.find(place.child("2").text(), place).parent()).hasValue(place);
         assertThatThrownBy(() -> places.find("S3('http://127.0.0.1:2/b')", place))
+                .hasMessageContaining("own credentials");
+    }
+
+    @Test
+    void aLinkGetsTheKeysOfACollectionOnlyBelowItsUrl() {
+        BackupPlaces places = places();
+        BackupPlace team = BackupPlace.decode(places.resolve("S3", List.of("http://127.0.0.1:1/b/team", "k", "secret"))
+                .withKeysBelow("http://127.0.0.1:1/b/team/")
+                .encode());
+        BiFunction<BackupPlace, String, BackupPlace> follow = (from, where) -> new BackupLink("0".repeat(32), where)
+                .follow(from, places, from);
+
+        BackupPlace base = follow.apply(team.child("1"), "S3('http://127.0.0.1:1/b/team/old/0')");
+        assertThat(base.credentials()).containsExactly("k", "secret");
+        assertThat(follow.apply(base, "../1").credentials()).containsExactly("k", "secret");
+        assertThat(follow.apply(team, "../others").credentials()).isEmpty();
+        assertThatThrownBy(() -> follow.apply(base, "S3('http://127.0.0.1:1/b/others/0')"))
                 .hasMessageContaining("own credentials");
     }
 

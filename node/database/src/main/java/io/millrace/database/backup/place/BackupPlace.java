@@ -3,6 +3,7 @@ package io.millrace.database.backup.place;
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.storage.object.ObjectStore;
+import io.millrace.storage.s3.S3Address;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,9 +13,11 @@ import java.util.Optional;
  * @param root        the disk's name, the bucket's URL, or empty for File
  * @param path        without a final {@code /}; empty for the root itself. Only that of File may be absolute
  * @param credentials what the statement gave after the URL; never the node's own
+ * @param keysBelow   if the credentials are those of a named collection, its URL. They open nothing outside it
  * @param isShared    whether every node reaches the same files, as in S3
  */
-public record BackupPlace(Engine engine, String root, String path, List<String> credentials, boolean isShared) {
+public record BackupPlace(Engine engine, String root, String path, List<String> credentials, Optional<String> keysBelow,
+        boolean isShared) {
     private static final ValueFormat FORMAT = new ValueFormat("backup-place", 1);
 
     public enum Engine {
@@ -23,6 +26,26 @@ public record BackupPlace(Engine engine, String root, String path, List<String> 
 
     public BackupPlace {
         credentials = List.copyOf(credentials);
+    }
+
+    public BackupPlace(Engine engine, String root, String path, List<String> credentials, boolean isShared) {
+        this(engine, root, path, credentials, Optional.empty(), isShared);
+    }
+
+    public BackupPlace withKeysBelow(String url) {
+        return new BackupPlace(engine, root, path, credentials, Optional.of(url), isShared);
+    }
+
+    /** The other place, with the credentials of this one if they are for it: at the same endpoint, and below a collection's URL. */
+    BackupPlace lendTo(BackupPlace other) {
+        if (engine != Engine.S3 || other.engine != Engine.S3 || !other.credentials.isEmpty()) {
+            return other;
+        }
+        S3Address wanted = BackupPlaces.address(other.root, other.path);
+        return keysBelow.map(url -> S3Address.parse(url).contains(wanted))
+                .orElseGet(() -> S3Address.parse(root).endpoint().equals(wanted.endpoint()))
+                        ? new BackupPlace(other.engine, other.root, other.path, credentials, keysBelow, other.isShared)
+                        : other;
     }
 
     /** As in SQL, without credentials. */
@@ -54,7 +77,7 @@ public record BackupPlace(Engine engine, String root, String path, List<String> 
     }
 
     private BackupPlace at(String other) {
-        return new BackupPlace(engine, root, other, credentials, isShared);
+        return lendTo(new BackupPlace(engine, root, other, List.of(), isShared));
     }
 
     /** For another node, with the credentials: never store it. */
@@ -63,13 +86,15 @@ public record BackupPlace(Engine engine, String root, String path, List<String> 
                 .with("root", root)
                 .with("path", path)
                 .withStrings("credentials", credentials)
+                .with("keysBelow", keysBelow.orElse(""))
                 .with("shared", isShared));
     }
 
     public static BackupPlace decode(String text) {
         Fields fields = FORMAT.decode(text, "the place of a backup");
         return new BackupPlace(Engine.valueOf(fields.string("engine")), fields.string("root"), fields.string("path"),
-                fields.strings("credentials"), fields.booleanValue("shared"));
+                fields.strings("credentials"), fields.optionalString("keysBelow").filter(url -> !url.isEmpty()),
+                fields.booleanValue("shared"));
     }
 
     @Override

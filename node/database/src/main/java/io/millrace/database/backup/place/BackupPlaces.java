@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -44,7 +43,16 @@ public final class BackupPlaces {
      * @throws UserException the place is malformed or not allowed
      */
     public BackupPlace resolve(String engine, List<String> arguments) {
-        BackupPlace place = switch (engine) {
+        return allowed(read(engine, arguments));
+    }
+
+    /** The same. Without credentials of its own it gets those of the other place, if they are for it. */
+    public BackupPlace resolve(String engine, List<String> arguments, BackupPlace credentialsOf) {
+        return allowed(credentialsOf.lendTo(read(engine, arguments)));
+    }
+
+    private BackupPlace read(String engine, List<String> arguments) {
+        return switch (engine) {
             case "File" -> new BackupPlace(Engine.FILE, "", plain(counted(arguments, 1, 1, "File('path')").getFirst()),
                     List.of(), false);
             case "Disk" -> onDisk(counted(arguments, 2, 2, "Disk('name', 'path')"));
@@ -52,28 +60,24 @@ public final class BackupPlaces {
             default -> throw new UserException(ErrorCode.BACKUP_ENGINE_NOT_FOUND,
                     "There is no backup engine " + engine + ". Use File, Disk or S3");
         };
+    }
+
+    private BackupPlace allowed(BackupPlace place) {
         target(place);
         return place;
     }
 
-    /** The place that has this {@link BackupPlace#text}. It gets the credentials of the other place if both are at one endpoint. */
+    /** The place that has this {@link BackupPlace#text}. It gets the credentials of the other place if they are for it. */
     public BackupPlace find(String text, BackupPlace credentialsOf) {
         Matcher call = CALL.matcher(text);
         if (!call.matches()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, text + " is not the place of a backup");
         }
-        List<String> arguments = new ArrayList<>(
-                LITERAL.matcher(call.group(2))
-                        .results()
-                        .map(each -> each.group(1).replaceAll("\\\\(.)", "$1"))
-                        .toList());
-        if (call.group(1).equals("S3") && arguments.size() == 1 && credentialsOf.engine() == Engine.S3
-                && S3Address.parse(arguments.getFirst())
-                        .endpoint()
-                        .equals(S3Address.parse(credentialsOf.root()).endpoint())) {
-            arguments.addAll(credentialsOf.credentials());
-        }
-        return resolve(call.group(1), arguments);
+        List<String> arguments = LITERAL.matcher(call.group(2))
+                .results()
+                .map(each -> each.group(1).replaceAll("\\\\(.)", "$1"))
+                .toList();
+        return resolve(call.group(1), arguments, credentialsOf);
     }
 
     /** Touches nothing yet. The caller closes it. */

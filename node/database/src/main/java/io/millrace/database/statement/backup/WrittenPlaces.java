@@ -34,34 +34,35 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
     * @throws UserException a place is malformed or not allowed, or has no name
     */
     Named backup(BackupClause clause, Privilege access, QueryContext context) {
-        BackupPlace place = requireName(
-                places.resolve(clause.place().engine(), arguments(clause.place(), access, context)));
+        BackupPlace place = requireName(place(clause.place(), access, context));
         Optional<BackupPlace> base = Optional.ofNullable(clause.base())
-                .map(written -> requireName(base(written, clause.place(), place, context)));
+                .map(written -> requireName(base(written, place, context)));
         return new Named(place, base);
     }
 
     /** Its path may be empty. */
     public BackupPlace folder(BackupClause.Place written, QueryContext context) {
-        return places.resolve(written.engine(), arguments(written, Privilege.READ, context));
-    }
-
-    /** Without keys of its own, a base at the same endpoint is opened with those of the backup. */
-    private BackupPlace base(BackupClause.Place written, BackupClause.Place ofBackup, BackupPlace backup,
-            QueryContext context) {
-        List<String> arguments = arguments(written, Privilege.READ, context);
-        return written.engine().equals("S3") && arguments.size() == 1
-                && lendsKeys(ofBackup, arguments.getFirst(), context)
-                        ? places.find("S3('" + arguments.getFirst().replaceAll("['\\\\]", "\\\\$0") + "')", backup)
-                        : places.resolve(written.engine(), arguments);
+        return place(written, Privilege.READ, context);
     }
 
     /** The keys of a collection are not the user's, and open only what lies below its URL. */
-    private boolean lendsKeys(BackupClause.Place lender, String url, QueryContext context) {
-        return collectionOf(lender)
-                .map(name -> S3Address.parse(ofCollection(name, List.of(""), Privilege.READ, context).getFirst())
-                        .contains(S3Address.parse(url)))
-                .orElse(true);
+    private BackupPlace place(BackupClause.Place written, Privilege access, QueryContext context) {
+        BackupPlace place = places.resolve(written.engine(), arguments(written, access, context));
+        return collectionOf(written)
+                .map(name -> ofCollection(name, List.of(""), access, context).getFirst())
+                .filter(url -> !isWholeEndpoint(url, place))
+                .map(place::withKeysBelow)
+                .orElse(place);
+    }
+
+    /** Whether the collection's URL leaves the bucket to the path. */
+    private static boolean isWholeEndpoint(String url, BackupPlace below) {
+        return url.matches("(?i)https?://[^/]+/*") && !S3Address.parse(below.root()).isVirtualHosted();
+    }
+
+    private BackupPlace base(BackupClause.Place written, BackupPlace backup, QueryContext context) {
+        return collectionOf(written).isPresent() ? place(written, Privilege.READ, context)
+                : places.resolve(written.engine(), arguments(written, Privilege.READ, context), backup);
     }
 
     private static Optional<String> collectionOf(BackupClause.Place written) {
