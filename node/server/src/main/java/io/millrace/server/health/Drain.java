@@ -2,6 +2,7 @@ package io.millrace.server.health;
 
 import io.millrace.api.rpc.proto.DrainState;
 import io.millrace.api.rpc.proto.DrainStatus;
+import io.millrace.api.rpc.proto.DrainStep;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Task;
@@ -40,6 +41,8 @@ public final class Drain implements DrainControl, AutoCloseable {
     private final String nodeName;
     private final Bell changes = Threads.PLATFORM.newBell();
     private volatile @Nullable DrainSteps steps;
+    /** Of the last step; empty if it had none. Owned by the thread {@code drain}. */
+    private String failure = "";
     // Guarded by this.
     private @Nullable Work work;
     private @Nullable Task thread;
@@ -109,14 +112,32 @@ public final class Drain implements DrainControl, AutoCloseable {
     private void run(Work opened) {
         try {
             for (long seen = changes.rings();; seen = changes.rings()) {
-                DrainStatus.Builder found = step(opened);
+                DrainStatus.Builder found = tryStep(opened);
                 if (!publish(found, seen)) {
                     return;
                 }
-                changes.awaitBeyond(seen, found.getState() == DrainState.DRAIN_STATE_RUNNING ? BUSY_PAUSE : IDLE_PAUSE);
+                boolean isBusy = found.getState() == DrainState.DRAIN_STATE_RUNNING && failure.isEmpty();
+                changes.awaitBeyond(seen, isBusy ? BUSY_PAUSE : IDLE_PAUSE);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Nobody else would finish or undo the drain, so the thread outlives a failure, and shows it. */
+    private DrainStatus.Builder tryStep(Work opened) {
+        try {
+            DrainStatus.Builder found = step(opened);
+            failure = "";
+            return found;
+        } catch (RuntimeException e) {
+            if (!e.toString().equals(failure)) {
+                LOG.warn("A step of the drain has failed, and is tried again", e);
+            }
+            failure = e.toString();
+            return inState(DrainState.DRAIN_STATE_RUNNING).addSteps(DrainStep.newBuilder()
+                    .setGoal("No step fails")
+                    .setWaitsFor("another try of a step that has failed: " + failure));
         }
     }
 
@@ -131,8 +152,8 @@ public final class Drain implements DrainControl, AutoCloseable {
             return now.look();
         }
         if (now != null) {
-            steps = null;
             now.undo();
+            steps = null;
             LOG.info("The drain is undone");
         }
         return inState(DrainState.DRAIN_STATE_NONE);

@@ -33,6 +33,7 @@ final class DrainSteps {
     private @Nullable Hold mark;
     /** Those that ran when the load balancers had turned away. Clients that come straight to the node must not hold the drain up. */
     private @Nullable Set<String> statements;
+    private boolean isBegun;
     private boolean areInsertsFlushed;
     private volatile boolean isReplaced;
 
@@ -45,14 +46,16 @@ final class DrainSteps {
         this.node = storage.context();
         this.leases = new Leases(node.znodes(), node.ephemerals());
         this.copies = new OnlyCopies(storage.replicas());
-        setDrained(true);
     }
 
+    /** If it fails, either this or {@link #look} may follow. */
     void undo() {
+        isBegun = false;
         isReplaced = false;
         node.ephemerals().resign(false);
         if (mark != null) {
             mark.close();
+            mark = null;
         }
         setDrained(false);
     }
@@ -71,6 +74,10 @@ final class DrainSteps {
 
     /** Does what is due. The steps are checked again each time, since rows may still come, and other replicas may go. */
     DrainStatus.Builder look() {
+        if (!isBegun) {
+            setDrained(true);
+            isBegun = true;
+        }
         DrainStatus.Builder status = DrainStatus.newBuilder().setState(DrainState.DRAIN_STATE_RUNNING);
         for (Step step : List.of(new Step("The node is not ready, and starts no merges", this::handover),
                 new Step("Its consumers have committed and left their groups", this::consumers),
