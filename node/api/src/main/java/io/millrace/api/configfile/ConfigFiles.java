@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.xml.parsers.ParserConfigurationException;
@@ -25,15 +27,29 @@ public final class ConfigFiles {
     /** Where ClickHouse looks for substitutes unless {@code include_from} names a file. */
     private static final Path SUBSTITUTES = Path.of("/etc/metrika.xml");
 
-    private ConfigFiles() {}
+    /** A set, since some files are read more than once. */
+    private final Set<String> warnings;
+
+    private ConfigFiles(Set<String> warnings) {
+        this.warnings = warnings;
+    }
 
     /** @throws ConfigException when a file cannot be read or parsed; says which and where */
     public static ConfigNode load(Path main) {
         return load(main, SUBSTITUTES);
     }
 
+    /** The same. Adds to {@code warnings} what the files say in vain. */
+    public static ConfigNode load(Path main, Set<String> warnings) {
+        return new ConfigFiles(warnings).readAll(main, SUBSTITUTES);
+    }
+
     /** @param usual the file of substitutes when none is named; nobody's concern until one is wanted of it */
     public static ConfigNode load(Path main, Path usual) {
+        return new ConfigFiles(new HashSet<>()).readAll(main, usual);
+    }
+
+    private ConfigNode readAll(Path main, Path usual) {
         Function<String, Optional<ConfigNode>> included = substitutes(main, usual);
         ConfigNode merged = overlaid(main, List.of("conf.d", "config.d"), included);
         String users = Optional.ofNullable(merged.at("user_directories.users_xml.path"))
@@ -44,7 +60,7 @@ public final class ConfigFiles {
                 : overlaid(beside(main, users), List.of("users.d"), included).mergedWith(merged);
     }
 
-    private static ConfigNode overlaid(Path first, List<String> overlays,
+    private ConfigNode overlaid(Path first, List<String> overlays,
             Function<String, Optional<ConfigNode>> included) {
         ConfigNode merged = read(first, included).withoutMarks();
         for (String overlay : overlays) {
@@ -58,7 +74,7 @@ public final class ConfigFiles {
         return merged;
     }
 
-    private static Function<String, Optional<ConfigNode>> substitutes(Path main, Path usual) {
+    private Function<String, Optional<ConfigNode>> substitutes(Path main, Path usual) {
         Function<String, Optional<ConfigNode>> none = name -> Optional.empty();
         // A first look, for one key: whether the others find their substitutes is seen when they are read for good.
         Function<String, Optional<ConfigNode>> any = name -> Optional.of(ConfigNode.empty(name));
@@ -74,7 +90,8 @@ public final class ConfigFiles {
 
     /** One YAML text, without overlays and substitutes. */
     public static ConfigNode ofYaml(String text) {
-        return YamlText.read(text, "clickhouse", new Attributes(Path.of("config.yaml"), _ -> Optional.empty()));
+        return YamlText.read(text, "clickhouse", new Attributes(Path.of("config.yaml"), _ -> Optional.empty()),
+                _ -> {});
     }
 
     /** A file that holds one value, without the end of its last line, which editors and {@code echo} add. */
@@ -120,14 +137,14 @@ public final class ConfigFiles {
 
     /** The file of the SQL client, without others beside it. Throws as {@link #load(Path)}. */
     public static ConfigNode loadOfClient(Path file) {
-        return read(file, "config", _ -> Optional.empty());
+        return new ConfigFiles(new HashSet<>()).read(file, "config", _ -> Optional.empty());
     }
 
-    private static ConfigNode read(Path file, Function<String, Optional<ConfigNode>> included) {
+    private ConfigNode read(Path file, Function<String, Optional<ConfigNode>> included) {
         return read(file, "clickhouse", included);
     }
 
-    private static ConfigNode read(Path file, String rootName, Function<String, Optional<ConfigNode>> included) {
+    private ConfigNode read(Path file, String rootName, Function<String, Optional<ConfigNode>> included) {
         if (!Files.exists(file)) {
             throw new ConfigException("Configuration file " + file + " does not exist");
         }
@@ -142,7 +159,7 @@ public final class ConfigFiles {
             boolean isXml = isXml(file) || !isYaml(file) && Files.readString(file).stripLeading().startsWith("<");
             return isXml ? XmlText.read(file, rootName, included)
                     : YamlText.read(Files.readString(file), rootName,
-                            new Attributes(file, included));
+                            new Attributes(file, included), warnings::add);
         } catch (CharacterCodingException e) {
             throw new ConfigException("Configuration file " + file + " cannot be parsed: it is not valid UTF-8", e);
         } catch (SAXParseException e) {

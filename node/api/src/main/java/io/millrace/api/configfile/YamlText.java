@@ -2,10 +2,12 @@ package io.millrace.api.configfile;
 
 import java.io.StringReader;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -19,7 +21,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * Configuration written in YAML: a list stands for several elements of one name, a value is its text as written. Of a key given
- * twice the last counts. As ClickHouse has it, a key {@code "@name"} is an attribute of the element it stands in, and
+ * twice the last counts, with a warning. As ClickHouse has it, a key {@code "@name"} is an attribute of the element it stands in, and
  * {@code "#text"} that element's text. Owned by one call.
  */
 final class YamlText {
@@ -29,13 +31,15 @@ final class YamlText {
     private final IdentityHashMap<Node, Boolean> enclosing = new IdentityHashMap<>();
 
     private final Attributes attributes;
+    private final Consumer<String> warnings;
 
-    private YamlText(Attributes attributes) {
+    private YamlText(Attributes attributes, Consumer<String> warnings) {
+        this.warnings = warnings;
         this.attributes = attributes;
     }
 
     /** @throws YAMLException when it is none; says where */
-    static ConfigNode read(String text, String rootName, Attributes attributes) {
+    static ConfigNode read(String text, String rootName, Attributes attributes, Consumer<String> warnings) {
         Node root = new Yaml(new SafeConstructor(new LoaderOptions())).compose(new StringReader(text));
         if (root == null || root.getTag().equals(Tag.NULL)) {
             return ConfigNode.empty(rootName);
@@ -44,7 +48,8 @@ final class YamlText {
             throw new YAMLException("it must consist of keys and their values, such as 'http_port: 8123', and not be a "
                     + (root instanceof SequenceNode ? "list" : "single value"));
         }
-        return new YamlText(attributes).element(rootName, fields(mapping));
+        YamlText yaml = new YamlText(attributes, warnings);
+        return yaml.element(rootName, yaml.fields(mapping));
     }
 
     private List<ConfigNode> elements(String name, Node node) {
@@ -98,14 +103,24 @@ final class YamlText {
 
     /** Without the line itself, as a mark would tell it: it may hold a password. */
     private static String place(Node node) {
-        return ", in line " + (node.getStartMark().getLine() + 1);
+        return ", in line " + line(node);
     }
 
-    private static Map<String, Node> fields(MappingNode mapping) {
+    private static int line(Node node) {
+        return node.getStartMark().getLine() + 1;
+    }
+
+    private Map<String, Node> fields(MappingNode mapping) {
+        Map<String, Node> keys = new HashMap<>();
         Map<String, Node> fields = new LinkedHashMap<>();
         for (NodeTuple field : mapping.getValue()) {
             if (!(field.getKeyNode() instanceof ScalarNode key)) {
                 throw new YAMLException("a key must be a word" + place(field.getKeyNode()));
+            }
+            Node earlier = keys.put(key.getValue(), key);
+            if (earlier != null) {
+                warnings.accept("the key " + key.getValue() + " in line " + line(earlier) + " of " + attributes.file()
+                        + " has no effect, because line " + line(key) + " has it again. Join them under one key");
             }
             fields.put(key.getValue(), field.getValueNode());
         }

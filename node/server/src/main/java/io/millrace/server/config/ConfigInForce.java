@@ -1,8 +1,11 @@
 package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.api.configfile.ConfigNode;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,7 +53,9 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
             "profiles.default.kafka_disable_num_consumers_limit",
             "profiles.default.stream_flush_interval_ms",
             "profiles.default.stream_poll_timeout_ms");
-    private final Supplier<ConfigNode> files;
+    /** Adds its warnings to the set. */
+    private final Function<Set<String>, ConfigNode> files;
+    private final Set<String> warningsAtStart = new LinkedHashSet<>();
     private final ConfigNode atStart;
     private final List<Function<NodeConfig, Runnable>> followers = new CopyOnWriteArrayList<>();
     /** What {@link #config} was made of. Guarded by this. */
@@ -81,8 +86,17 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
     }
 
     ConfigInForce(Supplier<ConfigNode> files, Map<String, String> environment) {
-        this.files = () -> EnvironmentKeys.over(files.get(), environment);
-        this.atStart = this.files.get();
+        this(_ -> files.get(), environment);
+    }
+
+    /** Reads this file and those that go with it, and throws as the constructor. */
+    public static ConfigInForce of(Path main) {
+        return new ConfigInForce(warnings -> ConfigFiles.load(main, warnings), System.getenv());
+    }
+
+    private ConfigInForce(Function<Set<String>, ConfigNode> files, Map<String, String> environment) {
+        this.files = warnings -> EnvironmentKeys.over(files.apply(warnings), environment);
+        this.atStart = this.files.apply(warningsAtStart);
         this.read = atStart;
         this.config = NodeConfigParser.parse(atStart);
     }
@@ -100,6 +114,11 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
     /** As read at the start. */
     public ConfigNode atStart() {
         return atStart;
+    }
+
+    /** What the files said in vain at the start. A reload logs its own. */
+    public List<String> warningsAtStart() {
+        return List.copyOf(warningsAtStart);
     }
 
     /**
@@ -122,7 +141,9 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
      * @throws ConfigException they cannot be used; says why, and nothing has changed
      */
     public synchronized Reloaded reload() {
-        ConfigNode root = files.get();
+        Set<String> warnings = new LinkedHashSet<>();
+        ConfigNode root = files.apply(warnings);
+        warnings.forEach(warning -> LOG.warn("In the configuration, {}", warning));
         NodeConfig next = config.followedBy(NodeConfigParser.parse(root));
         List<Runnable> steps = new ArrayList<>();
         followers.forEach(follower -> steps.add(follower.apply(next)));

@@ -77,7 +77,7 @@ public final class ServerCommand {
         ConfigInForce config;
         List<InitialStatement> statements;
         try {
-            config = new ConfigInForce(() -> main == null ? ConfigFiles.empty() : ConfigFiles.load(main));
+            config = main == null ? new ConfigInForce(ConfigFiles::empty) : ConfigInForce.of(main);
             statements = InitialFiles.of(initial, System.getenv());
             remarksOn(config).forEach(remark -> System.err.println("millrace: " + remark));
         } catch (ConfigException e) {
@@ -102,11 +102,11 @@ public final class ServerCommand {
      * @throws ConfigException if the node would not start
      */
     public static List<String> check(Path file) {
-        return remarksOn(new ConfigInForce(() -> ConfigFiles.load(file)));
+        return remarksOn(ConfigInForce.of(file));
     }
 
     private static List<String> remarksOn(ConfigInForce config) {
-        List<String> remarks = new ArrayList<>();
+        List<String> remarks = new ArrayList<>(config.warningsAtStart());
         List<String> unused = ConfigKeys.withoutEffect(config.atStart());
         if (!unused.isEmpty()) {
             remarks.add("these keys of ClickHouse have no effect here: " + String.join(", ", unused)

@@ -7,6 +7,7 @@ import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.api.configfile.ConfigNode;
 import io.millrace.database.access.credential.Password;
+import io.millrace.server.main.ServerCommand;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.storage.replica.ChoreLimits;
 import java.net.InetAddress;
@@ -133,6 +134,22 @@ final class NodeConfigTest extends ConfigFixture {
         assertThat(config.ddlTimeout()).isEqualTo(Duration.ofSeconds(5));
         assertThat(config.kafka().at("debug")).isEqualTo("cgrp");
         assertThat(config.toString()).doesNotContain("s3cret");
+    }
+
+    @Test
+    void aKeyThatYamlHasTwiceIsToldOfOnce() {
+        Path file = write("twice.yaml", """
+                logger: {level: debug}
+                macros:
+                  shard: a
+                  shard: b
+                logger: {level: error}
+                """);
+        assertThat(ServerCommand.check(file)).containsExactly(
+                "the key logger in line 1 of " + file
+                        + " has no effect, because line 5 has it again. Join them under one key",
+                "the key shard in line 3 of " + file
+                        + " has no effect, because line 4 has it again. Join them under one key");
     }
 
     @Test
