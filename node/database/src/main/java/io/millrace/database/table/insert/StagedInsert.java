@@ -15,6 +15,7 @@ import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxDestination;
 import io.millrace.storage.hold.Holders;
+import io.millrace.storage.hold.ShardAwayException;
 import io.millrace.storage.partition.StagedParts;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
@@ -68,6 +69,14 @@ public final class StagedInsert implements AutoCloseable {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         shards.route(plan, ShardChoice.BY_KEY_OR_OWN).insert(block, null, routed::add);
         ShardedBlock sharded = new ShardedBlock(shards, routed, false, placements);
+        try {
+            prepare(sharded);
+        } catch (ShardAwayException e) {
+            throw sharded.explain(e); // the next try of the refresh passes the shard over, if it may
+        }
+    }
+
+    private void prepare(ShardedBlock sharded) {
         if (!isSwap) { // what is swapped is made anew in each shard, so a shard that leaves takes nothing with it
             sharded.requireShards(false);
             isOwnShardClosed.add(sharded.isOwnShardClosed());
