@@ -170,7 +170,7 @@ public record ShardIdentity(Znodes znodes, WriterFence fence, ClusterMemory memo
     }
 
     private Stream<TableEntry> shardTables() {
-        return ShardRemains.tablesOf(onDisk).filter(table -> !ShardPaths.isOneLog(table));
+        return onDisk.storedTables().filter(table -> !ShardPaths.isOneLog(table));
     }
 
     private ShardRemains remainsOf(String shard) {

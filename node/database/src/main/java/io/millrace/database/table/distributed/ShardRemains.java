@@ -50,7 +50,7 @@ public final class ShardRemains {
         this.catalog = catalog;
         this.shard = shard;
         ShardPaths paths = new ShardPaths(znodes, macros);
-        this.logs = tablesOf(catalog).flatMap(table -> table.kind().has(TableKind.Feature.OUTBOX)
+        this.logs = catalog.storedTables().flatMap(table -> table.kind().has(TableKind.Feature.OUTBOX)
                 ? Stream.of(new Log(table, logId(table), TablePath.of(logId(table), shard)))
                 : paths.of(table)
                         .stream()
@@ -58,11 +58,6 @@ public final class ShardRemains {
                         .map(each -> new Log(table, table.uuid(), each.path())))
                 .filter(log -> new Tables(znodes).head(log.path()).isPresent())
                 .toList();
-    }
-
-    /** Also staged ones, and those that UNDROP can bring back. */
-    public static Stream<TableEntry> tablesOf(Catalog catalog) {
-        return catalog.storedTables();
     }
 
     /** The id under which a node stores a table's parts. One with an outbox has those of the outbox. */
@@ -116,13 +111,13 @@ public final class ShardRemains {
 
     /** No other shard has rows of these slots, so a placement that was enforced stays so. */
     public void giveSlotsTo(List<Shard> heirs) {
-        tablesOf(catalog).forEach(table -> withSlots(table)
+        catalog.storedTables().forEach(table -> withSlots(table)
                 .ifPresent(found -> write(table, inherited(found.value(), shard, heirs), found.version())));
     }
 
     /** For a shard that comes back with rows: what was placed while it was away has not counted them. */
     public void endEnforcement() {
-        tablesOf(catalog).forEach(table -> placements.read(table.uuid())
+        catalog.storedTables().forEach(table -> placements.read(table.uuid())
                 .filter(found -> found.value().isGuarded())
                 .ifPresent(found -> write(table, found.value().thawed().withEnforced(false), found.version())));
     }
