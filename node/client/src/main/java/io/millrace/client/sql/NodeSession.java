@@ -25,6 +25,7 @@ public final class NodeSession implements AutoCloseable {
     private final SqlOptions options;
     private final List<String> connectionWords;
     private @Nullable SqlConnection connection;
+    private boolean isInDatabase;
 
     NodeSession(SqlOptions options, List<String> connectionWords) {
         this.options = options;
@@ -72,12 +73,12 @@ public final class NodeSession implements AutoCloseable {
 
     /** A query outside the session, which fails if its answer does not begin in time. */
     public List<JsonNode> rowsWithin(String query, Duration timeout) throws ClientFailure, InterruptedException {
-        return parse(connection().json(query, timeout));
+        return parse(withoutSession().json(query, timeout));
     }
 
     /** Why the node is not ready; empty if it is. */
     public List<String> reasonsNotReady() throws ClientFailure, InterruptedException {
-        return connection().reasonsNotReady();
+        return withoutSession().reasonsNotReady();
     }
 
     /** What the node has told beside its answers since this was last asked. */
@@ -102,13 +103,20 @@ public final class NodeSession implements AutoCloseable {
     }
 
     private SqlConnection connection() throws ClientFailure, InterruptedException {
+        SqlConnection open = withoutSession();
+        if (!isInDatabase && options.database() != null) {
+            open.execute(StatementBody.of("USE " + SqlText.quotedIdentifier(options.database())),
+                    UUID.randomUUID().toString(), "TabSeparated", OutputStream.nullOutputStream());
+            isInDatabase = true;
+        }
+        return open;
+    }
+
+    /** Sends nothing, so it cannot fail for the login or the database. */
+    private SqlConnection withoutSession() throws ClientFailure {
         if (connection == null) {
             connection = new SqlConnection(options,
                     options.password().read(options.user(), System.getenv(), PasswordSource.terminal()));
-            if (options.database() != null) {
-                connection.execute(StatementBody.of("USE " + SqlText.quotedIdentifier(options.database())),
-                        UUID.randomUUID().toString(), "TabSeparated", OutputStream.nullOutputStream());
-            }
         }
         return connection;
     }

@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
@@ -81,6 +82,9 @@ final class PinsIT {
         a.await("SELECT problem" + pipeline, "Reading is paused on node s2r1.");
         assertThat(doctor(a, "default")).contains("2 nodes in 2 shards", "keyed: Reading is paused", "status 1")
                 .doesNotContain("SKIP");
+        assertThat(doctor(a, "watcher", "--database", "default", "--password", "wrong"))
+                .containsPattern("OK +Node")
+                .containsPattern("FAIL +Login +Code: 516");
         assertThat(doctor(a, "watcher")).contains("GRANT SELECT ON system.disks TO watcher");
         assertThat(a.ask(a.ask("SELECT action_statement" + pipeline))).contains("s1r1", "s2r1");
         a.await("SELECT state" + pipeline, "running");
@@ -196,12 +200,13 @@ final class PinsIT {
         assertThat(cluster.admin("s2r1", "drain", "--undo").exitCode()).isZero();
     }
 
-    private static String doctor(TestNode node, String user) {
+    private static String doctor(TestNode node, String user, String... options) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-        int status = DoctorCommand.run(new String[] {"--port", Integer.toString(node.httpPort()), "--user", user}, out,
-                out,
-                ServerCommand::check);
+        String[] words = Stream
+                .concat(Stream.of("--port", Integer.toString(node.httpPort()), "--user", user), Stream.of(options))
+                .toArray(String[]::new);
+        int status = DoctorCommand.run(words, out, out, ServerCommand::check);
         return printed.toString(StandardCharsets.UTF_8) + "status " + status;
     }
 
