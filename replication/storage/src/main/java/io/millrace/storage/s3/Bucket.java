@@ -9,6 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -18,6 +19,7 @@ import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.SdkPlugin;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -32,11 +34,16 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /** The client of one bucket, and its failures in our words. For any thread. */
 final class Bucket implements AutoCloseable {
+    private static final String CONFLICT = "ConditionalRequestConflict";
+    private static final String DAMAGED = "BadDigest";
+
     private final S3Address address;
     private final S3Client client;
+    private final RetryStrategy retriesWithoutConflicts;
 
     Bucket(S3Address address, S3Login login, Optional<String> region, S3Limits limits) {
         this.address = address.withFolder("");
+        this.retriesWithoutConflicts = retries(limits, Set.of(DAMAGED));
         S3ClientBuilder builder = S3Client.builder()
                 .credentialsProvider(credentials(login))
                 // The client's own search for a region would ask the machine's metadata service, also for other stores.
@@ -51,7 +58,7 @@ final class Bucket implements AutoCloseable {
                 .addPlugin(LegacyMd5Plugin.create())
                 .httpClientBuilder(Apache5HttpClient.builder().socketTimeout(limits.silence()))
                 // A socket's timeout does not end a write that nobody takes.
-                .overrideConfiguration(all -> all.retryStrategy(retries(limits))
+                .overrideConfiguration(all -> all.retryStrategy(retries(limits, Set.of(CONFLICT, DAMAGED)))
                         .apiCallAttemptTimeout(limits.silence().multipliedBy(10)));
         this.client = (address.isInAnyRegion() ? builder.crossRegionAccessEnabled(true)
                 : builder.endpointOverride(address.endpoint())).build();
@@ -68,7 +75,7 @@ final class Bucket implements AutoCloseable {
     }
 
     /** Without the client's circuit breaker: under throttling it would fail a long copy that only has to wait. */
-    private static RetryStrategy retries(S3Limits limits) {
+    private static RetryStrategy retries(S3Limits limits, Set<String> furtherCodes) {
         BackoffStrategy growing = BackoffStrategy.exponentialDelay(limits.firstPause(), limits.longestPause());
         BackoffStrategy pauses = attempt -> {
             // A statement that is over still gets one try of each request, so that it can clean up.
@@ -84,8 +91,14 @@ final class Bucket implements AutoCloseable {
                 .backoffStrategy(pauses)
                 .throttlingBackoffStrategy(pauses)
                 .retryOnException(failure -> failure instanceof AwsServiceException answer
-                        && (code(answer).equals("ConditionalRequestConflict") || code(answer).equals("BadDigest")))
+                        && furtherCodes.contains(code(answer)))
                 .build();
+    }
+
+    /** For the end of a multipart upload: after a conflict, S3 wants a new upload, and not the same request again. */
+    SdkPlugin withoutRetryOfConflicts() {
+        return config -> config.overrideConfiguration(
+                config.overrideConfiguration().toBuilder().retryStrategy(retriesWithoutConflicts).build());
     }
 
     String name() {

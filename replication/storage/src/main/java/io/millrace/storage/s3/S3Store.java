@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
+import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
@@ -141,8 +142,11 @@ public final class S3Store implements ObjectStore {
     private void pages(String from, @Nullable String delimiter, Predicate<ListObjectsV2Response> visitor) {
         String start = prefix + from;
         bucket.call("list", start,
-                s3 -> s3.listObjectsV2Paginator(
-                        of -> of.bucket(bucket.name()).prefix(start).delimiter(delimiter).maxKeys(limits.pageKeys()))
+                s3 -> s3.listObjectsV2Paginator(of -> of.bucket(bucket.name())
+                        .prefix(start)
+                        .delimiter(delimiter)
+                        .encodingType(EncodingType.URL) // others may have written keys that XML cannot hold
+                        .maxKeys(limits.pageKeys()))
                         .stream()
                         .allMatch(page -> visitor.test(checked(page, start))));
     }

@@ -112,12 +112,15 @@ final class Upload implements ObjectWriter {
                     .key(key)
                     .uploadId(uploadId)
                     .multipartUpload(all -> all.parts(pieces))
-                    .ifNoneMatch(ifNoneMatch)).eTag();
+                    .ifNoneMatch(ifNoneMatch)
+                    .overrideConfiguration(request -> request.addPlugin(bucket.withoutRetryOfConflicts()))).eTag();
             // The status 200 is sent before the work is done, and the client takes an empty body for a success.
             return tag == null ? Optional.of("S3 has not confirmed the end of its upload") : Optional.empty();
         } catch (AwsServiceException e) {
             return switch (e.statusCode()) {
                 case 404 -> Optional.of("somebody has aborted its upload");
+                // Only the caller can begin again, since the pieces are not kept.
+                case 409 -> Optional.of("somebody else has written or deleted it at the same moment. Try again");
                 case 412 -> Optional.of(TAKEN);
                 default -> throw e;
             };

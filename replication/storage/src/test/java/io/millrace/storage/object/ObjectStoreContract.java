@@ -147,6 +147,14 @@ public abstract class ObjectStoreContract {
     }
 
     @Test
+    final void namesAreListedAsTheyWereWritten() {
+        List<String> names = List.of("a b", "a%20b", "a&b=c", "a+b");
+        names.forEach(name -> store.put(name + "/" + name, bytes("x")));
+        assertThat(store.children("")).isEqualTo(names.stream().map(name -> name + "/").toList());
+        assertThat(keys("")).containsExactlyInAnyOrderElementsOf(names.stream().map(name -> name + "/" + name).toList());
+    }
+
+    @Test
     final void ofTwoWritersOfANewKeyTheLaterFails() {
         try (ObjectWriter early = store.createNew("a", 0); ObjectWriter late = store.createNew("a", 0)) {
             early.write(ByteBuffer.wrap(bytes("one")));

@@ -178,6 +178,33 @@ final class S3FaultsIT {
     }
 
     @Test
+    void aCompletionThatMeetsAConflictIsNotRepeated() {
+        answer(200, "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>");
+        answer(200, "");
+        answer(200, "");
+        refuse(409, "ConditionalRequestConflict");
+        answer(404, "");
+        answer(204, "");
+        try (ObjectWriter writer = store.createNew("a", 10)) {
+            writer.write(ByteBuffer.wrap(TEXT));
+            assertThatThrownBy(writer::commit).hasMessageContaining("at the same moment");
+        }
+        assertThat(requests).endsWith("PUT /b/f/a", "POST /b/f/a", "HEAD /b/f/a", "DELETE /b/f/a");
+    }
+
+    @Test
+    void aKeyThatXmlCannotHoldDoesNotBreakAListing() {
+        script.add(exchange -> {
+            String keys = exchange.getRequestURI().getQuery().contains("encoding-type=url")
+                    ? "<EncodingType>url</EncodingType><Contents><Key>f/a%01+b%2B</Key></Contents>"
+                    : "<Contents><Key>f/a&#1; b+</Key></Contents>";
+            String page = "<ListBucketResult><IsTruncated>false</IsTruncated>" + keys + "</ListBucketResult>";
+            send(exchange, 200, page.length(), page);
+        });
+        assertThat(store.children("")).containsExactly("a\1 b+");
+    }
+
+    @Test
     void aCompletionThatEndsBeforeItsResultIsNoCommit() {
         answer(200, "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>");
         answer(200, "");
