@@ -12,12 +12,18 @@ import java.util.stream.Collectors;
  */
 public record NodeBehind(String node, int formatLevel, Optional<String> release) {
 
-    static NodeBehind running(NodeInfo node) {
+    public static NodeBehind running(NodeInfo node) {
         return new NodeBehind(node.name(), node.formatLevel(), Optional.of(node.release()));
     }
 
     static NodeBehind stopped(KnownWriter known) {
         return new NodeBehind(known.node(), known.formatLevel(), Optional.empty());
+    }
+
+    /** Why a feature cannot be used yet. The manual quotes it. */
+    public static String refusal(String feature, List<NodeBehind> nodes) {
+        return feature + " can be used as soon as all nodes of the cluster understand it."
+                + " These have to be upgraded first: " + text(nodes);
     }
 
     /** For messages. */

@@ -216,9 +216,7 @@ public final class DdlService {
     public int requireLevelFor(String feature) {
         List<NodeBehind> behind = nodesBehind();
         if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, feature
-                    + " can be used as soon as all nodes of the cluster understand it. These have to be upgraded first: "
-                    + NodeBehind.text(behind));
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, NodeBehind.refusal(feature, behind));
         }
         return FormatLevel.CURRENT;
     }

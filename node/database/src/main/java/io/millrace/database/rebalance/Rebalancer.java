@@ -133,10 +133,9 @@ public final class Rebalancer implements AutoCloseable {
      */
     public RebalanceJob start(Wish wish, OptionalLong bytesPerSecond) {
         requireReady();
-        List<String> behind = new ClusterLevel(context.znodes()).behind().stream().map(NodeBehind::node).toList();
+        List<NodeBehind> behind = new ClusterLevel(context.znodes()).behind();
         if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    "A rebalance needs this release on all nodes. Upgrade " + String.join(", ", behind) + " first");
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, NodeBehind.refusal("A rebalance", behind));
         }
         List<UUID> tables = tablesOf(wish);
         List<Shard> shards = shardsAfter(wish);

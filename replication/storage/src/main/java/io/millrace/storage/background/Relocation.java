@@ -126,9 +126,7 @@ public final class Relocation {
         List<NodeBehind> behind = disk.isEmpty() ? List.of() : new ClusterLevel(context.replicas().znodes()).behind();
         if (!behind.isEmpty()) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    "Parts can move to disk " + disk.orElseThrow()
-                            + " only when all nodes can read cold parts. Upgrade these: "
-                            + NodeBehind.text(behind));
+                    NodeBehind.refusal("Moving parts to disk " + disk.orElseThrow(), behind));
         }
     }
 

@@ -121,7 +121,7 @@ public final class BackupScheduler implements AutoCloseable {
         if (lease == null) {
             List<NodeBehind> behind = new ClusterLevel(node.znodes()).behind();
             if (!behind.isEmpty()) {
-                problem = Optional.of("these nodes have to be upgraded first: " + NodeBehind.text(behind));
+                problem = Optional.of(NodeBehind.refusal("BACKUP", behind));
                 return LONGEST_PAUSE;
             }
             lease = new Leases(node.znodes(), node.ephemerals()).contend(LEASE, node.fence().node());

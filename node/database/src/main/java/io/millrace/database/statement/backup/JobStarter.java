@@ -57,9 +57,7 @@ public record JobStarter(BackupJobs jobs, StorageServices storage) {
         List<NodeBehind> behind = storage.rescue().isOn() ? List.of()
                 : new ClusterLevel(storage.context().znodes()).behind();
         if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    what + " can be used as soon as all nodes of the cluster understand it. These have to be upgraded first: "
-                            + NodeBehind.text(behind));
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, NodeBehind.refusal(what, behind));
         }
     }
 }

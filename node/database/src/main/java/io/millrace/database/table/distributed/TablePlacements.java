@@ -1,6 +1,5 @@
 package io.millrace.database.table.distributed;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.member.ClusterLevel;
@@ -90,8 +89,7 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
     static void requireLevel(StorageServices storage, String what) {
         List<NodeBehind> behind = new ClusterLevel(storage.context().znodes()).behind();
         if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, what + " needs format level " + FormatLevel.CURRENT
-                    + " on all nodes. Upgrade these first: " + NodeBehind.text(behind));
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, NodeBehind.refusal(what, behind));
         }
     }
 

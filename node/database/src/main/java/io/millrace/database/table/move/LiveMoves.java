@@ -1,6 +1,5 @@
 package io.millrace.database.table.move;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.member.ClusterLevel;
@@ -65,8 +64,7 @@ public final class LiveMoves {
         List<NodeBehind> behind = new ClusterLevel(storage.context().znodes()).behind();
         if (!behind.isEmpty()) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    "Rows can move between shards only when all nodes have format level "
-                            + FormatLevel.CURRENT + ". Upgrade " + NodeBehind.text(behind));
+                    NodeBehind.refusal("Moving rows between shards", behind));
         }
         RowChoice choice = new RowChoice(table.entry(), table.source(), tables);
         MovedRows rows = switch (order.rows()) {

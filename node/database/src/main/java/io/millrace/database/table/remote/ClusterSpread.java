@@ -2,9 +2,8 @@ package io.millrace.database.table.remote;
 
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.shard.Placement;
-import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.database.catalog.TableEntry;
@@ -146,14 +145,15 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
     }
 
     private static void requireCurrentLevel(Topology topology) {
-        for (Shard shard : topology.shards()) {
-            for (NodeInfo node : shard.liveNodes()) {
-                if (node.formatLevel() < FormatLevel.CURRENT) {
-                    throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                            "Reading from other nodes needs format level " + FormatLevel.CURRENT + ", and node "
-                                    + node.name() + " runs release " + node.release() + ". Upgrade it first");
-                }
-            }
+        List<NodeBehind> behind = topology.shards()
+                .stream()
+                .flatMap(shard -> shard.liveNodes().stream())
+                .filter(node -> node.formatLevel() < FormatLevel.CURRENT)
+                .map(NodeBehind::running)
+                .toList();
+        if (!behind.isEmpty()) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
+                    NodeBehind.refusal("Reading from other nodes", behind));
         }
     }
 
