@@ -189,7 +189,8 @@ final class BackupRig implements SeriesRig, AutoCloseable {
         producer.pause();
         for (Node node : nodes()) {
             awaitRight(node, Shop.NAME);
-            Await.nothingWrong(node + " has each INSERT and mutation once", PATIENCE, () -> clerk.judge(node.sql(Shop.NAME)));
+            Await.nothingWrong(node + " has each INSERT and mutation once", PATIENCE,
+                    () -> clerk.judge(node.sql(Shop.NAME)));
         }
         assertThat(violations).isEmpty();
         for (String shard : Set.copyOf(shards)) {

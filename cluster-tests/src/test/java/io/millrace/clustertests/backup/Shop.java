@@ -66,7 +66,8 @@ public final class Shop {
     }
 
     /** What is wrong in the plain, the Summing and the Replacing target, once the stream has paused. */
-    public static Optional<String> judgeStream(SqlClient sql, ChangeHistory history) throws IOException, InterruptedException {
+    public static Optional<String> judgeStream(SqlClient sql, ChangeHistory history)
+            throws IOException, InterruptedException {
         List<Offsets> offsets = offsets(sql);
         List<Latest> latest = numbers(sql, "SELECT key, offset FROM latest_all FINAL WHERE NOT deleted")
                 .map(row -> new Latest(Math.toIntExact(row.getFirst()), row.getLast()))

@@ -42,7 +42,8 @@ final class Ceilings {
                 new Use("znodes", znodeCount(site), MAX_ZNODES),
                 new Use("cold objects", site.s3().keys(Site.COLD_FOLDER).size(), 200),
                 new Use("files of the lake's metadata", site.s3().keys(Clicks.LAKE_FOLDER + "/metadata/").size(), 400),
-                new Use("backups", site.sql().rows("SHOW BACKUPS FROM Disk('archive', '" + Site.BACKUP_FOLDER + "')").size(),
+                new Use("backups",
+                        site.sql().rows("SHOW BACKUPS FROM Disk('archive', '" + Site.BACKUP_FOLDER + "')").size(),
                         MAX_BACKUPS));
         assertThat(uses).as("of " + uses).allMatch(use -> use.amount() <= use.ceiling(), "within its ceiling");
         return uses;

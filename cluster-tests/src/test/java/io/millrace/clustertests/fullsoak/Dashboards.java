@@ -90,7 +90,8 @@ final class Dashboards implements AutoCloseable {
         List<List<String>> lanes = reader.rows("SELECT countIf(position < " + known.clicks()
                 + "[lane + 1]), count() - uniqExact(position) FROM clicks_all GROUP BY lane ORDER BY lane" + WHOLE);
         if (!lanes.equals(known.clicks().stream().map(end -> List.of(end.toString(), "0")).toList())) {
-            return Optional.of("the lanes have these old and doubled rows: " + lanes + "; stored were " + known.clicks());
+            return Optional
+                    .of("the lanes have these old and doubled rows: " + lanes + "; stored were " + known.clicks());
         }
         String seen = Team.as(Team.TENANT, node).run("SELECT lane FROM clicks_all GROUP BY lane" + WHOLE);
         if (!seen.equals("0\n")) {

@@ -59,7 +59,9 @@ final class FullSoakIT {
                 restore(site, load, inspection);
             } catch (Exception | AssertionError failed) {
                 record(inspection, 1);
-                throw new AssertionError("again: cluster-tests/full-soak --minutes " + MINUTES + " --seed " + SEED + "\n" + failed, failed);
+                throw new AssertionError(
+                        "again: cluster-tests/full-soak --minutes " + MINUTES + " --seed " + SEED + "\n" + failed,
+                        failed);
             }
             record(inspection, 0);
             say("passed: " + load.messageCount() + " messages, " + faultCount + " faults, "
@@ -89,7 +91,8 @@ final class FullSoakIT {
                     replaceDisk(site);
                 }
             }
-            say("dashboards got " + dashboards.answerCount() + " answers, and these errors by code: " + dashboards.refusals());
+            say("dashboards got " + dashboards.answerCount() + " answers, and these errors by code: "
+                    + dashboards.refusals());
         }
         assertThat(violations).isEmpty();
     }
@@ -167,7 +170,9 @@ final class FullSoakIT {
         Topics.deleteBelow(site.cluster().bootstrap(), ChangeProducer.TOPIC, stored.changes());
         Topics.deleteBelow(site.cluster().bootstrap(), Clicks.TOPIC, stored.clicks());
         // The lake and the outgoing topic keep what came after the backup, and get it again.
-        site.sql().run("RESTORE ALL FROM " + backup + " SETTINGS allow_duplicates = 1, password = '" + Site.BACKUP_PASSWORD + "'");
+        site.sql()
+                .run("RESTORE ALL FROM " + backup + " SETTINGS allow_duplicates = 1, password = '"
+                        + Site.BACKUP_PASSWORD + "'");
         inspection.compareTables();
     }
 

@@ -52,7 +52,8 @@ final class Inspection {
         await("the topic has each click once",
                 () -> judge(Topics.compare(site.cluster().bootstrap(), Clicks.OUT_TOPIC, load.book())));
         site.sql().run("SYSTEM FLUSH OUTBOX shop.lake ON CLUSTER default");
-        assertThat(judge(lake.compare(site.s3(), Clicks.LAKE_FOLDER, Clicks.COLUMNS, load.book()))).as("the lake").isEmpty();
+        assertThat(judge(lake.compare(site.s3(), Clicks.LAKE_FOLDER, Clicks.COLUMNS, load.book()))).as("the lake")
+                .isEmpty();
         comparedRowCount += 2 * load.book().count();
     }
 
@@ -65,7 +66,8 @@ final class Inspection {
     void compareStorage() throws IOException, InterruptedException {
         for (Node node : site.nodes()) {
             awaitNone(node, "SELECT table, mutation_id, latest_fail_reason FROM system.mutations WHERE NOT is_done");
-            awaitNone(node, "SELECT name FROM system.parts WHERE active AND table = 'clicks' AND disk_name = 'default'");
+            awaitNone(node,
+                    "SELECT name FROM system.parts WHERE active AND table = 'clicks' AND disk_name = 'default'");
         }
         for (List<Node> replicas : site.shards()) {
             IdenticalReplicas.check(replicas, Shop.NAME, "clicks");
@@ -80,7 +82,8 @@ final class Inspection {
     }
 
     private static void awaitNone(Node node, String query) throws InterruptedException {
-        await(node + " has no rows for " + query, () -> Optional.of(node.sql().run(query)).filter(rows -> !rows.isEmpty()));
+        await(node + " has no rows for " + query,
+                () -> Optional.of(node.sql().run(query)).filter(rows -> !rows.isEmpty()));
     }
 
     private static void await(String what, Await.Judge judge) throws InterruptedException {

@@ -72,7 +72,8 @@ final class Load implements AutoCloseable {
     }
 
     Dashboards.Floor ends() {
-        return new Dashboards.Floor(history.ends(), IntStream.range(0, Clicks.PARTITIONS).mapToObj(book::endOffset).toList());
+        return new Dashboards.Floor(history.ends(),
+                IntStream.range(0, Clicks.PARTITIONS).mapToObj(book::endOffset).toList());
     }
 
     /** Changes the oldest clicks, which are soon in S3. It does not wait, so that faults can meet the mutation. */

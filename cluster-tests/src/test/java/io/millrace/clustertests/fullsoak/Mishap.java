@@ -38,7 +38,8 @@ enum Mishap {
         Duration time = Duration.ofMillis(random.nextInt(1_000, LONGEST_MS));
         switch (this) {
             case NODE_KILLED -> victim.process().kill();
-            case SHARD_KILLED -> kill(site.shards().stream().filter(shard -> shard.contains(victim)).findFirst().orElseThrow());
+            case SHARD_KILLED ->
+                kill(site.shards().stream().filter(shard -> shard.contains(victim)).findFirst().orElseThrow());
             case ALL_NODES_KILLED -> kill(site.nodes());
             case NODE_RESTARTED -> {
                 victim.process().stop(Site.PATIENCE);
@@ -49,7 +50,8 @@ enum Mishap {
             case CUT_FROM_KAFKA -> network.kafka().become(FaultProxy.Mode.CUT);
             case CUT_FROM_PEERS -> NodeNetwork.isolateFromPeers(network, victim.process().pid(), cluster.networks());
             case BROKER_KILLED -> cluster.broker().kill();
-            case ZOOKEEPER_SERVER_KILLED -> cluster.zooKeepers().get(random.nextInt(cluster.zooKeepers().size())).kill();
+            case ZOOKEEPER_SERVER_KILLED ->
+                cluster.zooKeepers().get(random.nextInt(cluster.zooKeepers().size())).kill();
             case S3_AWAY -> treat(site, 1, S3Proxy.Fate.RESET);
             case S3_THROTTLES -> treat(site, REQUESTS_PER_HIT, S3Proxy.Fate.THROTTLE);
             case S3_LOSES_REPLIES -> treat(site, REQUESTS_PER_HIT, S3Proxy.Fate.LOSE_REPLY);

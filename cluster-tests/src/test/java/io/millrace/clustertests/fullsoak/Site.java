@@ -74,7 +74,9 @@ final class Site implements AutoCloseable {
 
     private void openssl(String arguments) throws IOException, InterruptedException {
         String command = "openssl " + arguments + " -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";
-        Process openssl = new ProcessBuilder(command.split(" ")).directory(keys.toFile()).redirectErrorStream(true).start();
+        Process openssl = new ProcessBuilder(command.split(" ")).directory(keys.toFile())
+                .redirectErrorStream(true)
+                .start();
         String printed = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(openssl.waitFor()).as(printed).isZero();
     }
@@ -163,7 +165,8 @@ final class Site implements AutoCloseable {
     void heal() throws IOException, InterruptedException {
         cluster.networks().forEach(NodeNetwork::heal);
         proxies.values().forEach(S3Proxy::heal);
-        for (ChildProcess service : Stream.concat(cluster.zooKeepers().stream(), Stream.of(cluster.broker())).toList()) {
+        for (ChildProcess service : Stream.concat(cluster.zooKeepers().stream(), Stream.of(cluster.broker()))
+                .toList()) {
             if (!service.isAlive()) {
                 service.start();
             }

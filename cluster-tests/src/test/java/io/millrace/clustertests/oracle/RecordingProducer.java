@@ -146,7 +146,8 @@ public final class RecordingProducer implements AutoCloseable {
         String body = body(random);
         CRC32C crc = new CRC32C();
         crc.update(body.getBytes(StandardCharsets.UTF_8));
-        byte[] message = ("{\"sequence\":" + sequence + moreFields.apply(sequence) + ",\"body\":\"" + escaped(body) + "\"}")
+        byte[] message = ("{\"sequence\":" + sequence + moreFields.apply(sequence) + ",\"body\":\"" + escaped(body)
+                + "\"}")
                 .getBytes(StandardCharsets.UTF_8);
         // what becomes of it, the callback is told
         var _ = producer.send(new ProducerRecord<>(topic, partition, null, message), (metadata, failed) -> {

@@ -109,7 +109,8 @@ public final class Topics {
         return TableComparison.of(new ByteArrayInputStream(rows.toByteArray()), true, book);
     }
 
-    private static void read(Map<String, Object> settings, String topic, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+    private static void read(Map<String, Object> settings, String topic,
+            Consumer<ConsumerRecord<byte[], byte[]>> reader) {
         TopicPartition partition = new TopicPartition(topic, 0);
         try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(),
                 new ByteArrayDeserializer())) {

@@ -46,6 +46,7 @@ public record Login(String scheme, HttpClient http, String user, String password
 
     HttpRequest.Builder request(URI address) {
         HttpRequest.Builder request = HttpRequest.newBuilder(address);
-        return user.isEmpty() ? request : request.header("X-ClickHouse-User", user).header("X-ClickHouse-Key", password);
+        return user.isEmpty() ? request
+                : request.header("X-ClickHouse-User", user).header("X-ClickHouse-Key", password);
     }
 }

@@ -59,8 +59,9 @@ public final class SqlClient {
      *             if the node cannot be reached or does not answer in time
      */
     public String run(String statement) throws IOException, InterruptedException {
-        HttpResponse<String> response = login.http().send(request(statement),
-                HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+        HttpResponse<String> response = login.http()
+                .send(request(statement),
+                        HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
         if (response.statusCode() != 200) {
             throw error(response, response.body());
         }
@@ -73,7 +74,8 @@ public final class SqlClient {
                 .timeout(timeout)
                 .POST(HttpRequest.BodyPublishers.ofInputStream(() -> data))
                 .build();
-        HttpResponse<String> response = login.http().send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+        HttpResponse<String> response = login.http()
+                .send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
         if (response.statusCode() != 200) {
             throw error(response, response.body());
         }
@@ -81,7 +83,8 @@ public final class SqlClient {
 
     /** The answer as it comes; the caller closes it. */
     public InputStream open(String query) throws IOException, InterruptedException {
-        HttpResponse<InputStream> response = login.http().send(request(query), HttpResponse.BodyHandlers.ofInputStream());
+        HttpResponse<InputStream> response = login.http()
+                .send(request(query), HttpResponse.BodyHandlers.ofInputStream());
         if (response.statusCode() != 200) {
             try (InputStream body = response.body()) {
                 throw error(response, new String(body.readAllBytes(), StandardCharsets.UTF_8));

@@ -119,7 +119,8 @@ final class LentCredentialsIT {
     @Test
     void aCollectionMovesAnIcebergTableOnlyForWhoCouldCreateItThere() throws Exception {
         node.run("CREATE NAMED COLLECTION pond AS path = 'pond'",
-                "CREATE TABLE pond (n Int32) ENGINE = IcebergLocal(pond)", "CREATE USER ida IDENTIFIED WITH no_password",
+                "CREATE TABLE pond (n Int32) ENGINE = IcebergLocal(pond)",
+                "CREATE USER ida IDENTIFIED WITH no_password",
                 "GRANT NAMED COLLECTION ADMIN ON pond TO ida");
         String move = "ALTER NAMED COLLECTION pond SET path = 'others'";
         assertThat(node.ask("user=ida", move)).contains("Code: 497", "READ ON FILE");

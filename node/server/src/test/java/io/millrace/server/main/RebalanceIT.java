@@ -157,6 +157,7 @@ final class RebalanceIT {
         assertThat(second.ask("SELECT count(), sum(n) FROM file('lake/data/**/*.parquet')")).isEqualTo("2\t3");
         first.run("CREATE MATERIALIZED VIEW fed TO lake AS SELECT n FROM feed");
         first.await("SELECT count() FROM system.clusters", "1");
-        assertThat(first.ask("INSERT INTO feed VALUES (3)")).as("rows that would go with the node").contains("Code: 242");
+        assertThat(first.ask("INSERT INTO feed VALUES (3)")).as("rows that would go with the node")
+                .contains("Code: 242");
     }
 }

@@ -151,7 +151,8 @@ public abstract class ObjectStoreContract {
         List<String> names = List.of("a b", "a%20b", "a&b=c", "a+b");
         names.forEach(name -> store.put(name + "/" + name, bytes("x")));
         assertThat(store.children("")).isEqualTo(names.stream().map(name -> name + "/").toList());
-        assertThat(keys("")).containsExactlyInAnyOrderElementsOf(names.stream().map(name -> name + "/" + name).toList());
+        assertThat(keys(""))
+                .containsExactlyInAnyOrderElementsOf(names.stream().map(name -> name + "/" + name).toList());
     }
 
     @Test

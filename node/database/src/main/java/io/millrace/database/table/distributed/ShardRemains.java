@@ -50,12 +50,13 @@ public final class ShardRemains {
         this.catalog = catalog;
         this.shard = shard;
         ShardPaths paths = new ShardPaths(znodes, macros);
-        this.logs = catalog.storedTables().flatMap(table -> table.kind().has(TableKind.Feature.OUTBOX)
-                ? Stream.of(new Log(table, logId(table), TablePath.of(logId(table), shard)))
-                : paths.of(table)
-                        .stream()
-                        .filter(each -> each.shard().equals(shard))
-                        .map(each -> new Log(table, table.uuid(), each.path())))
+        this.logs = catalog.storedTables()
+                .flatMap(table -> table.kind().has(TableKind.Feature.OUTBOX)
+                        ? Stream.of(new Log(table, logId(table), TablePath.of(logId(table), shard)))
+                        : paths.of(table)
+                                .stream()
+                                .filter(each -> each.shard().equals(shard))
+                                .map(each -> new Log(table, table.uuid(), each.path())))
                 .filter(log -> new Tables(znodes).head(log.path()).isPresent())
                 .toList();
     }
@@ -111,15 +112,17 @@ public final class ShardRemains {
 
     /** No other shard has rows of these slots, so a placement that was enforced stays so. */
     public void giveSlotsTo(List<Shard> heirs) {
-        catalog.storedTables().forEach(table -> withSlots(table)
-                .ifPresent(found -> write(table, inherited(found.value(), shard, heirs), found.version())));
+        catalog.storedTables()
+                .forEach(table -> withSlots(table)
+                        .ifPresent(found -> write(table, inherited(found.value(), shard, heirs), found.version())));
     }
 
     /** For a shard that comes back with rows: what was placed while it was away has not counted them. */
     public void endEnforcement() {
-        catalog.storedTables().forEach(table -> placements.read(table.uuid())
-                .filter(found -> found.value().isGuarded())
-                .ifPresent(found -> write(table, found.value().thawed().withEnforced(false), found.version())));
+        catalog.storedTables()
+                .forEach(table -> placements.read(table.uuid())
+                        .filter(found -> found.value().isGuarded())
+                        .ifPresent(found -> write(table, found.value().thawed().withEnforced(false), found.version())));
     }
 
     private void write(TableEntry table, Placement placement, int expectedVersion) {

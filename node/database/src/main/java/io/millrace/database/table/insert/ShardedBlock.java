@@ -139,7 +139,8 @@ final class ShardedBlock {
     /** A shard that is leaving still sends them. One that has left may be stopped and dropped at any moment. */
     private boolean fillsOutbox() {
         return own.stream()
-                .anyMatch(each -> !each.viewPath().isEmpty() && each.table().entry().kind().has(TableKind.Feature.OUTBOX));
+                .anyMatch(each -> !each.viewPath().isEmpty()
+                        && each.table().entry().kind().has(TableKind.Feature.OUTBOX));
     }
 
     /** Throws what keeps a shard from taking its rows, as far as this node knows. */
@@ -152,7 +153,8 @@ final class ShardedBlock {
                 throw isFromKafka ? new RetriableException(why) : new UserException(ErrorCode.TABLE_IS_READ_ONLY, why);
             }
             if (fillsOutbox() && !routes.containsKey(ownShard)) {
-                String why = "Shard " + ownShard + " was removed from the cluster, and takes no rows for a topic or a lake."
+                String why = "Shard " + ownShard
+                        + " was removed from the cluster, and takes no rows for a topic or a lake."
                         + " Write on a node of another shard";
                 throw isFromKafka ? new RetriableException(why) : new UserException(ErrorCode.TABLE_IS_READ_ONLY, why);
             }
