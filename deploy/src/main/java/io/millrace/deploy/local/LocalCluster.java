@@ -111,7 +111,7 @@ public final class LocalCluster implements AutoCloseable {
         progress.accept("ZooKeeper on " + zooKeeperConnect() + ", pid " + zooKeeper.pid());
     }
 
-    /** Starts all nodes and waits until each answers to {@code GET /ping}. */
+    /** Starts all nodes and waits until each is ready. */
     public void startNodes(Consumer<String> progress) throws IOException, InterruptedException {
         for (LocalNode node : nodes) {
             node.process().start();
@@ -123,18 +123,18 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until a node answers to {@code GET /ping}.
+     * Waits until a node takes statements. It answers to {@code /ping} long before that on a busy machine.
      *
      * @throws CommandException with the end of its log, if it ends or does not answer in time
      */
     public void awaitReady(LocalNode node) throws InterruptedException, IOException {
         try (HttpClient http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build()) {
-            HttpRequest ping = HttpRequest.newBuilder(URI.create(node.http() + "/ping"))
+            HttpRequest ready = HttpRequest.newBuilder(URI.create(node.http() + "/ready"))
                     .timeout(Duration.ofSeconds(2))
                     .build();
             await(node.process(), node.name(), () -> {
                 try {
-                    return http.send(ping, HttpResponse.BodyHandlers.ofString()).statusCode() == 200;
+                    return http.send(ready, HttpResponse.BodyHandlers.ofString()).statusCode() == 200;
                 } catch (IOException notYet) {
                     return false;
                 } catch (InterruptedException stop) {
