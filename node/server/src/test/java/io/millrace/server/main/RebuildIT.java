@@ -217,7 +217,8 @@ final class RebuildIT {
                 RebuildFailpoints.AFTER_WRITE, RebuildFailpoints.AFTER_ID)) {
             failAt(failpoint, "--apply", address("b"));
         }
-        recover("--apply", address("b")).expect(0, "rebuilt already", "All 3 nodes are ready");
+        // Without b's address: b may be adopting the complete tree just now, and then gets another port.
+        recover("--apply").expect(0, "rebuilt already", "All 3 nodes are ready");
 
         TestNode b = node("b");
         assertThat(b.ask(ROWS)).isEqualTo("[1,2,3,4]");
