@@ -342,7 +342,7 @@ selectItem: expression (AS anyIdentifier | implicitAlias)?;
 
 groupBy
     : GROUP BY GROUPING SETS LPAREN groupingSet (COMMA groupingSet)* RPAREN (WITH TOTALS)?
-    | GROUP BY (groupFunction=(ROLLUP | CUBE) LPAREN expressionList RPAREN | ALL | expressionList) (WITH groupModifier)*
+    | GROUP BY ((ROLLUP | CUBE) LPAREN expressionList RPAREN | ALL | expressionList) (WITH groupModifier)*
     | WITH TOTALS
     ;
 

@@ -293,7 +293,7 @@ final class QueryReader {
                     throw new UserException(ErrorCode.SYNTAX_ERROR,
                             "Only viewIfPermitted takes ELSE, not " + view.IDENTIFIER().getText());
                 }
-                yield new QuerySource(union(view.selectUnion()), alias); // every user may read every table
+                yield new QuerySource(union(view.selectUnion()), alias); // ELSE is not used: a missing grant is an error
             }
             case SubqueryTableContext subquery -> new QuerySource(union(subquery.selectUnion()), alias);
             case ValuesTableContext values -> StandardForms.values(
