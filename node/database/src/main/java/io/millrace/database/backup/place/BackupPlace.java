@@ -82,18 +82,18 @@ public record BackupPlace(Engine engine, String root, String path, List<String> 
 
     /** For another node, with the credentials: never store it. */
     public String encode() {
-        return FORMAT.encode(new Fields().with("engine", engine.name())
+        Fields fields = new Fields().with("engine", engine.name())
                 .with("root", root)
                 .with("path", path)
                 .withStrings("credentials", credentials)
-                .with("keysBelow", keysBelow.orElse(""))
-                .with("shared", isShared));
+                .with("shared", isShared);
+        return FORMAT.encode(keysBelow.map(url -> fields.with("keysBelow", url)).orElse(fields));
     }
 
     public static BackupPlace decode(String text) {
         Fields fields = FORMAT.decode(text, "the place of a backup");
         return new BackupPlace(Engine.valueOf(fields.string("engine")), fields.string("root"), fields.string("path"),
-                fields.strings("credentials"), fields.optionalString("keysBelow").filter(url -> !url.isEmpty()),
+                fields.strings("credentials"), fields.optionalString("keysBelow"),
                 fields.booleanValue("shared"));
     }
 
