@@ -83,7 +83,7 @@ final class PinsIT {
         assertThat(doctor(a, "default")).contains("2 nodes in 2 shards", "keyed: Reading is paused", "status 1")
                 .doesNotContain("SKIP");
         assertThat(doctor(a, "watcher", "--database", "default", "--password", "wrong"))
-                .containsPattern("OK +Node")
+                .containsPattern("ok +Node")
                 .containsPattern("FAIL +Login +Code: 516");
         assertThat(doctor(a, "watcher")).contains("GRANT SELECT ON system.disks TO watcher");
         assertThat(a.ask(a.ask("SELECT action_statement" + pipeline))).contains("s1r1", "s2r1");
