@@ -115,10 +115,8 @@ final class ActivityTables {
                 query_kind LowCardinality(String)
                 databases Array(LowCardinality(String))
                 tables Array(LowCardinality(String))
-                projections Array(LowCardinality(String))
                 exception_code Int32
                 exception String
-                notices Array(String)
                 is_initial_query UInt8
                 user LowCardinality(String)
                 query_id String
@@ -127,7 +125,6 @@ final class ActivityTables {
                 initial_query_id String
                 initial_address IPv6
                 initial_query_start_time DateTime
-                initial_query_start_time_microseconds DateTime64(6)
                 interface UInt8
                 os_user LowCardinality(String)
                 client_hostname LowCardinality(String)
@@ -136,6 +133,9 @@ final class ActivityTables {
                 log_comment String
                 ProfileEvents Map(LowCardinality(String), UInt64)
                 Settings Map(LowCardinality(String), LowCardinality(String))
+                initial_query_start_time_microseconds DateTime64(6)
+                projections Array(LowCardinality(String))
+                notices Array(String)
                 """ + MAP_SIDES, (sink, scan) -> {
             for (QueryEvent e : activity.log(scan.viewer())) {
                 scan.context().checkRunning();
@@ -155,9 +155,8 @@ final class ActivityTables {
                                 .sorted()
                                 .toList()),
                         RowSink.lazy(() -> e.tables().stream().map(SqlText::name).sorted().toList()),
-                        RowSink.lazy(() -> e.projections().stream().sorted().toList()), e.errorCode(),
-                        e.error(), e.notices(), q.partOf().isEmpty(), q.user(), q.id(), client.address(), q.user(),
-                        initial.id(), initial.address(), initial.startedAt(), initial.startedAt(),
+                        e.errorCode(), e.error(), q.partOf().isEmpty(), q.user(), q.id(), client.address(), q.user(),
+                        initial.id(), initial.address(), initial.startedAt(),
                         client.door().number(), client.osUser(), client.hostName(), client.name(),
                         client.userAgent(), q.settings().get(QuerySettings.LOG_COMMENT),
                         RowSink.lazy(
@@ -165,7 +164,9 @@ final class ActivityTables {
                                         : List.of()),
                         RowSink.lazy(
                                 () -> q.settings().get(QuerySettings.LOG_QUERY_SETTINGS) ? pairs(q.settings().texts())
-                                        : List.of()));
+                                        : List.of()),
+                        initial.startedAt(), RowSink.lazy(() -> e.projections().stream().sorted().toList()),
+                        e.notices());
             }
         });
     }
