@@ -98,6 +98,8 @@
          serial: nothing here is serialized by Java;
          try: a lease held for the length of a block is not referenced in it. -->
     <javac.lint>all,-processing,-options,-classfile,-path,-serial,-try</javac.lint>
+    <!-- Of the JIT in javac's own process. 4 pays only for a large module that is compiled while the other core is idle. -->
+    <javac.highestTier>1</javac.highestTier>
     <!-- Off: ArrayRecordComponent (columns are primitive arrays on purpose), LabelledBreakTarget, MissingSummary and
          OperatorPrecedence (taste), StringSplitter (its advice needs Guava). -->
     <errorprone.checks>-Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:ArrayRecordComponent:OFF -Xep:LabelledBreakTarget:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:StringSplitter:OFF ${errorprone.android} ${errorprone.injection} ${errorprone.guava} ${errorprone.junit4} ${errorprone.mockitoAndTruth} ${errorprone.compilerPlugins} ${errorprone.others}</errorprone.checks>
@@ -124,8 +126,8 @@
          threads saves a hand-over in each request. -->
     <test.shortRunArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -Dzookeeper.nio.numWorkerThreads=0 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.shortRunArgs>
     <test.forks>2</test.forks>
-    <!-- Whether the processes of cluster tests share an archive of their classes. A single test does not gain from it. -->
-    <millrace.tests.archive>true</millrace.tests.archive>
+    <!-- Whether the processes of cluster tests share an archive of their classes. Only long runs gain from it. -->
+    <millrace.tests.archive>false</millrace.tests.archive>
     <test.logLevel>WARN</test.logLevel>
     <!-- Stacks as deep as a node has them. Native access for RocksDB and netty; Unsafe for netty and the Kafka broker. -->
     <test.jvmArgs>-Xmx1g -Xss8m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.logLevel=${test.logLevel} -Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</test.jvmArgs>
@@ -894,8 +896,8 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Error Prone needs the -J flags below, so javac runs in its own process. It ends too soon to gain from the optimizing JIT,
-               and would spend a tenth of its time on growing a heap that starts at 8 MB. For the last five flags, see test.shortRunArgs. -->
+          <!-- Error Prone needs the -J flags below, so javac runs in its own process. It would spend a tenth of its time on growing a heap
+               that starts at 8 MB. For the last five flags, see test.shortRunArgs. -->
           <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -933,7 +935,7 @@
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:TieredStopAtLevel=${javac.highestTier}</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-Xms768m</arg>
                 <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
@@ -1044,7 +1046,6 @@
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <excludedGroups>architecture,slow</excludedGroups>
-        <millrace.tests.archive>false</millrace.tests.archive>
       </properties>
       <build>
         <plugins>

@@ -58,6 +58,25 @@
 
   <build>
     <plugins>
+      <!-- ArchitectureTest keeps one core busy for most of a minute, so it runs beside the integration tests. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <exclude>**/ArchitectureTest.java</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <includes>
+            <include>**/ArchitectureTest.java</include>
+            <include>**/*IT.java</include>
+          </includes>
+        </configuration>
+      </plugin>
       <!-- One jar names all others in order, so that nobody has to list them or to trust what lies in the directory. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -13,6 +13,10 @@
   <artifactId>millrace-database</artifactId>
   <name>Millrace: database</name>
 
+  <properties>
+    <javac.highestTier>4</javac.highestTier>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

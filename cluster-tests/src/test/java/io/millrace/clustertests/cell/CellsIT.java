@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,10 +17,11 @@ import org.junit.jupiter.api.Timeout;
  * System properties: {@code cells.only} (names, separated by commas; K8 means all of K8), {@code cells.seed}, {@code cells.minutes} (no cell begins
  * later; 0 for no limit), {@code cells.record} (whether results go into RECORD.md).
  */
+@Tag("slow")
 class CellsIT {
     private static final String ONLY = System.getProperty("cells.only", "");
     private static final boolean IS_SHORT_FORM = System.getProperty("cells.minutes") == null;
-    /** The short form of the build has always the same: a change of the code, not a draw, is to turn it red. */
+    /** The short form of the slow tests has always the same: a change of the code, not a draw, is to turn it red. */
     private static final long SEED = Long.getLong("cells.seed",
             IS_SHORT_FORM ? 3 : ThreadLocalRandom.current().nextLong(1, 1_000_000));
     private static final double MINUTES = Double.parseDouble(System.getProperty("cells.minutes", "0"));

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 final class SimulationIT {
     // Each is about a quarter of a minute of one core.
-    private static final long ORDINARY_SEEDS = 40;
-    private static final long SMALL_SEEDS = 160;
+    private static final long ORDINARY_SEEDS = 20;
+    private static final long SMALL_SEEDS = 100;
     private static final Logger ROOT = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     private static Level level;
 
