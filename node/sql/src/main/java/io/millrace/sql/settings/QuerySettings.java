@@ -500,7 +500,8 @@ public final class QuerySettings {
     public static final SettingKey<String> DEFAULT_VIEW_DEFINER = text("default_view_definer", "CURRENT_USER",
             "The definer of a new view or dictionary that names none.");
     public static final SettingKey<Boolean> KAFKA_DISABLE_NUM_CONSUMERS_LIMIT = bool(
-            "kafka_disable_num_consumers_limit", false, "Lifts the limit on kafka_num_consumers. Nodes read it from the default profile at their start.");
+            "kafka_disable_num_consumers_limit", false,
+            "Lifts the limit on kafka_num_consumers. Nodes read it from the default profile at their start.");
     public static final SettingKey<Boolean> MATERIALIZED_VIEWS_IGNORE_ERRORS = bool("materialized_views_ignore_errors",
             false,
             "A view that fails on a value goes without that block of an INSERT. In the default profile, it"
