@@ -285,8 +285,11 @@ public final class AdminClient implements AutoCloseable {
                     + " ms. The node may hang, wait for ZooKeeper, or be behind a"
                     + " firewall; --timeout SECONDS waits longer";
         }
-        return "the service on that port is not the admin RPC, or it has just stopped (" + status.getCode()
-                + (status.getDescription() == null ? "" : ", " + status.getDescription())
+        // gRPC adds Netty's pipeline to the description, on a line of its own.
+        String detail = status.getDescription() == null ? ""
+                : ", " + status.getDescription().lines().findFirst().orElse("");
+        return "the service on that port is not the admin RPC, or it hangs or has just stopped (" + status.getCode()
+                + detail
                 + "). Check that the port is the node's rpc_port, and not its http_port"
                 + (isSecure ? "" : "; a node with rpc_secure needs --secure");
     }

@@ -13,12 +13,16 @@ import io.millrace.server.rpc.AdminServer;
 import io.millrace.server.rpc.FakeAdminSource;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,9 +57,13 @@ final class SecureAdminIT {
     }
 
     private static String members(AdminServer server, String... options) {
+        return members(server.port(), options);
+    }
+
+    private static String members(int port, String... options) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream printed = new PrintStream(out, true, StandardCharsets.UTF_8);
-        AdminCli.run(Stream.concat(Stream.of("members", "--port", Integer.toString(server.port())), Stream.of(options))
+        AdminCli.run(Stream.concat(Stream.of("members", "--port", Integer.toString(port)), Stream.of(options))
                 .toArray(String[]::new), printed, printed);
         return out.toString(StandardCharsets.UTF_8);
     }
@@ -75,7 +83,7 @@ final class SecureAdminIT {
     @Test
     void othersHearWhatToDo() throws Exception {
         try (AdminServer server = start(Optional.of(load(ours)), Check.NONE)) {
-            assertThat(members(server)).contains("a node with rpc_secure needs --secure");
+            assertThat(members(server)).contains("a node with rpc_secure needs --secure").hasLineCount(1);
             assertThat(members(server, "--secure")).contains("not signed by a trusted authority");
             assertThat(members(server, "--secure", "--ca-certificate", others.file("authority.crt")))
                     .contains("not signed by a trusted authority");
@@ -91,6 +99,15 @@ final class SecureAdminIT {
         try (AdminServer server = start(Optional.empty(), Check.NONE)) {
             assertThat(members(server, "--secure", "--ca-certificate", ours.file("authority.crt")))
                     .contains("that port does not speak TLS");
+        }
+        try (ServerSocket closing = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            closing.setSoTimeout(30_000);
+            CompletableFuture<String> printed = CompletableFuture
+                    .supplyAsync(() -> members(closing.getLocalPort(), "--secure"));
+            try (Socket socket = closing.accept()) {
+                socket.shutdownOutput();
+                assertThat(printed.get()).contains("rpc_port").doesNotContain("Pipeline").hasLineCount(1);
+            }
         }
     }
 }
