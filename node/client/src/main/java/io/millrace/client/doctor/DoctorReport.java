@@ -11,7 +11,7 @@ final class DoctorReport {
     static final int INCOMPLETE = 3;
 
     private static final int SHOWN_PER_CHECK = 8;
-    private static final int MAX_LINE_CHARS = 600;
+    private static final int MAX_LINE_CHARS = 1000;
     private static final String INDENT = " ".repeat(21);
 
     private DoctorReport() {}
@@ -33,8 +33,11 @@ final class DoctorReport {
         return lines;
     }
 
+    /** A long text loses its middle, because its end says what to do. */
     private static String shown(String text) {
-        return TextTable.oneLine(text.length() > MAX_LINE_CHARS ? text.substring(0, MAX_LINE_CHARS) + " ..." : text);
+        int half = MAX_LINE_CHARS / 2;
+        return TextTable.oneLine(text.length() <= MAX_LINE_CHARS ? text
+                : text.substring(0, half) + " ... " + text.substring(text.length() - half));
     }
 
     static String summary(List<Finding> all) {

@@ -31,6 +31,7 @@ final class Examination {
     private String user = "";
     /** Whether other nodes are asked too. */
     private boolean isForAll;
+    private boolean isInRescueMode;
 
     private interface Check {
         List<Finding> findings() throws ClientFailure, InterruptedException;
@@ -48,8 +49,13 @@ final class Examination {
             report.accept("All others", List.of(Finding.of(Level.SKIP, "They need a node that runs statements.")));
             return;
         }
-        check("Cluster", this::members);
-        check("ZooKeeper", () -> NodeChecks.zooKeeper(ofNodes("host, port", "zookeeper_connection", "")));
+        if (isInRescueMode) {
+            report.accept("Cluster", List.of(Finding.of(Level.SKIP,
+                    "Other nodes and ZooKeeper are not checked, because this node is in rescue mode.")));
+        } else {
+            check("Cluster", this::members);
+            check("ZooKeeper", () -> NodeChecks.zooKeeper(ofNodes("host, port", "zookeeper_connection", "")));
+        }
         pipelines();
         check("Replicas",
                 () -> ofAllTables(StorageChecks.replicas(ofNodes(StorageChecks.REPLICA_COLUMNS, "replicas", ""))));
@@ -77,6 +83,7 @@ final class Examination {
                     "If the node has stopped, its log says why. 'millrace doctor --offline --config FILE' checks its configuration.")));
             return false;
         }
+        isInRescueMode = NodeChecks.isInRescueMode(reasons);
         report.accept("Node", NodeChecks.readiness(node.url(), reasons));
         try {
             user = node.rowsWithin("SELECT currentUser() AS name", reasons.isEmpty() ? PATIENCE : PATIENCE_UNLESS_READY)

@@ -14,8 +14,16 @@ final class NodeChecks {
 
     private NodeChecks() {}
 
+    /** By its text, since {@code /ready} has no codes, and the system tables need grants. */
+    static boolean isInRescueMode(List<String> reasons) {
+        return reasons.stream().anyMatch(reason -> reason.startsWith("Not ready: This node is in rescue mode"));
+    }
+
     /** @param reasons what {@code /ready} has answered, if the node is not ready */
     static List<Finding> readiness(String address, List<String> reasons) {
+        if (isInRescueMode(reasons)) {
+            return List.of(Finding.of(Level.FAIL, address + " answers, but is in rescue mode.", Finding.some(reasons)));
+        }
         return List.of(reasons.isEmpty()
                 ? Finding.ok(address + " answers, and is ready.")
                 : Finding.of(Level.FAIL, address + " answers, but is not ready.", Finding.some(reasons),
@@ -26,6 +34,9 @@ final class NodeChecks {
 
     /** @param answering the nodes that have answered a query for all; empty if there was none */
     static List<Finding> members(List<JsonNode> rows, Optional<Set<String>> answering) {
+        if (rows.isEmpty()) {
+            return List.of(Finding.of(Level.SKIP, "This node knows no members of the cluster."));
+        }
         List<String> stopped = names(rows, row -> row.path("is_active").asInt() == 0);
         List<String> silent = names(rows, row -> row.path("is_active").asInt() == 1
                 && answering.filter(nodes -> !nodes.contains(row.path("node").asText())).isPresent());

@@ -48,6 +48,7 @@ final class DoctorTest {
     void nothingIsWellThatWasNotSeen() {
         assertThat(levels(ClockChecks.of(List.of(Skew.of("a", 100, 0, 19_000))))).containsExactly(Level.SKIP);
         assertThat(levels(NodeChecks.zooKeeper(List.of()))).containsExactly(Level.SKIP);
+        assertThat(levels(NodeChecks.members(List.of(), Optional.empty()))).containsExactly(Level.SKIP);
         assertThat(levels(StorageChecks.disks(List.of()))).containsExactly(Level.SKIP);
         // On drained nodes a table is paused, and has no consumer.
         assertThat(levels(PipelineChecks.brokers(List.of(row("state", "paused"))))).containsExactly(Level.NOTE);
@@ -103,6 +104,17 @@ final class DoctorTest {
         assertThat(levels(NodeChecks.zooKeeper(List.of(row("node", "a", "host", "zk"), row("node", "b", "host", "")))))
                 .containsExactly(Level.FAIL);
         assertThat(levels(PipelineChecks.brokers(List.of(row("state", "stalled"))))).containsExactly(Level.NOTE);
+    }
+
+    @Test
+    void rescueModeIsNoOutageAndItsWayOutIsShown() {
+        String reason = "Not ready: This node is in rescue mode, because " + "so ".repeat(1000) + "See recovery.md";
+        assertThat(DoctorReport.lines("Node", NodeChecks.readiness("a", List.of(reason)))).hasSize(2)
+                .last()
+                .asString()
+                .contains("rescue mode")
+                .endsWith("See recovery.md")
+                .hasSizeLessThan(1100);
     }
 
     @Test
