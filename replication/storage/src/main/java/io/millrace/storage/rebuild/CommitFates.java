@@ -267,10 +267,13 @@ final class CommitFates {
                 drop(commit, givenUp); // a merge, a move or a swap: its sources stay
             } else {
                 commit.missing().removeAll(lost);
-                lines.warn(lost.stream().flatMap(entry -> entry.newParts().stream()).mapToLong(PartFact::rowCount).sum()
-                        + " rows that were "
+                long rowCount = lost.stream()
+                        .flatMap(entry -> entry.newParts().stream())
+                        .mapToLong(PartFact::rowCount)
+                        .sum();
+                lines.warn(rowCount + (rowCount == 1 ? " row that was " : " rows that were ")
                         + (isInsert ? "inserted" : "moved") + " into " + lines.tables(lost)
-                        + " are on no disk that has reported");
+                        + (rowCount == 1 ? " is" : " are") + " on no disk that has reported");
             }
         }
     }

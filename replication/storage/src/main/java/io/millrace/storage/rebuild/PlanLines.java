@@ -60,6 +60,10 @@ final class PlanLines {
         }).collect(Collectors.joining(" and "));
     }
 
+    static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
     static String ledger(String path) {
         LedgerKey key = LedgerKey.ofPath(path);
         return key.topic() + "-" + key.topicPartition() + " (group " + key.group() + ")";

@@ -263,7 +263,7 @@ final class PlannedLedgers {
         for (LedgerHoles.Hole hole : LedgerHoles.between(known, floor, starts)) {
             // Blocks of a writer that told no positions look like a hole.
             if (isNodeMissing || !stored.unaccounted().contains(hole.next().ledger())) {
-                lines.warn("No disk tells of " + hole.messageCount() + " messages from offset "
+                lines.warn("No disk tells of " + PlanLines.count(hole.messageCount(), "message") + " from offset "
                         + hole.before().nextOffset() + " of "
                         + PlanLines.ledger(hole.next().ledger())
                         + ". They may be missing from the tables, and are not read again");

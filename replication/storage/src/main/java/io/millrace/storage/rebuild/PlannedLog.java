@@ -91,12 +91,14 @@ final class PlannedLog {
                         .filter(each -> !each.entry().isOnDisks())
                         .mapToLong(each -> each.entry().newParts().size())
                         .sum();
-        lines.tell("Table " + lines.table(log) + " goes on from node " + log.node() + " with " + log.partSet().size()
-                + " parts"
-                + (entries.isEmpty() ? "" : " and " + entries.size() + " log entries that no replica had applied")
+        lines.tell("Table " + lines.table(log) + " goes on from node " + log.node() + " with "
+                + PlanLines.count(log.partSet().size(), "part")
+                + (entries.isEmpty() ? ""
+                        : " and " + entries.size() + (entries.size() == 1 ? " log entry" : " log entries")
+                                + " that no replica had applied")
                 + (lacked == 0 ? ""
-                        : ". " + lacked
-                                + " parts are on no disk, and will be made again from their sources or from Kafka if they can be"));
+                        : ". " + lacked + (lacked == 1 ? " part is" : " parts are")
+                                + " on no disk. Such parts will be made again from their sources or from Kafka if they can be"));
         return new RebuildPlan.Log(log.replica().tableId(), log.id().path(), log.node(), log.index(),
                 log.replica().stateHash(), entries,
                 blockHashes(tree, entries), forks, detached);
@@ -117,9 +119,10 @@ final class PlannedLog {
                 .toList();
         if (!parts.isEmpty()) {
             detached.put(disk.node(), parts.stream().map(PartRecord::partId).toList());
-            lines.warn("Node " + disk.node() + " detaches " + parts.size() + " parts of " + lines.table(log) + " with "
-                    + parts.stream().mapToLong(part -> part.fact().rowCount()).sum()
-                    + " rows. The table may have some of these rows, or get them from Kafka, so look at them before you attach them");
+            lines.warn("Node " + disk.node() + " detaches " + PlanLines.count(parts.size(), "part") + " of "
+                    + lines.table(log) + " with "
+                    + PlanLines.count(parts.stream().mapToLong(part -> part.fact().rowCount()).sum(), "row")
+                    + ". The table may have some of these rows, or get them from Kafka, so look at them before you attach them");
         }
     }
 

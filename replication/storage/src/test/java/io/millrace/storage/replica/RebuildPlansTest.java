@@ -143,7 +143,7 @@ final class RebuildPlansTest {
         node("a2").follow();
 
         assertThat(planAfterLoss("a1").lines()).extracting(RebuildPlan.Line::text)
-                .anyMatch(text -> text.contains("goes on from node a2 with 1 parts"))
+                .anyMatch(text -> text.contains("goes on from node a2 with 1 part") && !text.contains("1 parts"))
                 .noneMatch(text -> text.contains("on no disk"));
     }
 
