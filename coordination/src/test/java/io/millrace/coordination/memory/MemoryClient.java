@@ -6,6 +6,7 @@ import io.millrace.coordination.znode.SessionListener;
 import io.millrace.coordination.znode.SessionState;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,21 +66,30 @@ final class MemoryClient {
     // --- connection and session
 
     void disconnect() {
-        if (breakConnection()) {
-            become(SessionState.SUSPENDED);
-        }
+        disconnectIf(_ -> true);
     }
 
-    private boolean breakConnection() {
+    /** Connection and state change in one step, because another thread may connect anew at any time. */
+    private void disconnectIf(Predicate<MemoryConnection> isMeant) {
+        synchronized (service) {
+            if (connection == null || !isMeant.test(connection)) {
+                return;
+            }
+            breakConnection();
+            state = SessionState.SUSPENDED;
+        }
+        tell(SessionState.SUSPENDED);
+    }
+
+    private void breakConnection() {
         synchronized (service) {
             MemoryConnection broken = connection;
             if (broken == null) {
-                return false;
+                return;
             }
             connection = null;
             watches.clear();
             broken.breakOff().forEach(call -> service.stray(call.ops(), broken.session(), false));
-            return true;
         }
     }
 
@@ -106,8 +116,9 @@ final class MemoryClient {
             if (watches.markAll()) {
                 service.notifyLater(this);
             }
+            state = SessionState.RECONNECTED;
         }
-        become(SessionState.RECONNECTED);
+        tell(SessionState.RECONNECTED);
         service.flushNotices();
     }
 
@@ -155,6 +166,10 @@ final class MemoryClient {
 
     private void become(SessionState next) {
         state = next;
+        tell(next);
+    }
+
+    private void tell(SessionState next) {
         listeners.forEach(listener -> listener.sessionChanged(next));
     }
 
@@ -253,8 +268,8 @@ final class MemoryClient {
             }
         }
         service.flushNotices();
-        if (isExpired && isCurrent(used)) { // another thread may have connected anew
-            disconnect();
+        if (isExpired) {
+            disconnectIf(used::equals);
         }
         if (request.state() == State.LOST) {
             return request;
@@ -266,12 +281,6 @@ final class MemoryClient {
             }
         }
         return request;
-    }
-
-    private boolean isCurrent(MemoryConnection used) {
-        synchronized (service) {
-            return connection == used;
-        }
     }
 
     /** Waits for a connection as long as the {@link Transit} does. */
