@@ -261,7 +261,7 @@ final class RebuildIT {
         TestNode b = start("b");
         b.await(ROWS, "[1,2,3,5,7]");
         assertThat(b.ask("SELECT message FROM system.warnings"))
-                .contains("default.t on node b: 1 parts with 1 rows are kept");
+                .contains("default.t on node b: 1 part with 1 row is kept");
         b.run("ALTER TABLE t ATTACH PARTITION ALL");
         node("a").await(ROWS, "[1,2,3,5,6,7]");
     }

@@ -129,9 +129,7 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, Successio
         }
         DetachedParts detached = new DetachedParts(store.looseFiles().orElseThrow(), table.id());
         parts.forEach(part -> detached.keepCold(part.fact(), labelOf(table, part)));
-        return Optional.of("Table " + table.name() + " on node " + node + ": " + parts.size() + " cold parts with "
-                + parts.stream().mapToLong(part -> part.fact().rowCount()).sum() + " rows are noted in "
-                + detached.coldFolder()
+        return Optional.of(describe(table, parts, "cold part") + " noted in " + detached.coldFolder()
                 + ", and their objects stay as long as these notes. The cluster may have some or"
                 + " all of their rows. Delete the folder when you miss nothing");
     }
@@ -160,7 +158,12 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, Successio
         } finally {
             held.forEach(StoredPart::release);
         }
-        return Optional.of("Table " + table.name() + " on node " + node + ": " + parts.size() + " parts with "
-                + parts.stream().mapToLong(part -> part.fact().rowCount()).sum() + " rows are kept in " + folder + ".");
+        return Optional.of(describe(table, parts, "part") + " kept in " + folder + ".");
+    }
+
+    private String describe(Table table, List<PartRecord> parts, String noun) {
+        long rows = parts.stream().mapToLong(part -> part.fact().rowCount()).sum();
+        return "Table " + table.name() + " on node " + node + ": " + PlanLines.count(parts.size(), noun) + " with "
+                + PlanLines.count(rows, "row") + (parts.size() == 1 ? " is" : " are");
     }
 }

@@ -125,7 +125,7 @@ final class LogAdoptionTest {
                 new LogOrigin(0, "hash", Set.of(parts.get(1)), Map.of(), Map.of()));
 
         assertThat(detached()).containsExactly(parts.get(2));
-        assertThat(notes).hasSize(2).last().asString().contains("1 parts", "overlapping");
+        assertThat(notes).hasSize(2).last().asString().contains("1 part with", "overlapping");
         assertThat(replica.appliedIndex()).as("below the base, so that it clones").isEqualTo(-1);
         assertThat(inState(PartState.LOCAL)).containsExactly(parts.get(0));
         try (TableStorage table = TableStorage.open(store, TABLE, LAYOUT)) {
@@ -170,7 +170,7 @@ final class LogAdoptionTest {
                 new LogOrigin(9, "hash", Set.of(), Map.of("b", 1L), Map.of("b", Set.of(parts.get(2), parts.get(3)))));
 
         assertThat(detached()).containsExactly(parts.get(2));
-        assertThat(notes).last().asString().contains("1 parts", "overlapping");
+        assertThat(notes).last().asString().contains("1 part with", "overlapping");
     }
 
     private PartId moveOut(TableStorage table, int index) {
@@ -206,7 +206,7 @@ final class LogAdoptionTest {
             List<String> notes = adopt(Succession.Kind.EMPTIED, List.of("a"),
                     new LogOrigin(1, "hash", Set.of(), Map.of(), Map.of()));
 
-            assertThat(notes.getFirst()).contains("1 cold parts with 1 rows");
+            assertThat(notes.getFirst()).contains("1 cold part with 1 row is");
             assertThat(new DetachedParts(store.looseFiles().orElseThrow(), TABLE).keptCold()).containsExactly(moved);
             assertThat(detached()).isEmpty();
             assertThat(store.coldParts().needed()).containsExactlyInAnyOrder(moved, inDoubt);
