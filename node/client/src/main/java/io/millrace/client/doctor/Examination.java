@@ -66,8 +66,7 @@ final class Examination {
                 ofNodes("value", "asynchronous_metrics",
                         "WHERE startsWith(metric, 'millrace_certificate_end_seconds')"),
                 System.currentTimeMillis()), "SELECT ON system.asynchronous_metrics", ALL_TABLES));
-        check("Backups", () -> given(() -> StorageChecks.backups(ask(StorageChecks.BACKUP_QUERY), maxBackupAge),
-                "SELECT ON system.backups"));
+        check("Backups", this::backups);
         check("Configuration",
                 () -> given(() -> NodeChecks.warnings(ofNodes("message", "warnings", "")), "SELECT ON system.warnings",
                         ALL_TABLES));
@@ -147,6 +146,15 @@ final class Examination {
                     skipped("All but pipelines and backups is checked on this node only",
                             String.valueOf(e.getMessage()), user));
         }
+    }
+
+    private List<Finding> backups() throws ClientFailure, InterruptedException {
+        if (isInRescueMode) {
+            return List
+                    .of(Finding.of(Level.SKIP, "The list of backups is in ZooKeeper, which rescue mode does not use."));
+        }
+        return given(() -> StorageChecks.backups(ask(StorageChecks.BACKUP_QUERY), maxBackupAge),
+                "SELECT ON system.backups");
     }
 
     private void pipelines() throws InterruptedException {
