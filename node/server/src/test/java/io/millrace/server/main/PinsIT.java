@@ -82,7 +82,7 @@ final class PinsIT {
         a.await("SELECT problem" + pipeline, "Reading is paused on node s2r1.");
         assertThat(doctor(a, "default")).contains("2 nodes in 2 shards", "keyed: Reading is paused", "status 1")
                 .doesNotContain("SKIP");
-        assertThat(doctor(a, "watcher", "--database", "default", "--password", "wrong"))
+        assertThat(doctor(a, "unknown", "--database", "default", "--password", "wrong"))
                 .containsPattern("ok +Node")
                 .containsPattern("FAIL +Login +Code: 516");
         assertThat(doctor(a, "watcher")).contains("GRANT SELECT ON system.disks TO watcher");
