@@ -967,7 +967,7 @@
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:TieredStopAtLevel=${javac.highestTier}</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-Xms768m</arg>
                 <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>

@@ -13,6 +13,11 @@
   <artifactId>millrace-server</artifactId>
   <name>Millrace: server</name>
 
+  <properties>
+    <!-- All that is left of the build waits for this module. -->
+    <javac.highestTier>4</javac.highestTier>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

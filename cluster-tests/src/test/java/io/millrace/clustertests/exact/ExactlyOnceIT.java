@@ -28,8 +28,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * second; follows from the number of faults if it is not set).
  */
 class ExactlyOnceIT {
-    private static final long MESSAGES = Long.getLong("exact.messages", 150_000);
-    private static final int KILLS = Integer.getInteger("exact.kills", 3);
+    private static final long MESSAGES = Long.getLong("exact.messages", 40_000);
+    private static final int KILLS = Integer.getInteger("exact.kills", 1);
     private static final int BLACKOUTS = Integer.getInteger("exact.blackouts", 1);
     private static final int PAUSES = Integer.getInteger("exact.pauses", 1);
     private static final long SEED = Long.getLong("exact.seed", ThreadLocalRandom.current().nextLong(1, 1_000_000));

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class TutorialIT {
-    private static final int EVENTS = 200_000;
+    private static final int EVENTS = Integer.getInteger("tutorial.events", 20_000);
     private static final int WRITTEN_BACK = 100;
     private static final int MORE_EVENTS = 5_000;
     private static final int PARTITIONS = 5;

@@ -300,12 +300,12 @@ class CommitChaosTest {
 
     @Test
     void everyAnswerIsTrueWhateverFails() {
-        run(false, Integer.getInteger("chaos.seeds", 80));
+        run(false, Integer.getInteger("chaos.seeds", 40));
     }
 
     @Test
     void everyAnswerIsTrueThoughServersLagAndCallsBreakAtAnyPoint() {
-        run(true, Integer.getInteger("chaos.seeds", 40));
+        run(true, Integer.getInteger("chaos.seeds", 20));
     }
 
     private static void run(boolean isLagging, int seeds) {

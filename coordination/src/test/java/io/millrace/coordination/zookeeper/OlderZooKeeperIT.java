@@ -18,10 +18,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract on a server that knows no persistent watches. */
+@Tag("slow")
 class OlderZooKeeperIT extends ZnodesContract {
     private static final AtomicInteger BASES = new AtomicInteger();
     @TempDir

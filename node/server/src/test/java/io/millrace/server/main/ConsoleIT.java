@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,16 +42,19 @@ final class ConsoleIT {
     }
 
     @Test
+    @Tag("slow")
     void anAvroTopicBecomesAChart() throws Exception {
         new NewPipelinePageCases(rig).fromAvroThroughANamedCollection();
     }
 
     @Test
+    @Tag("slow")
     void aDebeziumTopicBecomesAChart() throws Exception {
         new NewPipelinePageCases(rig).fromDebezium();
     }
 
     @Test
+    @Tag("slow")
     void aTopicGoesToALakeWhoseTroubleShows() throws Exception {
         new NewPipelinePageCases(rig).intoALake();
     }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,7 @@ final class SecureZooKeeperIT {
     }
 
     @Test
+    @Tag("slow")
     void certificatesOfAnotherAuthorityTakeOverWithoutARestart() throws Exception {
         int port;
         try (SecureZooKeeper zooKeeper = SecureZooKeeper.start(dir.resolve("zookeeper"), 0, authority, "server");
