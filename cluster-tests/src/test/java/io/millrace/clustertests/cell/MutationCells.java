@@ -75,10 +75,11 @@ final class MutationCells {
     }
 
     private static void finish(Rig rig, String table, String expected) throws Exception {
+        // A mutation of another table may wait for a node that an earlier cell has stopped for good.
+        String countOpen = "SELECT count() FROM system.mutations WHERE NOT is_done AND table = '" + table + "'";
         for (Node node : rig.nodes()) {
             node.sql().run("SYSTEM SYNC REPLICA " + table);
-            Await.until("the mutations are done at " + node, TIMEOUT,
-                    () -> node.sql().number("SELECT count() FROM system.mutations WHERE NOT is_done") == 0,
+            Await.until("the mutations are done at " + node, TIMEOUT, () -> node.sql().number(countOpen) == 0,
                     () -> node.explain(20));
             node.sql().run("SYSTEM SYNC REPLICA " + table);
             requireRows(rig, node, table, expected);
