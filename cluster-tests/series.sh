@@ -22,6 +22,6 @@ while [ $# -gt 0 ]; do
     shift
 done
 cd "$(dirname "$0")/.." || exit 1
-exec mvn -B -q -Pquick,slow -pl cluster-tests -am verify -DskipUTs -Dit.test="$class" \
+exec mvn -B -q -Pquick,slow -pl cluster-tests -am verify -DskipUTs -Dmillrace.tests.archive=true -Dit.test="$class" \
     -Dfailsafe.failIfNoSpecifiedTests=false "-D$name.only=$only" "-D$name.seed=$seed" \
     "-D$name.record=$record" "-D$name.list=$list"
