@@ -110,6 +110,9 @@ final class LostZooKeeperIT {
             assertRescueMode(a, "has no cluster", "[1,2]");
             assertThat(a.ask("SELECT count() FROM empty")).isEqualTo("0");
             assertThat(a.ask("SELECT dictHas('keys', 2)")).isEqualTo("1");
+            assertThat(DoctorRun.report(a, "default"))
+                    .contains("answers, but is in rescue mode", "millrace admin recover", "status 1")
+                    .containsPattern("SKIP +Backups +The list of backups is in ZooKeeper");
         }
         // Now it is another cluster's, with a longer history.
         run("new", CREATE, insert(7), insert(8), insert(9), "CREATE DATABASE d", "CREATE DATABASE e",

@@ -3,7 +3,6 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.admin.AdminCli;
-import io.millrace.client.doctor.DoctorCommand;
 import io.millrace.ingest.consume.EmbeddedBroker;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -13,7 +12,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
@@ -80,12 +78,13 @@ final class PinsIT {
         assertThat(a.ask("user=watcher", "SELECT table, consumed FROM system.kafka_pipelines")).isEqualTo("keyed\t100");
         cluster.node("s2r1").run("SYSTEM PAUSE keyed");
         a.await("SELECT problem" + pipeline, "Reading is paused on node s2r1.");
-        assertThat(doctor(a, "default")).contains("2 nodes in 2 shards", "keyed: Reading is paused", "status 1")
+        assertThat(DoctorRun.report(a, "default"))
+                .contains("2 nodes in 2 shards", "keyed: Reading is paused", "status 1")
                 .doesNotContain("SKIP");
-        assertThat(doctor(a, "unknown", "--database", "default", "--password", "wrong"))
+        assertThat(DoctorRun.report(a, "unknown", "--database", "default", "--password", "wrong"))
                 .containsPattern("ok +Node")
                 .containsPattern("FAIL +Login +Code: 516");
-        assertThat(doctor(a, "watcher")).contains("GRANT SELECT ON system.disks TO watcher");
+        assertThat(DoctorRun.report(a, "watcher")).contains("GRANT SELECT ON system.disks TO watcher");
         assertThat(a.ask(a.ask("SELECT action_statement" + pipeline))).contains("s1r1", "s2r1");
         a.await("SELECT state" + pipeline, "running");
 
@@ -198,16 +197,6 @@ final class PinsIT {
         assertThat(cluster.admin("s2r1", "drain").text()).contains("last live replica of shard 02",
                 "topic partitions wait");
         assertThat(cluster.admin("s2r1", "drain", "--undo").exitCode()).isZero();
-    }
-
-    private static String doctor(TestNode node, String user, String... options) {
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-        String[] words = Stream
-                .concat(Stream.of("--port", Integer.toString(node.httpPort()), "--user", user), Stream.of(options))
-                .toArray(String[]::new);
-        int status = DoctorCommand.run(words, out, out, ServerCommand::check);
-        return printed.toString(StandardCharsets.UTF_8) + "status " + status;
     }
 
     private static String ready(TestNode node) throws Exception {
