@@ -94,8 +94,7 @@ final class QuorumTarget {
         long last = -1;
         for (PreparedParts.Placed each : placed) {
             if (!(each.result() instanceof TargetResult.Logged(long logIndex)) || logIndex > lastMarked) {
-                table.markBeyond(endOfLog(), copyCount);
-                return BlockSpan.upTo(endOfLog());
+                return table.markWholeLog(copyCount);
             }
             // After a lost reply the log index is only an upper bound. The part knows better, unless it is merged already.
             Optional<Long> exact = replica.storage()
@@ -106,10 +105,6 @@ final class QuorumTarget {
             last = Math.max(last, exact.orElse(logIndex));
         }
         return new BlockSpan(first, last);
-    }
-
-    private long endOfLog() {
-        return table.latest(replica.changes()::endOfLog);
     }
 
     /** No replica misses a part that was declared lost, so its block would look safe. */

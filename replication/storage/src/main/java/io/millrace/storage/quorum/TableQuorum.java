@@ -108,9 +108,12 @@ public final class TableQuorum {
         if (checkedEpochs.entrySet().containsAll(epochs.entrySet())) {
             return;
         }
-        long last = Math.min(marks.read().lastBlock(2), replica.changes().endOfLog());
-        if (last >= 0) {
-            requireCopies("earlier blocks", BlockSpan.upTo(last), copyCount, deadline(EARLIER_PATIENCE));
+        long lastMarked = marks.read().lastBlock(2);
+        long last = replica.changes().endOfLog();
+        if (lastMarked >= 0 && last >= 0) {
+            // Its block may lie beyond the mark, which only step 3 would have raised.
+            BlockSpan earlier = last > lastMarked ? markWholeLog(copyCount) : BlockSpan.upTo(last);
+            requireCopies("earlier blocks", earlier, copyCount, deadline(EARLIER_PATIENCE));
         }
         checkedEpochs.putAll(epochs);
     }
@@ -131,6 +134,12 @@ public final class TableQuorum {
             throw new RetriableException(
                     "no other replica of " + name + " has fetched them; see system.replication_queue there");
         }
+    }
+
+    /** Returns the blocks up to the end of the log. They include the sources of each merge that did not see the new mark. */
+    BlockSpan markWholeLog(int copyCount) {
+        markBeyond(latest(replica.changes()::endOfLog), copyCount);
+        return BlockSpan.upTo(latest(replica.changes()::endOfLog));
     }
 
     /** Keeps the mark ahead of a block. Returns the last marked block. */

@@ -24,7 +24,8 @@
  * replicas have all its sources, so each of them can repair the result.
  * <p>
  * A duplicate, or a block beyond the mark of step 1, may be in a merge that saw no mark. Then step 3 raises the mark and waits for all blocks
- * up to the end of the log, which include the sources of that merge.
+ * up to the end of the log, which include the sources of that merge. A consumer that takes a ledger does the same in step 1 if the log has
+ * passed the mark, since the previous owner may have left before its step 3.
  *
  * <h2>After a crash</h2>
  * Nothing is undone. A committed block stays and is fetched as usual. The next insert or read gives its turn back once it has its copies.

@@ -29,6 +29,7 @@ import io.millrace.storage.store.PartStore;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.PartitionIds;
 import io.millrace.storage.table.RowPartitions;
+import io.millrace.storage.transfer.CopyQuestion;
 import io.millrace.storage.transfer.PartTransfers;
 import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.RefusedException;
@@ -129,6 +130,11 @@ final class ReplicaRig {
                     .orElseThrow(() -> new RefusedException(Reason.NOT_HERE, "no state of " + wanted));
             return falseStateHash.isEmpty() ? state
                     : new TableState(state.appliedIndex(), falseStateHash, state.parts());
+        }
+
+        @Override
+        public boolean holds(PeerAddress address, CopyQuestion question) {
+            return Objects.requireNonNull(peer).replicas.source().holds(question);
         }
     }
 
