@@ -61,6 +61,30 @@ final class MutationsIT {
         }
     }
 
+    @Test
+    void aReplicaThatMayStillRecoverAPartFromOldRowsIsNotDone() throws Exception {
+        String doneReplicas = "SELECT arraySort(done_replicas) FROM system.mutations ORDER BY mutation_id LIMIT 1";
+        try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0)) {
+            try (TestNode first = start("n1", zooKeeper)) {
+                try (TestNode second = start("n2", zooKeeper)) {
+                    first.run("CREATE TABLE t (k UInt8, x UInt8) ENGINE = MergeTree PARTITION BY k ORDER BY x");
+                    second.run("SYSTEM SYNC REPLICA t");
+                }
+                first.run("INSERT INTO t VALUES (1, 1), (1, 2)",
+                        "ALTER TABLE t DELETE WHERE x = 1 SETTINGS mutations_sync = 1");
+            }
+            try (TestNode second = start("n2", zooKeeper)) {
+                second.run("ALTER TABLE t DELETE IN PARTITION 2 WHERE x = 1 SETTINGS mutations_sync = 1");
+                assertThat(second.ask(doneReplicas)).isEqualTo("['n1']");
+
+                try (TestNode first = start("n1", zooKeeper)) {
+                    first.await(doneReplicas, "['n1','n2']");
+                    assertThat(second.ask(ROWS)).isEqualTo("[(1,2)]");
+                }
+            }
+        }
+    }
+
     private List<Path> filesWithSecret(String node) throws IOException {
         List<Path> found = new ArrayList<>();
         try (Stream<Path> files = Files.walk(dir.resolve(node))) {

@@ -41,8 +41,10 @@ final class MutationPurge {
     Duration run() {
         List<Mutation> unfinished = index.mutations().unfinished();
         List<PartFact> parts = index.partsAndStandIns(); // after the list, so that they are not older
+        List<PartFact> uncovered = index.uncovered(); // before the files are listed, since a recovery may leave some
         List<Mutation> applied = unfinished.stream()
                 .filter(each -> parts.stream().noneMatch(each::isPendingFor))
+                .filter(each -> isReported(each) || uncovered.stream().noneMatch(part -> mayBringOldRows(part, each)))
                 .toList();
         oldFiles.keySet().retainAll(applied.stream().filter(each -> !isReported(each)).map(Mutation::id).toList());
         if (applied.isEmpty()) {
@@ -57,6 +59,11 @@ final class MutationPurge {
         }
         waitCount = purged.size() == applied.size() ? 0 : waitCount + 1;
         return waitCount == 0 ? REPLICA_PAUSE : FILE_PAUSES.pauseAfter(waitCount);
+    }
+
+    /** The recovery of a missing part fetches its sources, which may be from before the mutation. */
+    private static boolean mayBringOldRows(PartFact missing, Mutation mutation) {
+        return missing.minBlock() < mutation.id() && mutation.command().concerns(missing);
     }
 
     private boolean isReported(Mutation mutation) {

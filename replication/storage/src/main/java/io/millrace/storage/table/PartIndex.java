@@ -271,6 +271,11 @@ public final class PartIndex {
         return Stream.concat(partSet.values().stream(), standIns.values().stream()).map(PartRecord::fact).toList();
     }
 
+    /** The parts of the set that are neither local nor wholly covered. */
+    public synchronized List<PartFact> uncovered() {
+        return missing.values().stream().filter(part -> wholeCover(part.partId()).isEmpty()).toList();
+    }
+
     /** Whether each part that spans one of these blocks is local or wholly covered. Both bounds are included. */
     public synchronized boolean holds(long firstBlock, long lastBlock) {
         return !isClosed && missing.values()
