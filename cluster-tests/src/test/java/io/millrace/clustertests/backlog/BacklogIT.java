@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -94,6 +95,43 @@ class BacklogIT {
 
             awaitRows(1, MESSAGES);
             assertThat(brokers.leastFetchedBytes()).isGreaterThan(20L * MESSAGES / BROKERS);
+        }
+    }
+
+    /** None of them is a member of the group. Each is done with a topic partition while Kafka's client still has its batch. */
+    @Test
+    void aSampleASelectAndTheLagKeepNoFinishedTopicPartitions() throws Exception {
+        int partitions = 200;
+        int perBatch = 1000;
+        fillWithOneBatchEach(partitions, perBatch);
+        sql.run("CREATE TABLE queue (s String) ENGINE = Kafka('" + cluster.bootstrap() + "', '" + name + "', '" + name
+                + "', 'JSONEachRow') SETTINGS kafka_poll_max_batch_size = " + perBatch);
+
+        assertThat(sql.number("SELECT uniqExact(partition) FROM kafkaMessages('" + cluster.bootstrap() + "', '" + name
+                + "', limit = " + 2 * partitions + ", since = '2000-01-01 00:00:00')")).isGreaterThan(16);
+        assertThat(sql.number("SELECT count() FROM queue SETTINGS stream_like_engine_allow_direct_select = 1"))
+                .isEqualTo((long) partitions * perBatch);
+
+        sql.run("SYSTEM PAUSE queue");
+        sql.run("CREATE MATERIALIZED VIEW mv ENGINE = Null AS SELECT s FROM queue");
+        Await.until("the age of each first message is known", PATIENCE,
+                () -> sql.number("SELECT count() FROM system.kafka_consumers ARRAY JOIN assignments AS a"
+                        + " WHERE a.lag_seconds BETWEEN 3600 AND 7200") == partitions);
+    }
+
+    /** Messages of 4 kB that are an hour old. */
+    private void fillWithOneBatchEach(int partitions, int perBatch) throws Exception {
+        Topics.create(cluster.bootstrap(), name, partitions);
+        byte[] body = ("{\"s\":\"" + "x".repeat(4000) + "\"}").getBytes(StandardCharsets.US_ASCII);
+        long sentMs = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
+        try (Messages messages = new Messages(cluster.bootstrap(), name,
+                Map.of("compression.type", "none", "batch.size", 8 << 20, "linger.ms", 10_000))) {
+            for (int partition = 0; partition < partitions; partition++) {
+                for (int i = 0; i < perBatch; i++) {
+                    var _ = messages.send(new ProducerRecord<>(name, partition, sentMs, null, body));
+                }
+                messages.flush();
+            }
         }
     }
 

@@ -19,6 +19,7 @@ import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.ingest.source.KafkaConnection;
 import io.millrace.ingest.source.KafkaLogProbe;
+import io.millrace.ingest.source.NarrowingPoll;
 import io.millrace.ingest.source.SelectCommit;
 import io.millrace.ingest.source.ViewDeserializer;
 import io.millrace.values.allowance.Allowance;
@@ -212,7 +213,6 @@ public final class KafkaTableReader implements AutoCloseable {
         Long end = ends.get(partition);
         if (end != null && next >= end) {
             ends.remove(partition);
-            client.pause(List.of(partition));
         }
     }
 
@@ -234,7 +234,7 @@ public final class KafkaTableReader implements AutoCloseable {
         try {
             while (rows.rowCount() < BLOCK_ROWS && !(polled.isEmpty() && ends.isEmpty())) {
                 if (polled.isEmpty()) {
-                    ConsumerRecords<ByteBuffer, ByteBuffer> more = client.poll(POLL);
+                    ConsumerRecords<ByteBuffer, ByteBuffer> more = NarrowingPoll.poll(client, ends.keySet(), POLL);
                     polled.add(ListedRun.of(more));
                     if (more.nextOffsets().isEmpty()) {
                         if (rows.rowCount() > 0) {

@@ -4,6 +4,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.fetch.Message;
+import io.millrace.ingest.source.NarrowingPoll;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -107,7 +108,6 @@ final class SampleReader {
             ranges.put(partition, new Range(start, offsets.endExclusive, wanted, new ArrayDeque<>()));
         });
         client.assign(ranges.keySet());
-        client.resume(ranges.keySet());
         ranges.forEach((partition, range) -> client.seek(partition, range.start()));
         while (!ranges.isEmpty() && !deadline.isPassed() && sizeBytes < MAX_BYTES) {
             poll(ranges);
@@ -119,7 +119,7 @@ final class SampleReader {
     private void poll(Map<TopicPartition, Range> ranges) {
         ConsumerRecords<ByteBuffer, ByteBuffer> polled;
         try {
-            polled = client.poll(POLL);
+            polled = NarrowingPoll.poll(client, ranges.keySet(), POLL);
         } catch (OffsetOutOfRangeException e) {
             // Retention has deleted them meanwhile, and so all that are older.
             client.beginningOffsets(e.partitions(), TopicPeek.ANSWER_TIMEOUT).forEach((partition, start) -> {
@@ -161,7 +161,6 @@ final class SampleReader {
 
     private void finish(TopicPartition partition, Map<TopicPartition, Range> ranges) {
         Range range = Objects.requireNonNull(ranges.remove(partition));
-        client.pause(List.of(partition));
         taken.addAll(range.found());
         Unread offsets = unread(partition);
         boolean isShort = range.found().size() < range.wanted();

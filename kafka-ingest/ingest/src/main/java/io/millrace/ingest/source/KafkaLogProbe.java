@@ -11,9 +11,11 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -28,7 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaLogProbe implements LogProbe {
     private static final Duration POLL = Duration.ofMillis(100);
     /** A broker sends the first batch even if it is larger. */
-    private static final int FETCH_BYTES = 64 << 10;
+    private static final int PARTITION_FETCH_BYTES = 64 << 10;
+    /** For each broker: Kafka's client asks all at once. */
+    private static final int FETCH_BYTES = 1 << 20;
 
     private final KafkaClientConfig config;
     private final String clientId;
@@ -44,7 +48,8 @@ public final class KafkaLogProbe implements LogProbe {
     private Consumer<ByteBuffer, ByteBuffer> client() {
         if (client == null) {
             Map<String, Object> properties = KafkaConnection.consumerProperties(config, clientId, 1);
-            properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, FETCH_BYTES);
+            properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, PARTITION_FETCH_BYTES);
+            properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, FETCH_BYTES);
             properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
             client = new KafkaConsumer<>(properties, new ViewDeserializer(), new ViewDeserializer());
         }
@@ -100,12 +105,12 @@ public final class KafkaLogProbe implements LogProbe {
     public Map<TopicPartition, First> firstMessages(Map<TopicPartition, LogBounds> ranges) {
         Consumer<ByteBuffer, ByteBuffer> reader = client();
         reader.assign(ranges.keySet());
-        reader.resume(ranges.keySet());
         ranges.forEach((partition, range) -> reader.seek(partition, range.startOffset()));
+        Set<TopicPartition> unfinished = new HashSet<>(ranges.keySet());
         Map<TopicPartition, First> found = new HashMap<>();
         Deadline deadline = Deadline.after(Ticker.SYSTEM, timeout);
-        while (found.size() < ranges.size() && !deadline.isPassed()) {
-            ConsumerRecords<ByteBuffer, ByteBuffer> polled = reader.poll(POLL);
+        while (!unfinished.isEmpty() && !deadline.isPassed()) {
+            ConsumerRecords<ByteBuffer, ByteBuffer> polled = NarrowingPoll.poll(reader, unfinished, POLL);
             polled.nextOffsets().forEach((partition, next) -> {
                 long end = Objects.requireNonNull(ranges.get(partition)).endOffsetExclusive();
                 First first = polled.records(partition)
@@ -116,7 +121,7 @@ public final class KafkaLogProbe implements LogProbe {
                         .orElse(new First(end, -1));
                 if (first.offset() < end || next.offset() >= end) {
                     found.put(partition, first);
-                    reader.pause(List.of(partition));
+                    unfinished.remove(partition);
                 }
             });
         }
