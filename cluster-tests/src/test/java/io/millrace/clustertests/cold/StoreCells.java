@@ -51,6 +51,9 @@ final class StoreCells {
      * fetch the source first. These nodes have none, so moves are stopped until it has.
      */
     private static void away(ColdRig rig, List<Node> cutOff, Fate fate) throws Exception {
+        for (Node node : cutOff) {
+            rig.awaitNewColdPart(node); // the first cell of a run finds none
+        }
         rig.runEverywhere("SYSTEM STOP MOVES");
         rig.awaitIngestion();
         rig.pauseStream();
