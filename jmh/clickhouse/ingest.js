@@ -5,9 +5,11 @@
 // the harness can read what the kernel has counted for this process; then "after VALUES".
 'use strict';
 const fs = require('fs');
+const path = require('path');
 const { Session } = require('chdb');
 
 const task = JSON.parse(fs.readFileSync(process.argv[2], 'utf8'));
+process.chdir(path.dirname(process.argv[2])); // ClickHouse caches Protobuf schemas in its working directory
 const parent = process.ppid;
 const session = new Session(task.data, { connectionArgs: task.connection });
 

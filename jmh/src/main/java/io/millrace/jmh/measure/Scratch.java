@@ -16,7 +16,7 @@ public record Scratch(Path directory, boolean isKept) implements AutoCloseable {
     /** {@code kept}, or a temporary one where that is null. */
     public static Scratch of(@Nullable Path kept) throws IOException {
         if (kept != null) {
-            return new Scratch(Files.createDirectories(kept), true);
+            return new Scratch(Files.createDirectories(kept.toAbsolutePath()), true);
         }
         return new Scratch(Files.createTempDirectory("millrace-bench-"), false);
     }
