@@ -19,6 +19,8 @@ import java.util.function.Predicate;
 final class StoreCells {
     private static final int S3_ERROR = 499;
     private static final String COLD_QUERY = "SELECT sum(CRC32(body)) FROM events WHERE shelf = 'cold'";
+    private static final String COLD_PARTS = "SELECT count() FROM system.parts"
+            + " WHERE active AND table = 'events' AND partition = 'cold' AND disk_name != 'default'";
     private static final String HOT_QUERY = "SELECT sum(CRC32(body)) FROM events WHERE shelf = 'hot'";
 
     private StoreCells() {}
@@ -52,7 +54,8 @@ final class StoreCells {
      */
     private static void away(ColdRig rig, List<Node> cutOff, Fate fate) throws Exception {
         for (Node node : cutOff) {
-            rig.awaitNewColdPart(node); // the first cell of a run finds none
+            Await.until("the cold query needs S3 on " + node, ColdRig.PATIENCE,
+                    () -> node.sql().number(COLD_PARTS) > 0);
         }
         rig.runEverywhere("SYSTEM STOP MOVES");
         rig.awaitIngestion();
