@@ -18,9 +18,7 @@ import java.util.function.Predicate;
 /** S3 is away, refuses requests or answers late. */
 final class StoreCells {
     private static final int S3_ERROR = 499;
-    private static final String COLD_QUERY = "SELECT sum(CRC32(body)) FROM events WHERE shelf = 'cold'";
-    private static final String COLD_PARTS = "SELECT count() FROM system.parts"
-            + " WHERE active AND table = 'events' AND partition = 'cold' AND disk_name != 'default'";
+    private static final String COLD_QUERY = "SELECT sum(CRC32(body)) FROM events WHERE shelf IN ('cold', 'bulk')";
     private static final String HOT_QUERY = "SELECT sum(CRC32(body)) FROM events WHERE shelf = 'hot'";
 
     private StoreCells() {}
@@ -53,9 +51,9 @@ final class StoreCells {
      * fetch the source first. These nodes have none, so moves are stopped until it has.
      */
     private static void away(ColdRig rig, List<Node> cutOff, Fate fate) throws Exception {
-        for (Node node : cutOff) {
-            Await.until("the cold query needs S3 on " + node, ColdRig.PATIENCE,
-                    () -> node.sql().number(COLD_PARTS) > 0);
+        BulkPart.insert(cutOff.getFirst().sql()); // the stream's first parts are so small that their tails have all rows
+        for (Node node : rig.nodes()) {
+            BulkPart.awaitCold(node);
         }
         rig.runEverywhere("SYSTEM STOP MOVES");
         rig.awaitIngestion();
@@ -85,6 +83,8 @@ final class StoreCells {
                 assertThat(node.sql().number(HOT_QUERY)).isPositive();
             }
         }
+        rig.heal();
+        BulkPart.checkAndDrop(rig.nodes());
     }
 
     /** All work must go on while the trouble lasts, and no query may fail. */
