@@ -33,6 +33,8 @@ import java.util.function.Predicate;
 /** Two replicas of the {@link Warehouse} under a stream and a {@link Churn}, each with its own proxy to S3. Owned by the test's thread. */
 final class ColdRig implements SeriesRig, AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(3);
+    /** The time rules cold parts out. The shelf does not, because parts keep no range of it. */
+    static final String HOT = "shelf = 'hot' AND time > now()";
     private static final int MESSAGES_PER_SECOND = 20;
 
     private final Cluster cluster;
@@ -167,7 +169,7 @@ final class ColdRig implements SeriesRig, AutoCloseable {
         long sent = book.count();
         for (Node node : nodes()) {
             Await.until(node + " has hot rows beyond " + sent, PATIENCE,
-                    () -> node.sql().number("SELECT max(sequence) FROM events WHERE shelf = 'hot'") > sent);
+                    () -> node.sql().number("SELECT max(sequence) FROM events WHERE " + HOT) > sent);
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 final class StoreCells {
     private static final int S3_ERROR = 499;
     private static final String COLD_QUERY = "SELECT sum(CRC32(body)) FROM events WHERE shelf IN ('cold', 'bulk')";
-    private static final String HOT_QUERY = "SELECT sum(CRC32(body)) FROM events WHERE shelf = 'hot'";
+    private static final String HOT_QUERY = "SELECT sum(CRC32(body)) FROM events WHERE " + ColdRig.HOT;
 
     private StoreCells() {}
 
