@@ -17,12 +17,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 
 /**
- * Parts of which no good copy is left. Their rows are gone; what must hold is that nobody is led to believe otherwise: whoever reads fewer rows than
- * there should be finds the missing ones, to the row, in {@code system.replication_queue} of the same node, or got an error.
+ * Parts of which no good copy is left. Their rows are gone; what must hold is that nobody is led to believe otherwise: a query that
+ * needs them fails, and whoever asks for the rest finds the missing ones, to the row, in {@code system.replication_queue} of the same node.
  */
 final class LossCells {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int MESSAGES = 100;
+    private static final String THE_REST = " SETTINGS skip_unavailable_parts = 1";
 
     private LossCells() {}
 
@@ -199,7 +200,7 @@ final class LossCells {
         long rows;
         try {
             rows = node.sql()
-                    .number("SELECT count() FROM " + lost.table() + " WHERE length(body) > 0 AND offset < " + end);
+                    .number("SELECT count() FROM " + lost.table() + " WHERE length(body) > 0 AND offset < " + end + THE_REST);
         } catch (SqlException refused) {
             if (!String.valueOf(refused.getMessage()).contains("damaged")) {
                 throw refused;
@@ -224,7 +225,7 @@ final class LossCells {
                 TIMEOUT,
                 () -> node.sql()
                         .number("SELECT uniqExact(offset) FROM " + table + " WHERE length(body) > 0 AND offset >= "
-                                + from + " AND offset < " + end) == expected,
+                                + from + " AND offset < " + end + THE_REST) == expected,
                 () -> node.explain(15));
     }
 
@@ -249,6 +250,13 @@ final class LossCells {
     private static List<String> unsaid(Node node, Lost lost, String source, boolean hasFile)
             throws IOException, InterruptedException {
         List<String> unsaid = new ArrayList<>();
+        try {
+            unsaid.add("a query counts " + node.sql().number("SELECT count() FROM " + lost.table()) + " rows");
+        } catch (SqlException refused) {
+            if (!String.valueOf(refused.getMessage()).contains(lost.part())) {
+                unsaid.add("a query fails with " + refused.getMessage());
+            }
+        }
         String damaged = hasFile ? "1" : "0";
         List<List<String>> queue = node.sql()
                 .rows("SELECT rows, is_lost, is_damaged, last_exception FROM system.replication_queue" + lost.where());

@@ -27,6 +27,7 @@ final class DiskTables {
     private static final Disclosure WARNINGS = Disclosure.OPEN.where((viewer,
             row) -> Disclosure.isGranted(viewer, row.systemTable()) && viewer.may(Need.global(Privilege.SHOW_TABLES)));
     private static final String NO_BACKUPS = "The schedule of backups has failed: {}";
+    private static final String MISSING_PARTS = "Queries of table {} may fail, because {}";
     private static final String COPIED = "The nodes {} run on copies of one data directory, so upgrades and the DDL log"
             + " wait for only one of them. Stop each copy, delete its file installation_id, and start it again";
     private static final String DEFAULT = StorageNames.DEFAULT;
@@ -145,11 +146,23 @@ final class DiskTables {
             copiedDirectories(node).forEach(nodes -> sink.row(COPIED.replace("{}", nodes), COPIED));
             names(node).flatMap(names -> names.warning().stream())
                     .forEach(message -> sink.row(message, StorageNames.WARNING));
+            missingParts(node).forEach(message -> sink.row(message, MISSING_PARTS));
             new ColdWarnings(node, storage).addTo(sink);
             node.shardWarnings().forEach(warning -> sink.row(warning.message(), warning.format()));
             backups.warning().get().ifPresent(why -> sink.row(NO_BACKUPS.replace("{}", why), NO_BACKUPS));
             limits.warnings().forEach(message -> sink.row(message, IdleLimits.FORMAT));
         });
+    }
+
+    private static Stream<String> missingParts(NodeFacts node) {
+        return node.catalog().tables().flatMap(table -> node.replica(table.uuid())
+                .flatMap(replica -> Stream
+                        .concat(replica.changes().lostParts().stream(), replica.storage().index().absent().stream())
+                        .filter(part -> !part.isCold())
+                        .findFirst()
+                        .map(replica.changes()::whyAbsent))
+                .map(why -> MISSING_PARTS.replace("{}", "%s").formatted(table.name(), why))
+                .stream());
     }
 
     /** The names of live nodes with one installation id, for each such id. */

@@ -28,14 +28,16 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Whether queries here see what the cluster has. First the thread {@code startup} learns what there is: it waits until all
- * that the logs name at the start is applied. From then on a part counts as missing when it was known of then, or for longer than
- * a part is usually on its way. Parts that no replica has do not count: waiting brings none of them. Any thread may ask.
+ * that the logs name at the start is applied. From then on a part counts as missing when it was known of then, was
+ * damaged here, or for longer than a part is usually on its way. Parts that no replica has are told, but leave the node ready: one such part
+ * would otherwise take all nodes, and all their tables, out of a load balancer. Any thread may ask.
  */
 public final class Readiness implements NodeHealth {
     /** Blocks come all the time, and each is here a moment after it was committed elsewhere. */
@@ -203,7 +205,7 @@ public final class Readiness implements NodeHealth {
             return List.of("Not ready: " + waitingFor);
         }
         List<String> reasons = new ArrayList<>();
-        Map<UUID, Missing> missing = missingParts(now);
+        Map<UUID, Missing> missing = missingParts(now, fetch -> !fetch.isAbsent());
         int tolerated = toleratedParts.getAsInt();
         if (missing.values().stream().mapToInt(Missing::partCount).sum() > tolerated) {
             missing.forEach((table, parts) -> reasons
@@ -235,12 +237,23 @@ public final class Readiness implements NodeHealth {
     }
 
     @Override
+    public List<String> unavailable() {
+        Known now = known;
+        List<String> lines = new ArrayList<>();
+        if (now != null) {
+            missingParts(now, Fetch::isAbsent).forEach((table, parts) -> lines
+                    .add("Ready, except for " + name(now.catalog.catalog(), table) + ": " + parts + " on no replica"));
+        }
+        return lines;
+    }
+
+    @Override
     public List<ReplicaDelay> replicas() {
         Known now = known;
         if (now == null || rescue.isPresent()) {
             return List.of(new ReplicaDelay("system", "replicas", 0, 0, rescue.orElse("Not known yet: " + waitingFor)));
         }
-        Map<UUID, Missing> missing = missingParts(now);
+        Map<UUID, Missing> missing = missingParts(now, _ -> true);
         List<ReplicaDelay> delays = new ArrayList<>();
         for (TableReplica replica : now.replicas.all()) {
             Missing parts = missing.get(replica.tableId());
@@ -254,12 +267,13 @@ public final class Readiness implements NodeHealth {
         return delays;
     }
 
-    private Map<UUID, Missing> missingParts(Known now) {
+    private Map<UUID, Missing> missingParts(Known now, Predicate<Fetch> which) {
         long nowNs = ticker.nanoTime();
         Map<UUID, Missing> missing = new HashMap<>();
         for (Fetch fetch : now.replicas.fetches()) {
-            boolean counts = fetch.queuedAtNs() - now.learnedAtNs <= 0 || nowNs - fetch.queuedAtNs() > USUAL_NS;
-            if (counts && !fetch.isAbsent() && !fetch.isCovered()) {
+            boolean counts = fetch.queuedAtNs() - now.learnedAtNs <= 0 || nowNs - fetch.queuedAtNs() > USUAL_NS
+                    || fetch.isAbsent() || fetch.table().storage().index().hasHole(fetch.part());
+            if (counts && which.test(fetch) && !fetch.isCovered()) {
                 missing.merge(fetch.table().tableId(), new Missing(1, fetch.part().rowCount(), fetch.queuedAtNs()),
                         Missing::and);
             }

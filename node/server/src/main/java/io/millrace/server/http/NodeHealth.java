@@ -7,6 +7,9 @@ public interface NodeHealth {
     /** Why queries do not see all that they should, a line for each reason; empty when they do. */
     List<String> missing();
 
+    /** The tables whose queries fail for parts that no replica has, a line for each. Another node would not help. */
+    List<String> unavailable();
+
     /** The replicated tables. */
     List<ReplicaDelay> replicas();
 }

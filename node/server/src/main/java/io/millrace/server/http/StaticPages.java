@@ -35,7 +35,7 @@ final class StaticPages {
     List<HttpObject> answer(HttpExchange exchange, Route route) {
         return switch (route) {
             case GREETING, PING -> page(exchange, HttpResponseStatus.OK, HTML, "Ok.\n");
-            case READY -> verdict(exchange, health.missing(), "Ok.\n");
+            case READY -> ready(exchange);
             case REPLICAS_STATUS -> replicasStatus(exchange);
             case METRICS -> page(exchange, HttpResponseStatus.OK, PrometheusText.CONTENT_TYPE,
                     PrometheusText.of(meters, _ -> true));
@@ -74,6 +74,11 @@ final class StaticPages {
                 .set(HttpHeaderNames.CONTENT_TYPE, AnswerHeaders.TEXT)
                 .set(HttpHeaderNames.CONTENT_LENGTH, text.length);
         return List.of(response);
+    }
+
+    private List<HttpObject> ready(HttpExchange exchange) {
+        List<String> unavailable = health.unavailable();
+        return verdict(exchange, health.missing(), (unavailable.isEmpty() ? "Ok." : String.join("\n", unavailable)) + "\n");
     }
 
     /** A line for each table with {@code verbose=1}, and always for those that are behind. */

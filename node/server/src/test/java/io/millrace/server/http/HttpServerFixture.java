@@ -40,6 +40,11 @@ public final class HttpServerFixture implements AutoCloseable {
         }
 
         @Override
+        public List<String> unavailable() {
+            return List.of();
+        }
+
+        @Override
         public List<ReplicaDelay> replicas() {
             return List.of(new ReplicaDelay("default", "events", 3, 1, problem));
         }

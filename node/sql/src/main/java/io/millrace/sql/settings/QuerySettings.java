@@ -268,6 +268,8 @@ public final class QuerySettings {
             "Every JOIN and IN after a Distributed table is GLOBAL.");
     public static final SettingKey<Boolean> PREFER_LOCALHOST_REPLICA = bool("prefer_localhost_replica", true,
             "Read the node's own shard on the node itself.");
+    public static final SettingKey<Boolean> SKIP_UNAVAILABLE_PARTS = bool("skip_unavailable_parts", false,
+            "If a part is damaged or lost, leave it out with a notice instead of failing.");
     public static final SettingKey<Boolean> SKIP_UNAVAILABLE_SHARDS = bool("skip_unavailable_shards", false,
             "If no replica of a shard answers, leave the shard out with a notice instead of failing.");
 

@@ -2,6 +2,7 @@ package io.millrace.storage.recovery;
 
 import io.millrace.coordination.commit.DroppedBlocks;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
@@ -78,6 +79,7 @@ final class PartRecovery {
         }
         RecoveryPlan plan = new RecoveryPlan(record, history, holdings);
         context.reach(RecoveryFailpoints.AFTER_CENSUS);
+        requireNoPurgedRows(plan);
         refusals.keySet().retainAll(plan.gaps().stream().map(RecoveryPlan.Gap::part).toList());
         requireMayLose(plan, census); // before the work too, so that Kafka is not read again and again in vain
         List<PartFact> rebuilt = new ArrayList<>();
@@ -92,6 +94,17 @@ final class PartRecovery {
             }
         } finally {
             discard(rebuilt);
+        }
+    }
+
+    /** This replica has told that its disk has no rows from before a mutation. One that still has them recovers the part. */
+    private void requireNoPurgedRows(RecoveryPlan plan) {
+        for (Mutation mutation : replica.storage().index().mutations().unfinished()) {
+            if (mutation.purgedBy().contains(replica.replica())
+                    && plan.copies().stream().anyMatch(mutation::isPendingFor)) {
+                throw new RetriableException("its sources are from before mutation " + mutation.name()
+                        + ", which is done here; the replica that has them makes the part again");
+            }
         }
     }
 
@@ -159,7 +172,7 @@ final class PartRecovery {
     private Optional<String> obstacle(RecoveryPlan plan, PartCopies.Census census) {
         List<String> holders = census.possibleHolders(missing.partId());
         if (!holders.isEmpty()) {
-            return Optional.of("these replicas may have a good or damaged copy: " + String.join(", ", holders));
+            return Optional.of("these replicas may have a good or damaged copy, or had one: " + String.join(", ", holders));
         }
         if (!plan.doubtful().isEmpty()) {
             return Optional.of("part " + plan.doubtful().getFirst().name() + " may hold some of its rows");

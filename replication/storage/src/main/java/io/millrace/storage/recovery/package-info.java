@@ -20,12 +20,12 @@
  * <h2>Guarantees</h2>
  * Steps 3 and 4 expect the structure version, so a part is replaced or declared lost once, and never after a drop.
  *
- * <p>Step 3 needs the word of every registered replica that it has no file of the part, not even a damaged one. It needs the same answer
+ * <p>Step 3 needs the word of every registered replica that it has no file of the part, not even a damaged one, and no hole in it. It needs the same answer
  * from Kafka twice, with a pause between; a failure to ask is no answer. Only a replica that once had the whole table runs it, so a
  * cluster that is started on empty disks by mistake loses nothing.
  *
  * <p>Deleted rows do not come back. A copy is used only if the history or the lineage shows that it belongs to the part, and it gets
- * the mutations that it lacks. Rebuilt pieces are used only if the merges kept all their rows, or the result has the checksum of the part.
+ * the mutations that it lacks. A replica that has reported one of these as purged leaves the work to the others. Rebuilt pieces are used only if the merges kept all their rows, or the result has the checksum of the part.
  *
  * <h2>After a crash</h2>
  * The log decides about prepared parts. Fetched copies have no record and are deleted at startup. Any replica starts again at step 1,

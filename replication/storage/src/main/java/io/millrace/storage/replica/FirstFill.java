@@ -57,11 +57,11 @@ public final class FirstFill {
      * its tail: S3 may be away for hours, and its rows must not be left out meanwhile.
      */
     public boolean isReadable() {
-        return isReadableButForColdParts() && storage.index().absentColdParts().isEmpty();
+        return isReadableButForAbsentParts() && storage.index().absentColdParts().isEmpty();
     }
 
-    /** Whether a query may read it that needs none of the absent cold parts. */
-    public boolean isReadableButForColdParts() {
+    /** Whether a query may read it that needs none of the absent parts. */
+    public boolean isReadableButForAbsentParts() {
         return isFilled() && storage.swap().isReadable();
     }
 

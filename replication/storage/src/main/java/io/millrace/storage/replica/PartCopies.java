@@ -65,7 +65,7 @@ public final class PartCopies {
         PartIndex index = replica.storage().index();
         long changeCount = index.changeCount();
         List<byte[]> parts = Stream.concat(index.standIns().stream(), replica.storage().partSet().stream())
-                .filter(part -> part.state().hasBytes() || hasNoFile(part.partId()))
+                .filter(part -> part.state().hasBytes() || hasNoFile(part.fact()))
                 .map(PartRecord::encode)
                 .toList();
         ReplicaSummary view = replica.view();
@@ -74,10 +74,13 @@ public final class PartCopies {
                 : Optional.empty();
     }
 
-    /** Only after a failed fetch is it clear that no copy is on its way here. */
-    private boolean hasNoFile(PartId part) {
-        return fetches.find(part).filter(Fetch::isUnavailable).isPresent() && !context.store().isHeld(part)
-                && !(replica.storage().damaged().contains(part) && context.store().quarantine().has(part));
+    /**
+     * Only after a failed fetch is it clear that no copy is on its way here. A replica with a hole never says so: only an operator gives
+     * up rows that queries here have seen.
+     */
+    private boolean hasNoFile(PartFact part) {
+        return fetches.find(part.partId()).filter(Fetch::isUnavailable).isPresent()
+                && !context.store().isHeld(part.partId()) && !replica.storage().index().hasHole(part);
     }
 
     /** Asks all replicas. */

@@ -57,8 +57,8 @@ public final class PartLosses {
         if (reported.add(part.partId())) {
             meter.increment();
             LOG.error(
-                    "Part {} ({}) of {} is lost: {}. Query results do not include these rows, except those of source parts"
-                            + " that are still here. While system.replication_queue lists the part, you can restore it: put a valid copy"
+                    "Part {} ({}) of {} is lost: {}. Queries that may need these rows fail."
+                            + " While system.replication_queue lists the part, you can restore it: put a valid copy"
                             + " into store/quarantine/{}.sst of a node and restart that node",
                     part.name(), part.partId(), spec.path(), describe(part), part.partId());
         }

@@ -63,8 +63,24 @@ public final class ReplicaChanges {
                 .isPresent();
     }
 
-    /** For people: why the tail of a cold part is not here. */
+    /** The missing parts that no replica has, and that cannot be made again. */
+    public List<PartFact> lostParts() {
+        return replica.storage()
+                .index()
+                .uncovered()
+                .stream()
+                .filter(part -> fetches.find(part.partId()).filter(Fetch::isLost).isPresent())
+                .toList();
+    }
+
+    /** For people: why an absent or lost part is not here. */
     public String whyAbsent(PartFact part) {
+        if (!part.isCold()) {
+            return "part " + part.name() + (fetches.find(part.partId()).filter(Fetch::isLost).isPresent()
+                    ? " is lost: no replica has a good copy. Restore it, or give up its rows with ALTER TABLE ... DROP PART '"
+                            + part.name() + "'"
+                    : " was damaged here, and a good copy has not arrived. See system.replication_queue");
+        }
         return fetches.find(part.partId())
                 .map(Fetch::lastError)
                 .filter(error -> !error.isEmpty())

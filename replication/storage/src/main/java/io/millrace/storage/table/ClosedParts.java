@@ -29,6 +29,7 @@ public final class ClosedParts {
                 }
             }
             kept.forEach(batch::putPart);
+            DamagedParts.deleteHoles(store, tableId, batch);
             batch.delete(store.space(PendingSwap.SPACE), tableId.toString());
             store.commit(batch.delete(store.space(TableStorage.MUTATION_SPACE), tableId.toString()));
             held.forEach(StoredPart::doom);

@@ -1,32 +1,66 @@
 package io.millrace.storage.table;
 
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.store.MetaSpace;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartStore;
+import io.millrace.storage.store.StoreBatch;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The parts of one table that were here, were found damaged or lost, and are not here again. Changed by the thread that applies
- * the table's log, read by any. In memory: after a start those are known whose files are kept.
+ * The parts of one table that were here, were found damaged or lost, and are not here again, and the durable records of the holes that
+ * they left. Changed by the thread that applies the table's log, read by any.
  */
 public final class DamagedParts {
+    private static final String HOLE_SPACE = "holes";
+
     private final PartStore store;
+    private final UUID tableId;
+    private final PartIndex index;
     private final Set<PartId> parts = ConcurrentHashMap.newKeySet();
     private final AtomicLong foundCount = new AtomicLong();
 
-    DamagedParts(PartStore store) {
+    DamagedParts(PartStore store, UUID tableId, PartIndex index) {
         this.store = store;
+        this.tableId = tableId;
+        this.index = index;
     }
 
-    /** A part that is not here: whether it once was. */
-    void opened(PartId part) {
-        if (store.quarantine().has(part)) {
-            parts.add(part);
+    /** Call it when the index has the stored parts. */
+    void load() {
+        store.space(HOLE_SPACE).forEach(tableId + "/", (_, stored) -> index.addHole(PartRecord.decode(stored).fact()));
+        for (PartFact part : index.missing()) {
+            // Format levels below 8 have no records of holes.
+            if (store.quarantine().has(part.partId())) {
+                index.addHole(part);
+            }
         }
+        index.holes().stream().map(PartFact::partId).filter(part -> index.find(part).isPresent()).forEach(parts::add);
+        forgetFilledHoles();
+    }
+
+    /** The batch must also take the part's bytes away. */
+    void recordHole(PartRecord part, StoreBatch batch) {
+        batch.put(store.space(HOLE_SPACE), tableId + "/" + part.partId(), part.encode());
+    }
+
+    void forgetFilledHoles() {
+        for (PartFact hole : index.filledHoles()) {
+            store.space(HOLE_SPACE).delete(tableId + "/" + hole.partId());
+            index.removeHole(hole.partId());
+            parts.remove(hole.partId());
+        }
+    }
+
+    static void deleteHoles(PartStore store, UUID tableId, StoreBatch batch) {
+        MetaSpace space = store.space(HOLE_SPACE);
+        space.forEach(tableId + "/", (key, _) -> batch.delete(space, key));
     }
 
     void found(PartId part) {

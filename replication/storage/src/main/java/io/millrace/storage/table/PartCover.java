@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -80,12 +81,11 @@ final class PartCover {
         return true;
     }
 
-    /** The bytes are damaged: a local part becomes known, and a stand-in is removed. */
-    void lose(PartId id, long nowMs) {
-        PartRecord part = records.get(id);
-        if (part != null && part.state().hasBytes()) {
-            set(id, part.state() == PartState.LOCAL ? part.withState(PartState.KNOWN, nowMs) : null);
-        }
+    /** The bytes are damaged: a local part becomes known, and a stand-in is removed. Returns its record from before. */
+    Optional<PartRecord> lose(PartId id, long nowMs) {
+        Optional<PartRecord> lost = Optional.ofNullable(records.get(id)).filter(part -> part.state().hasBytes());
+        lost.ifPresent(part -> set(id, part.state() == PartState.LOCAL ? part.withState(PartState.KNOWN, nowMs) : null));
+        return lost;
     }
 
     /** Drops a part of the set with its stand-ins. Other parts are ignored. */

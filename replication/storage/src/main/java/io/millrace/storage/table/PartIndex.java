@@ -39,6 +39,8 @@ public final class PartIndex {
     private final NavigableMap<PartPosition, VisiblePart> visible = new TreeMap<>();
     private final NavigableMap<PartPosition, PartRecord> standIns = new TreeMap<>();
     private final Map<PartId, PartFact> missing = new HashMap<>();
+    /** The parts that left holes. */
+    private final Map<PartId, PartFact> holes = new HashMap<>();
     private final Map<String, Integer> partsByPartition = new TreeMap<>();
     private final Map<String, Integer> hotPartsByPartition = new HashMap<>();
     /** With stand-ins. */
@@ -150,7 +152,7 @@ public final class PartIndex {
             shown = new PartSet(visible.values());
         }
         shown.retain();
-        return Optional.of(new PartSnapshot(shown, mutations));
+        return Optional.of(new PartSnapshot(shown, absent(), mutations));
     }
 
     /** A snapshot of only these parts, in this order; close it. Empty unless all are visible. */
@@ -163,7 +165,7 @@ public final class PartIndex {
             }
             found.add(member.visible());
         }
-        return Optional.of(new PartSnapshot(new PartSet(found), mutations));
+        return Optional.of(new PartSnapshot(new PartSet(found), List.of(), mutations));
     }
 
     synchronized @Nullable StoredPart stored(PartId part) {
@@ -247,13 +249,54 @@ public final class PartIndex {
         return coldPartsByPartition.containsKey(partition);
     }
 
-    /** The cold parts of the set whose rows queries would miss: neither the tail nor a whole cover is here. */
-    public synchronized List<PartFact> absentColdParts() {
-        return !hasColdParts() ? List.of()
+    /** The parts that are neither local nor wholly covered, and are cold or have a hole. No query may leave them out in silence. */
+    public synchronized List<PartFact> absent() {
+        return holes.isEmpty() && !hasColdParts() ? List.of()
                 : missing.values()
                         .stream()
-                        .filter(part -> part.isCold() && wholeCover(part.partId()).isEmpty())
+                        .filter(part -> (part.isCold() || hasHole(part)) && wholeCover(part.partId()).isEmpty())
                         .toList();
+    }
+
+    public List<PartFact> absentColdParts() {
+        return absent().stream().filter(PartFact::isCold).toList();
+    }
+
+    /** Whether this replica has shown rows of this missing part, and lost them. */
+    public synchronized boolean hasHole(PartFact part) {
+        return holes.containsKey(part.partId()) || holes.values().stream().anyMatch(hole -> overlaps(hole, part));
+    }
+
+    private static boolean overlaps(PartFact one, PartFact other) {
+        return one.minBlock() <= other.maxBlock() && other.minBlock() <= one.maxBlock()
+                && one.tablePartition().equals(other.tablePartition());
+    }
+
+    /** Call it before the change that takes the part's bytes away. */
+    synchronized void addHole(PartFact part) {
+        holes.put(part.partId(), part);
+    }
+
+    synchronized void removeHole(PartId part) {
+        holes.remove(part);
+    }
+
+    synchronized List<PartFact> holes() {
+        return List.copyOf(holes.values());
+    }
+
+    /** Those whose rows are here again, or have left the set. */
+    synchronized List<PartFact> filledHoles() {
+        return holes.values()
+                .stream()
+                .filter(hole -> !missing.containsKey(hole.partId())
+                        && missing.values().stream().noneMatch(part -> overlaps(hole, part)))
+                .toList();
+    }
+
+    /** The parts of the set that are not local. */
+    synchronized List<PartFact> missing() {
+        return List.copyOf(missing.values());
     }
 
     /** The number of parts of the set in the table partition that has most, without cold ones. Cheap enough to ask before each insert. */
@@ -296,6 +339,10 @@ public final class PartIndex {
 
     synchronized int knownPartCount() {
         return members.size() - visible.size();
+    }
+
+    synchronized Optional<Long> wholeRowCount() {
+        return absent().isEmpty() ? Optional.of(rowCount) : Optional.empty();
     }
 
     synchronized long rowCount() {

@@ -33,6 +33,8 @@ final class PartSetCommit {
     private final Map<PartId, StoredPart> came = new HashMap<>();
     /** Bytes that are no longer wanted. */
     private final List<StoredPart> gone = new ArrayList<>();
+    /** Visible parts whose bytes are damaged. */
+    private final List<PartRecord> lost = new ArrayList<>();
     private MutationList mutations;
     private OptionalLong swappedUpTo = OptionalLong.empty();
 
@@ -51,7 +53,9 @@ final class PartSetCommit {
         List<PartCover.Difference> differences = write(ops, batch);
         came.keySet().forEach(prepared::remove);
         swappedUpTo.ifPresent(table.swap()::begin);
+        lost.forEach(part -> table.index().addHole(part.fact()));
         show(differences);
+        cleanUp(table.damaged()::forgetFilledHoles);
         gone.forEach(StoredPart::doom);
         cleanUp(table.swap()::settle);
         gone.forEach(part -> cleanUp(part::release));
@@ -72,6 +76,7 @@ final class PartSetCommit {
         try {
             ops.forEach(this::apply);
             table.record(mutations, batch);
+            lost.forEach(part -> table.damaged().recordHole(part, batch));
             swappedUpTo.ifPresent(lastBlock -> table.swap().record(lastBlock, batch));
             List<PartCover.Difference> differences = cover.differences();
             for (PartCover.Difference each : differences) {
@@ -119,7 +124,7 @@ final class PartSetCommit {
             }
             case PartSetChange.Lose(StoredPart part) -> {
                 if (table.index().stored(part.partId()) == part) {
-                    cover.lose(part.partId(), nowMs);
+                    cover.lose(part.partId(), nowMs).ifPresent(lost::add);
                 }
             }
         }

@@ -1,11 +1,13 @@
 package io.millrace.storage.table;
 
 import io.millrace.coordination.log.MutationList;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.storage.cold.ReadAhead;
 import io.millrace.storage.part.PartLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,12 +16,14 @@ import java.util.function.Predicate;
 /** The visible parts at one moment, kept readable until closed. Safe for use by many threads; closed once. */
 public final class PartSnapshot implements AutoCloseable {
     private final PartSet set;
+    private final List<PartFact> absent;
     private final MutationList mutations;
     private final Queue<ReadAhead> readAheads = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    PartSnapshot(PartSet set, MutationList mutations) {
+    PartSnapshot(PartSet set, List<PartFact> absent, MutationList mutations) {
         this.set = set;
+        this.absent = absent;
         this.mutations = mutations;
     }
 
@@ -31,7 +35,7 @@ public final class PartSnapshot implements AutoCloseable {
     /** Another snapshot of these parts; close it too. */
     PartSnapshot with(MutationList later) {
         set.retain();
-        return new PartSnapshot(set, later);
+        return new PartSnapshot(set, absent, later);
     }
 
     /** By table partition, then block number. */
@@ -39,14 +43,24 @@ public final class PartSnapshot implements AutoCloseable {
         return set.parts();
     }
 
+    /** The parts of the set whose rows it lacks, although they are not merely on their way: see {@link PartIndex#absent}. */
+    public List<PartFact> absent() {
+        return absent;
+    }
+
     /** Another snapshot, of some of these parts; close it too. */
     public PartSnapshot only(Predicate<VisiblePart> which) {
-        return new PartSnapshot(new PartSet(set.parts().stream().filter(which).toList()), mutations);
+        return new PartSnapshot(new PartSet(set.parts().stream().filter(which).toList()), absent, mutations);
     }
 
     /** Without reading anything. */
     public long rowCount() {
         return set.parts().stream().mapToLong(p -> p.fact().rowCount()).sum();
+    }
+
+    /** Empty if parts are absent. */
+    public Optional<Long> wholeRowCount() {
+        return absent.isEmpty() ? Optional.of(rowCount()) : Optional.empty();
     }
 
     /** All in one. */

@@ -89,6 +89,10 @@ public final class PendingSwap {
         return former == null || lastBlock == NONE ? index.snapshot() : Optional.of(former.with(index.mutations()));
     }
 
+    synchronized Optional<Long> wholeRowCount() {
+        return former == null || lastBlock == NONE ? index.wholeRowCount() : former.wholeRowCount();
+    }
+
     synchronized long rowCount() {
         return former == null || lastBlock == NONE ? index.rowCount() : former.rowCount();
     }

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -68,7 +69,7 @@ public final class TableStorage implements AutoCloseable {
         this.layout = layout;
         this.clock = clock;
         this.partIds = partIds;
-        this.damaged = new DamagedParts(store);
+        this.damaged = new DamagedParts(store, tableId, index);
         this.swap = new PendingSwap(store, tableId, index);
     }
 
@@ -98,6 +99,7 @@ public final class TableStorage implements AutoCloseable {
             if (mutations != null) {
                 index.change(List.of(), List.of(), MutationList.decode(mutations));
             }
+            damaged.load();
             swap.settle();
         } catch (RuntimeException e) {
             close(); // whoever tries again must not find parts that seem to be in use
@@ -113,17 +115,25 @@ public final class TableStorage implements AutoCloseable {
             restore(record, stored);
         } else if (record.state() == PartState.KNOWN) {
             restore(record, null);
-            damaged.opened(record.partId());
-        } else if (record.state() == PartState.LOCAL) {
-            LOG.warn("table {} part {}: bytes are lost or damaged here, to be fetched again", tableId,
-                    record.fact().name());
-            PartRecord known = record.withState(PartState.KNOWN, clock.millis());
-            store.commit(new StoreBatch().putPart(known));
-            restore(known, null);
-            damaged.found(record.partId());
-        } else {
+        } else if (record.state() == PartState.PREPARED) {
             store.commit(new StoreBatch().removePart(tableId, record.partId()));
+        } else {
+            loadDamaged(record);
         }
+    }
+
+    private void loadDamaged(PartRecord record) {
+        LOG.warn("table {} part {}: bytes are lost or damaged here, to be fetched again", tableId, record.fact().name());
+        StoreBatch batch = new StoreBatch();
+        damaged.recordHole(record, batch);
+        if (record.state() == PartState.STAND_IN) {
+            store.commit(batch.removePart(tableId, record.partId()));
+            return;
+        }
+        PartRecord known = record.withState(PartState.KNOWN, clock.millis());
+        store.commit(batch.putPart(known));
+        restore(known, null);
+        damaged.found(record.partId());
     }
 
     private void restore(PartRecord record, @Nullable StoredPart stored) {
@@ -329,6 +339,11 @@ public final class TableStorage implements AutoCloseable {
     /** Parts of the set that queries do not see here, since their bytes are elsewhere or damaged. */
     public int knownPartCount() {
         return index.knownPartCount();
+    }
+
+    /** Rows that queries see; empty while parts are {@linkplain PartSnapshot#absent absent}. */
+    public Optional<Long> wholeRowCount() {
+        return swap.wholeRowCount();
     }
 
     /** Rows that queries see. */

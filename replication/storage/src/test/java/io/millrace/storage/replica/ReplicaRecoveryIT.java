@@ -143,8 +143,23 @@ final class ReplicaRecoveryIT {
         table.updateLayout(withB(3, 3));
         damageOnlyPart(table);
         recover(node, table, true);
-        awaitPostponed(node, "may have a good or damaged copy: a");
+        awaitPostponed(node, "may have a good or damaged copy, or had one: a");
         assertThat(node.store.quarantine().has(table.storage().partSet().getFirst().partId())).isTrue();
+    }
+
+    @Test
+    void rowsThatAReplicaHasShownAreNotDeclaredLostEvenWithoutTheirFile() throws Exception {
+        TestNode node = node("a", "a");
+        TableReplica table = node.open();
+        insert(node, table);
+        PartFact part = table.storage().partSet().getFirst().fact();
+        damageOnlyPart(table);
+        await(() -> node.store.quarantine().has(part.partId()));
+        node.store.quarantine().delete(part.partId());
+        recover(node, table, false);
+        awaitPostponed(node, "or had one: a");
+        assertThat(table.storage().index().absent()).containsExactly(part);
+        assertThat(table.storage().wholeRowCount()).isEmpty();
     }
 
     @Test

@@ -4,61 +4,82 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.storage.replica.ReplicaSummary;
-import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.PartSnapshot;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Keeps queries away from a new replica until it has the table's parts, and from any replica that cannot read a cold part that they need. */
+/** Keeps queries away from a new replica until it has the table's parts, and from any replica that lacks a part that they may need. */
 final class FillGate {
-    /** Enough for a small table. With a large one, the client should soon try another node. */
+    /** Enough for a small table or part. With a large one, the client should soon try another node. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private FillGate() {}
 
-    /** @throws UserException ALL_REPLICAS_ARE_STALE (369) */
-    static void await(MergeTreeSource table, ScanRequest request, QueryContext context) {
-        TableReplica replica = table.replica();
-        if (replica.firstFill().isReadable()) {
-            return;
-        }
-        // With FINAL, a row of a part that is not wanted may replace a row of one that is.
-        Predicate<PartFact> isNeeded = request.isFinal() || request.predicate().isEmpty() ? _ -> true
-                : new PartitionPruner(table.meaning(), request.predicate().get(), context)::mayMatch;
+    /**
+     * The parts that the scan reads. Close the result.
+     *
+     * @throws UserException ALL_REPLICAS_ARE_STALE (369)
+     */
+    static PartSnapshot snapshot(MergeTreeSource table, ScanRequest request, QueryContext context) {
         Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
-        while (true) {
-            Optional<PartFact> lacked = replica.storage()
-                    .index()
-                    .absentColdParts()
-                    .stream()
-                    .filter(isNeeded)
-                    .findFirst();
-            if (lacked.isEmpty() && replica.firstFill().isReadableButForColdParts()) {
-                return;
-            }
+        while (!table.replica().firstFill().isReadableButForAbsentParts()) {
             context.checkRunning();
             if (!retry.pause(deadline)) {
-                throw refusal(table, lacked);
+                throw stillCopying(table);
+            }
+        }
+        while (true) {
+            List<PartFact> lost = table.replica().changes().lostParts();
+            PartSnapshot snapshot = table.snapshot(context);
+            if (lost.isEmpty() && snapshot.absent().isEmpty()) {
+                return snapshot;
+            }
+            try (snapshot) {
+                List<PartFact> lacked = Stream.concat(lost.stream(), snapshot.absent().stream())
+                        .distinct()
+                        .filter(neededBy(table, request, context))
+                        .toList();
+                if (lacked.isEmpty() || context.settings().get(QuerySettings.SKIP_UNAVAILABLE_PARTS)) {
+                    lacked.forEach(part -> context.notice("The answer is incomplete: it lacks part " + part.name()
+                            + " of table " + table.definition().fullName()));
+                    return snapshot.only(_ -> true);
+                }
+                context.checkRunning();
+                if (table.only().isPresent() || lost.contains(lacked.getFirst()) || !retry.pause(deadline)) {
+                    throw lacking(table, lacked);
+                }
             }
         }
     }
 
-    private static UserException refusal(MergeTreeSource table, Optional<PartFact> lacked) {
-        String name = table.definition().fullName();
-        if (lacked.isPresent()) {
-            return new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
-                    "This node cannot read table " + name + " yet: " + table.replica().changes().whyAbsent(lacked.get())
-                            + ". Send the query to another node, or try again later");
-        }
+    /** With FINAL, a row of a part that is not wanted may replace a row of one that is. */
+    private static Predicate<PartFact> neededBy(MergeTreeSource table, ScanRequest request, QueryContext context) {
+        return request.isFinal() || request.predicate().isEmpty() ? _ -> true
+                : new PartitionPruner(table.meaning(), request.predicate().get(), context)::mayMatch;
+    }
+
+    private static UserException lacking(MergeTreeSource table, List<PartFact> lacked) {
+        return new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
+                "This node cannot read table " + table.definition().fullName() + ": "
+                        + table.replica().changes().whyAbsent(lacked.getFirst())
+                        + (lacked.size() > 1 ? ". It lacks " + lacked.size() + " parts in all" : "")
+                        + ". Send the query to another node, try again later, or read the other parts with"
+                        + " skip_unavailable_parts = 1");
+    }
+
+    private static UserException stillCopying(MergeTreeSource table) {
         ReplicaSummary view = table.replica().view();
         return new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
-                "This node is still copying table " + name + ", with " + view.queueSize()
+                "This node is still copying table " + table.definition().fullName() + ", with " + view.queueSize()
                         + " parts in its queue. Send the query to another node, or try again later"
                         + (view.lastError().isEmpty() ? "" : ". Last error: " + view.lastError()));
     }

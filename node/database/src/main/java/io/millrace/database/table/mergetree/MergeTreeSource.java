@@ -59,17 +59,16 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
 
     @Override
     public Optional<Long> exactRowCount() {
-        if (!replica.firstFill().isReadable()) {
+        if (!replica.firstFill().isReadable() || !replica.changes().lostParts().isEmpty()
+                || PendingDeletes.mayExist(replica)) {
             return Optional.empty();
         }
-        return PendingDeletes.mayExist(replica) ? Optional.empty()
-                : Optional.of(only.map(PartSnapshot::rowCount).orElseGet(replica.storage()::rowCount));
+        return only.isPresent() ? only.get().wholeRowCount() : replica.storage().wholeRowCount();
     }
 
     @Override
     public BlockStream scan(ScanRequest asked, QueryContext context) {
-        FillGate.await(this, asked, context);
-        PartSnapshot snapshot = snapshot(context);
+        PartSnapshot snapshot = FillGate.snapshot(this, asked, context);
         try {
             ScanGuards guards = new ScanGuards(this, context);
             guards.requireKeys(asked, snapshot.parts());
@@ -108,8 +107,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         if (request.isFinal() || request.columns().stream().anyMatch(name -> meaning.layout().column(name) == null)) {
             return Optional.empty();
         }
-        FillGate.await(this, request, context);
-        PartSnapshot snapshot = snapshot(context);
+        PartSnapshot snapshot = FillGate.snapshot(this, request, context);
         try {
             if (!new PendingDeletes(this, snapshot, context).isEmpty()
                     || added.computesAny(request.columns(), snapshot.parts())) {
@@ -139,8 +137,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
 
     @Override
     public Optional<ScanEstimate> estimate(ScanRequest request, QueryContext context) {
-        FillGate.await(this, request, context);
-        try (PartSnapshot snapshot = snapshot(context)) {
+        try (PartSnapshot snapshot = FillGate.snapshot(this, request, context)) {
             ScanRequest adjusted = new PendingDeletes(this, snapshot, context).adjust(request);
             return Optional.of(new ScanEstimator(this, snapshot.parts(), context).estimate(adjusted));
         }

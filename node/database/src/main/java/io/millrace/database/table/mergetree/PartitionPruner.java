@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Skips a part by its partition id alone, where its manifest is not at hand. It understands {@code _partition_id}, and keys that are a
- * day, week, month or year of a time column. Owned by the query's thread.
+ * Skips a part by its partition id alone, where its manifest is not at hand. It understands {@code _partition_id}, and keys that are an
+ * integer column, or a day, week, month or year of a time column. Owned by the query's thread.
  */
 final class PartitionPruner {
     private static final String ID = "_partition_id";
@@ -89,6 +89,10 @@ final class PartitionPruner {
             }
         } else {
             columnOf(element, "Date").ifPresent(column -> addRange(column, DAY, piece, ranges));
+            columnOf(element, "U?Int(8|16|32|64)").filter(_ -> piece.matches("\\d{1,20}")).ifPresent(column -> {
+                Column value = valueOf(column, piece);
+                ranges.put(column.name(), new ScanPredicate.Ranges(value, value));
+            });
         }
     }
 
@@ -103,16 +107,19 @@ final class PartitionPruner {
         if (digits.matches("\\d{8}")) {
             LocalDate first = LocalDate.parse(digits, DateTimeFormatter.BASIC_ISO_DATE);
             if (first.getYear() >= FIRST_YEAR && first.getYear() <= LAST_YEAR) {
-                ranges.put(column.name(), new ScanPredicate.Ranges(valueOf(column, first.minusDays(MARGIN_DAYS)),
-                        valueOf(column, first.plus(unit.length()).plusDays(MARGIN_DAYS))));
+                boolean hasZone = column.type().text().startsWith("DateTime");
+                LocalDate next = first.plus(unit.length());
+                ranges.put(column.name(), new ScanPredicate.Ranges(
+                        valueOf(column, first.minusDays(hasZone ? MARGIN_DAYS : 0).toString()),
+                        valueOf(column, (hasZone ? next.plusDays(MARGIN_DAYS) : next.minusDays(1)).toString())));
             }
         }
     }
 
-    private Column valueOf(TableColumn column, LocalDate day) {
+    private Column valueOf(TableColumn column, String text) {
         Block row = new Block(new Schema(List.of()), List.of(), 1);
         return Columns.full(CompiledExpressions
-                .compile(List.of(new Literal.StringLiteral(day.toString())), List.of(column.type()), row.schema(),
+                .compile(List.of(new Literal.StringLiteral(text)), List.of(column.type()), row.schema(),
                         () -> context)
                 .apply(row)
                 .getFirst());

@@ -60,8 +60,7 @@ record ProjectedParts(MergeTreeSource table, CompiledProjection projection) impl
 
     @Override
     public Split split(ScanRequest replaced, List<String> columns, QueryContext context) {
-        FillGate.await(table, replaced, context);
-        try (PartSnapshot all = table.snapshot(context)) {
+        try (PartSnapshot all = FillGate.snapshot(table, replaced, context)) {
             PendingDeletes deletes = new PendingDeletes(table, all, context);
             List<Field> needed = columns.stream().map(this::stored).toList();
             Map<PartId, ProjectionRows> found = new LinkedHashMap<>();

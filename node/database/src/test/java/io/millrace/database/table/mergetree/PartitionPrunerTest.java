@@ -136,6 +136,19 @@ final class PartitionPrunerTest {
         assertThat(table.mayMatch(time, "t = " + table.value(time))).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            UInt8  | t           | 7                    | t != 7
+            Int32  | t           | 0                    | t < 0 OR t > 0
+            UInt64 | (t % 2, t)  | 18446744073709551615 | t < 18446744073709551615
+            Date   | toYYYYMM(t) | 2024-02-29           | t < '2024-02-01' OR t >= '2024-03-01'
+            """)
+    void withoutTimeZonesTheBoundsAreExact(String type, String key, String value, String others) {
+        Table table = Table.of(type, key);
+        assertThat(table.mayMatch(value, "t = " + table.value(value))).isTrue();
+        assertThat(table.mayMatch(value, others)).isFalse();
+    }
+
     @Test
     void aConditionOnTheIdServesAnyKey() {
         Table table = Table.of("Date", "toDayOfMonth(t)");
