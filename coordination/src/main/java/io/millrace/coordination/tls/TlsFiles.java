@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -45,7 +46,7 @@ public final class TlsFiles {
     private boolean isRefusalTold;
     private Instant warnedAt = Instant.EPOCH;
 
-    private record Loaded(List<String> stamps, SSLContext context, @Nullable Instant end) {}
+    private record Loaded(List<String> stamps, SSLContext context, @Nullable X509Certificate own) {}
 
     private TlsFiles(TlsSettings settings, InstantSource clock) {
         this.settings = settings;
@@ -67,7 +68,11 @@ public final class TlsFiles {
 
     /** Until when the own certificate is good, or empty without one. */
     public Optional<Instant> certificateEnd() {
-        return Optional.ofNullable(loaded.end());
+        return certificate().map(own -> own.getNotAfter().toInstant());
+    }
+
+    public Optional<X509Certificate> certificate() {
+        return Optional.ofNullable(loaded.own());
     }
 
     /** The server's side of a connection that begins now. */
@@ -138,7 +143,7 @@ public final class TlsFiles {
     }
 
     private void warnOfEnd() {
-        Instant end = loaded.end();
+        Instant end = certificateEnd().orElse(null);
         Instant now = clock.instant();
         if (end != null && now.isAfter(end.minus(WARNING_BEFORE_END)) && now.isAfter(warnedAt.plus(WARNING_PAUSE))) {
             warnedAt = now;
@@ -198,7 +203,7 @@ public final class TlsFiles {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(own == null ? new KeyManager[0] : keys(own), trust(), null);
-            return new Loaded(stamps, context, own == null ? null : own.end());
+            return new Loaded(stamps, context, own == null ? null : own.chain().getFirst());
         } catch (GeneralSecurityException | IOException e) {
             throw new TlsException("TLS cannot be set up with " + settings + ": " + e.getMessage(), e);
         }

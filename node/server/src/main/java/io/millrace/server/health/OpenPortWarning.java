@@ -11,8 +11,8 @@ public final class OpenPortWarning {
     private static final String FORMAT = "The cluster has several shards, and this node serves other nodes on {} without a secret or a"
             + " certificate. Whoever can reach interserver_http_port can try to pass for a node, and then read and write all data as any"
             + " user. Set interserver_http_credentials without allow_empty on all nodes, and interserver_https_port to encrypt the traffic";
-    private static final String OF_CLIENTS = "This node asks clients for certificates, and takes the same ones for a node's on"
-            + " interserver_https_port of {}. Whoever has one can read and write all data as any user. Set"
+    private static final String OF_CLIENTS = "This node asks clients for certificates, and takes those that look like its own for a node's on"
+            + " interserver_https_port of {}. Whoever has such a one can read and write all data as any user. Set"
             + " interserver_http_credentials without allow_empty on all nodes";
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[?::1]?");
 

@@ -19,6 +19,7 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.failpoint.StartFailpoints;
 import io.millrace.server.identity.ClusterCheck;
 import io.millrace.server.identity.ClusterMemory;
+import io.millrace.server.identity.SecretCheck;
 import io.millrace.server.identity.ShardIdentity;
 import io.millrace.server.rebuild.Adoption;
 import io.millrace.storage.journal.Journal;
@@ -83,6 +84,13 @@ final class ClusterParts {
                 (config.zooKeeper() == null ? "the embedded ZooKeeper" : "ZooKeeper at " + servers)
                         + " (root " + connection.basePath() + ")");
         session.checkConnectionsWith(check);
+        SecretCheck secret = new SecretCheck(znodes, config.nodeName(), installationId,
+                TransferPorts.guard(start.inForce(), start.certificates()));
+        var _ = patient.unlessRescued(rescue, "this node cannot join the cluster at " + servers + " (root "
+                + connection.basePath() + ") yet", () -> {
+                    secret.run();
+                    return secret;
+                });
         ShardIdentity shard = new ShardIdentity(znodes, fence, known, start.store(), onDisk,
                 new Macros(config.macros()));
         Runnable settleShard = unlessRescued(shard::check).orElse(() -> {});

@@ -33,6 +33,7 @@ import io.millrace.server.login.UsersWithoutPassword;
 import io.millrace.server.login.token.CodeFlow;
 import io.millrace.server.login.token.IssuedTokens;
 import io.millrace.server.login.token.IssuerPages;
+import io.millrace.server.outbound.RareRequests;
 import io.millrace.server.tcp.TcpServer;
 import io.millrace.server.tcp.TcpServices;
 import io.millrace.storage.cold.ColdDisks;
@@ -118,7 +119,7 @@ final class NodeServer implements AutoCloseable {
             IssuerPages issuer = IssuerPages.overHttp(config.tls().client());
             IssuedTokens tokens = new IssuedTokens(() -> inForce.get().oidc(), issuer, InstantSource.system());
             WebConsole console = new WebConsole(() -> inForce.get().hasConsole(),
-                    new CodeFlow(() -> inForce.get().oidc(), issuer, IssuerPages.requests(config.tls().client()),
+                    new CodeFlow(() -> inForce.get().oidc(), issuer, new RareRequests(config.tls().client()),
                             tokens));
             Authentication authentication = new Authentication(inForce::users,
                     () -> currentDirectory(queries.principals()), tokens::verify,

@@ -2,6 +2,7 @@ package io.millrace.server.main;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.tls.TlsSettings;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.storage.transfer.CallDoor;
@@ -60,7 +61,8 @@ final class TransferPorts implements AutoCloseable {
                 int port = ports.open("interserver_https_port", config.listenHost(),
                         config.securePorts().transfer().getAsInt(), clusterId, source,
                         new TransferGuard(() -> inForce.get().secret(), start.certificates().server(),
-                                Optional.of(door)));
+                                Optional.of(door), start.certificates().client()
+                                        .filter(_ -> config.tls().server().check() != TlsSettings.Check.NONE)));
                 ports.addresses.put(PeerAddress.SECURE,
                         config.securePorts().transferHost().orElse(config.advertisedHost()) + ":" + port);
             }

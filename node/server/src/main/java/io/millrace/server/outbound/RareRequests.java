@@ -1,5 +1,6 @@
 package io.millrace.server.outbound;
 
+import io.millrace.coordination.tls.TlsException;
 import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.coordination.tls.TlsSettings;
 import java.io.IOException;
@@ -22,8 +23,9 @@ public final class RareRequests {
     private final TlsSettings settings;
     private volatile @Nullable TlsFiles files;
 
+    /** Certificates are always checked: {@code verificationMode: none} is meant for the cluster's own servers. */
     public RareRequests(TlsSettings settings) {
-        this.settings = settings;
+        this.settings = settings.withCheck(TlsSettings.Check.STRICT);
     }
 
     /** @throws TlsException the certificates cannot be read */

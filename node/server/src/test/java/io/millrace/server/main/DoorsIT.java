@@ -15,7 +15,6 @@ import io.millrace.coordination.tls.TlsSettings;
 import io.millrace.coordination.tls.TlsSettings.Check;
 import io.millrace.coordination.tls.TlsSettings.Names;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
-import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.health.ProcessEnd;
 import io.millrace.server.initial.InitialStatement;
@@ -119,8 +118,8 @@ final class DoorsIT {
     private EmbeddedZooKeeper zooKeeper;
     private final List<AutoCloseable> started = new ArrayList<>();
     private final Map<String, ConfigInForce> configurations = new HashMap<>();
-    private Map<String, Map<String, String>> addresses = Map.of();
-    private String clusterId = "";
+    private final Map<String, Map<String, String>> addresses = new HashMap<>();
+    private final Map<String, String> clusterIds = new HashMap<>();
 
     @BeforeAll
     void start() throws Exception {
@@ -157,22 +156,29 @@ final class DoorsIT {
                 users: {app: {ssl_certificates: {subject_alt_name: 'DNS:elsewhere', common_name: node}}}
                 openSSL: {server: %s}
                 """.formatted(files("strict")));
-        try (CuratorZnodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(zooKeeper.connectString()),
-                Ticker.SYSTEM)) {
-            Members members = new Members(znodes, new Ephemerals(znodes, TIMEOUT, Threads.PLATFORM));
-            long endNs = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-            while (members.live().size() < configurations.size() && System.nanoTime() < endNs) {
-                Thread.sleep(20);
+        for (String name : configurations.keySet()) {
+            try (CuratorZnodes znodes = CuratorZnodes.connect(
+                    ZooKeeperConnection.of(configurations.get(name).get(), zooKeeper.connectString(), TIMEOUT),
+                    Ticker.SYSTEM)) {
+                Members members = new Members(znodes, new Ephemerals(znodes, TIMEOUT, Threads.PLATFORM));
+                long endNs = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+                while (members.find(name).isEmpty() && System.nanoTime() < endNs) {
+                    Thread.sleep(20);
+                }
+                addresses.put(name, members.find(name).orElseThrow().addresses());
+                clusterIds.put(name, members.clusterId("none yet"));
             }
-            addresses = new HashMap<>();
-            members.live().forEach(node -> addresses.put(node.name(), node.addresses()));
-            clusterId = members.clusterId("none yet");
         }
     }
 
     private String files(String mode) {
         return "{certificateFile: %s, privateKeyFile: %s, caConfig: %s, verificationMode: %s}".formatted(
                 ours.file("node.crt"), ours.file("node.key"), ours.file("authority.crt"), mode);
+    }
+
+    /** Nodes with different secrets cannot be of one cluster. */
+    private static String rootOf(String node) {
+        return node.equals("second") ? "/guarded" : "/" + node;
     }
 
     private void write(String name, String more) throws IOException {
@@ -183,11 +189,11 @@ final class DoorsIT {
                 http_port: 0
                 %s
                 rpc_port: 0
-                zookeeper: {node: {host: 127.0.0.1, port: %d}}
+                zookeeper: {node: {host: 127.0.0.1, port: %d}, root: %s}
                 %s
                 """.formatted(name, dir.resolve(name),
                         more.contains("interserver_https_port") ? "" : "interserver_http_port: 0",
-                        zooKeeper.port(), more));
+                        zooKeeper.port(), rootOf(name), more));
     }
 
     private void node(String name, String more) throws IOException {
@@ -362,7 +368,7 @@ final class DoorsIT {
             arguments.addAll(List.of("--secure", "--ca-certificate", ours.file("authority.crt")));
         }
         String heard = printed(out -> AdminCli.run(arguments.toArray(String[]::new), out, out));
-        return heard.contains(" (TLS) ") ? "served" : heard;
+        return heard.contains("* the node that answers") ? "served" : heard;
     }
 
     private interface Command {
@@ -406,7 +412,7 @@ final class DoorsIT {
                         who.contains("trusting another authority") ? others : ours));
         ClientGuard guard = new ClientGuard(() -> secret, tls, true);
         try {
-            TransferClient client = new TransferClient(clusterId, TIMEOUT, TIMEOUT, guard);
+            TransferClient client = new TransferClient(clusterIds.get(node), TIMEOUT, TIMEOUT, guard);
             client.fetchState(client.address(addresses.get(node)).orElseThrow(), UUID.randomUUID());
             return "an answer for a table that is nowhere";
         } catch (DistrustException e) {

@@ -14,6 +14,7 @@ import io.millrace.server.login.token.CodeFlow;
 import io.millrace.server.login.token.IssuedTokens;
 import io.millrace.server.login.token.IssuerPages;
 import io.millrace.server.login.token.MockIssuer;
+import io.millrace.server.outbound.RareRequests;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -96,7 +97,7 @@ final class IssuerOverTlsIT {
     }
 
     private String signOn(TlsSettings tls) throws Exception {
-        return new CodeFlow(this::section, IssuerPages.overHttp(tls), IssuerPages.requests(tls), tokens(tls))
+        return new CodeFlow(this::section, IssuerPages.overHttp(tls), new RareRequests(tls), tokens(tls))
                 .redeem("code", "verifier", "https://127.0.0.1/ui/", "nonce");
     }
 

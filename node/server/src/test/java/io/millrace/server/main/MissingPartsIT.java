@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import java.io.RandomAccessFile;
-import java.net.URI;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,13 +41,6 @@ final class MissingPartsIT {
         return checked[0];
     }
 
-    private static String page(TestNode node, String path) throws Exception {
-        HttpResponse<String> response = node.client()
-                .send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + path)).build(),
-                        HttpResponse.BodyHandlers.ofString());
-        return response.statusCode() + " " + response.body().strip();
-    }
-
     @Test
     void withOneReplicaQueriesThatMayNeedThePartFailUntilItIsDropped() throws Exception {
         String part;
@@ -69,8 +60,8 @@ final class MissingPartsIT {
             assertThat(rest.body()).isEqualTo("20000\n");
             assertThat(rest.headers().map().toString()).contains(part);
             assertThat(node.ask("SELECT message FROM system.warnings")).contains(part);
-            assertThat(page(node, "/ready")).startsWith("200 ").contains("default.t").doesNotContain("Ok.");
-            assertThat(page(node, "/replicas_status")).startsWith("503 ").contains("10000 rows");
+            assertThat(node.page("/ready")).startsWith("200 ").contains("default.t").doesNotContain("Ok.");
+            assertThat(node.page("/replicas_status")).startsWith("503 ").contains("10000 rows");
         }
         try (Stream<Path> quarantined = Files.list(dir.resolve("n1/store/quarantine"))) {
             for (Path file : quarantined.toList()) {
@@ -82,7 +73,7 @@ final class MissingPartsIT {
             node.run("ALTER TABLE t DROP PART '" + part + "'");
             assertThat(node.ask("SELECT count() FROM t")).isEqualTo("20000");
             assertThat(node.ask("SELECT message FROM system.warnings")).doesNotContain(part);
-            assertThat(page(node, "/ready")).isEqualTo("200 Ok.");
+            assertThat(node.page("/ready")).isEqualTo("200 Ok.");
         }
     }
 
@@ -102,7 +93,7 @@ final class MissingPartsIT {
             }
             String part = damage(first, 2);
             first.await("SELECT is_damaged FROM system.replication_queue", "1");
-            assertThat(page(first, "/ready")).startsWith("503 ");
+            assertThat(first.page("/ready")).startsWith("503 ");
             assertThat(first.ask(SUM)).startsWith("Code: 369.").contains(part);
             try (TestNode _ = TestNode.member(dir.resolve("n2"), "n2", zooKeeper, "")) {
                 first.await(SUM, WHOLE);

@@ -42,14 +42,25 @@ final class TestAuthority {
         this.host = host;
         this.directory = Files.createDirectories(directory);
         this.name = name;
-        write("authority.crt", "CERTIFICATE", certificate(name, keys.getPublic(), Duration.ofDays(100), true));
+        write("authority.crt", "CERTIFICATE", certificate(name, keys.getPublic(), Duration.ofDays(100),
+                sequence(sequence(object(0x55, 0x1d, 0x13), der(4, sequence(der(1, new byte[] {-1})))))));
     }
 
     /** @param life from now; negative for one that has expired */
     void issue(String subject, Duration life) throws Exception {
         KeyPair own = newKeys();
         write(subject + ".key", "PRIVATE KEY", own.getPrivate().getEncoded());
-        write(subject + ".crt", "CERTIFICATE", certificate(subject, own.getPublic(), life, false));
+        write(subject + ".crt", "CERTIFICATE", certificate(subject, own.getPublic(), life, sequence(hostNames())));
+    }
+
+    /** As a user's: without a host, or with one and for clientAuth only. */
+    void issueToClient(String subject, boolean namesHost) throws Exception {
+        KeyPair own = newKeys();
+        byte[] extensions = !namesHost ? sequence(sequence(object(0x55, 0x1d, 0x13), der(4, sequence())))
+                : sequence(hostNames(), sequence(object(0x55, 0x1d, 0x25),
+                        der(4, sequence(object(0x2b, 6, 1, 5, 5, 7, 3, 2)))));
+        write(subject + ".key", "PRIVATE KEY", own.getPrivate().getEncoded());
+        write(subject + ".crt", "CERTIFICATE", certificate(subject, own.getPublic(), Duration.ofDays(30), extensions));
     }
 
     String file(String fileName) {
@@ -73,19 +84,19 @@ final class TestAuthority {
         return generator.generateKeyPair();
     }
 
+    private byte[] hostNames() {
+        return sequence(object(0x55, 0x1d, 0x11), der(4, sequence(der(0x82, text(host)),
+                host.equals("localhost") ? der(0x87, InetAddress.getLoopbackAddress().getAddress()) : new byte[0])));
+    }
+
     /** RFC 5280, 4.1. */
-    private byte[] certificate(String subject, PublicKey key, Duration life, boolean isAuthority) throws Exception {
+    private byte[] certificate(String subject, PublicKey key, Duration life, byte[] extensions) throws Exception {
         Instant now = Instant.now();
-        byte[] extension = isAuthority
-                ? sequence(object(0x55, 0x1d, 0x13), der(4, sequence(der(1, new byte[] {-1}))))
-                : sequence(object(0x55, 0x1d, 0x11), der(4, sequence(der(0x82, text(host)),
-                        host.equals("localhost") ? der(0x87, InetAddress.getLoopbackAddress().getAddress())
-                                : new byte[0])));
         byte[] body = sequence(der(0xa0, der(2, new byte[] {2})), der(2, BigInteger.valueOf(serial++).toByteArray()),
                 ECDSA_SHA256, named(name),
                 sequence(der(0x18, text(TIME.format(now.minus(Duration.ofDays(50))))),
                         der(0x18, text(TIME.format(now.plus(life))))),
-                named(subject), key.getEncoded(), der(0xa3, sequence(extension)));
+                named(subject), key.getEncoded(), der(0xa3, extensions));
         Signature signature = Signature.getInstance("SHA256withECDSA");
         signature.initSign(keys.getPrivate());
         signature.update(body);

@@ -97,6 +97,14 @@ final class TestNode implements AutoCloseable {
                 HttpResponse.BodyHandlers.ofString());
     }
 
+    /** The status and the text of a page such as {@code /ready}. */
+    String page(String path) throws IOException, InterruptedException {
+        HttpResponse<String> response = client.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort() + path)).build(),
+                HttpResponse.BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body().strip();
+    }
+
     /** The rows or the error, without the last line break. */
     String ask(String parameters, String statement) throws IOException, InterruptedException {
         return send(parameters, statement).body().strip();

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who gets parts from whom, in more cases than {@link DoorsIT} has. */
 final class TransferDoorIT {
@@ -164,6 +165,22 @@ final class TransferDoorIT {
             assertThatThrownBy(() -> ask(door, guest)).isInstanceOf(DistrustException.class)
                     .hasMessageContaining(expected);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withoutASecretAClientsCertificateIsNotANodes(boolean namesHost) throws Exception {
+        authority.issueToClient("user", namesHost);
+        Optional<TlsFiles> node = tls(authority, authority, "good");
+        Optional<TlsFiles> user = tls(authority, authority, "user");
+        TransferGuard door = new TransferGuard(known("a/1?"), node, Optional.empty(), node);
+        assertThatThrownBy(() -> ask(door, new ClientGuard(known("-"), user, false)))
+                .isInstanceOf(DistrustException.class)
+                .hasMessageContaining("a client's certificate");
+        assertThat(ask(door, new ClientGuard(known("-"), node, false)).parts()).isNotEmpty();
+        assertThat(ask(door, new ClientGuard(known("a/1"), user, false)).parts()).isNotEmpty();
+        assertThat(ask(new TransferGuard(known("-"), node, Optional.empty(), user),
+                new ClientGuard(known("-"), user, false)).parts()).as("nodes whose own look alike").isNotEmpty();
     }
 
     /** In TLS 1.3 the client is refused when its handshake is over, and must hear why before it writes to who has hung up. */

@@ -4,8 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.security.spec.KeySpec;
+import java.util.HexFormat;
 import java.util.List;
 import javax.crypto.Mac;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -23,6 +27,8 @@ public record ClusterSecret(List<Credentials> credentials, boolean allowsNone) {
     static final int NONCE_BYTES = 32;
     static final int CODE_BYTES = 32;
     private static final String ALGORITHM = "HmacSHA256";
+    private static final int FINGERPRINT_ROUNDS = 20_000;
+    private static final int FINGERPRINT_BITS = 24;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** A name and a password; both must be the same on both sides. */
@@ -56,6 +62,22 @@ public record ClusterSecret(List<Credentials> credentials, boolean allowsNone) {
 
     boolean isKnown() {
         return !credentials.isEmpty();
+    }
+
+    /** One for each of the credentials. They are short and slow to make, because whoever reads ZooKeeper sees them. */
+    public List<String> fingerprints(String salt) {
+        return credentials.stream().map(each -> fingerprint(each, salt)).toList();
+    }
+
+    private static String fingerprint(Credentials credentials, String salt) {
+        KeySpec spec = new PBEKeySpec(credentials.password().toCharArray(),
+                (salt + credentials.user()).getBytes(StandardCharsets.UTF_8), FINGERPRINT_ROUNDS, FINGERPRINT_BITS);
+        try {
+            return HexFormat.of()
+                    .formatHex(SecretKeyFactory.getInstance("PBKDF2With" + ALGORITHM).generateSecret(spec).getEncoded());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java has PBKDF2With" + ALGORITHM, e);
+        }
     }
 
     static byte[] nonce() {

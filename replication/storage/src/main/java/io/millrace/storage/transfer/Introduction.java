@@ -27,6 +27,10 @@ final class Introduction {
         return secret.isKnown();
     }
 
+    boolean isProven() {
+        return isProven;
+    }
+
     boolean isTrusted() {
         return isProven || secret.allowsNone();
     }

@@ -148,6 +148,25 @@ public final class TransferClient implements PartTransfers {
         return fetchRecords(peer, Frames.GET_STATE, table);
     }
 
+    /**
+     * Whether the peer and this node accept each other. False if it does not answer as a node of this cluster.
+     *
+     * @throws DistrustException one refuses the other
+     */
+    public boolean isServedBy(PeerAddress peer) throws DistrustException {
+        try {
+            fetchState(peer, new UUID(0, 0)); // every release answers this, though no table has the id
+            return true;
+        } catch (DistrustException e) {
+            throw e;
+        } catch (RefusedException e) {
+            return e.reason() == RefusedException.Reason.NOT_HERE;
+        } catch (IOException e) {
+            LOG.debug("The node at {} does not answer", peer, e);
+            return false;
+        }
+    }
+
     @Override
     public TableState fetchHoldings(PeerAddress peer, UUID table) throws IOException, RefusedException {
         return fetchRecords(peer, Frames.GET_HOLDINGS, table);

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.DefaultFileRegion;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.stream.ChunkedNioFile;
 import io.netty.handler.timeout.IdleStateEvent;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -71,7 +73,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame) {
+    protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame) throws SSLException {
         if (frame.readInt() != Frames.MAGIC || frame.readByte() != Frames.VERSION) {
             LOG.info("Disconnected {}: it does not speak the transfer protocol", ctx.channel().remoteAddress());
             ctx.close();
@@ -91,7 +93,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
                 .filter(_ -> asked.equals(RescueDoor.CLUSTER)
                         && (type == Frames.HELLO || type == Frames.PROOF || type == Frames.OPEN_CALLS));
         if (!asked.equals(clusterId) && rescue.isEmpty()) {
-            refuse(ctx, Frames.WRONG_CLUSTER, "this node belongs to cluster " + clusterId + ", not to " + asked);
+            refuse(ctx, Frames.WRONG_CLUSTER, "the node there does not belong to cluster " + asked);
             return;
         }
         switch (type) {
@@ -142,9 +144,14 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return ctx.channel().remoteAddress() instanceof InetSocketAddress address ? address.getHostString() : "";
     }
 
-    private void serve(ChannelHandlerContext ctx, byte type, ByteBuf frame, Optional<RescueDoor> rescue) {
+    private void serve(ChannelHandlerContext ctx, byte type, ByteBuf frame, Optional<RescueDoor> rescue)
+            throws SSLException {
         if (!introduction.isTrusted()) {
             distrust(ctx, "sends no secret (interserver_http_credentials) to");
+            return;
+        }
+        if (!introduction.isProven() && !showsCertificateOfNode(ctx)) {
+            distrust(ctx, "shows a client's certificate, and no secret (interserver_http_credentials), to");
             return;
         }
         hasAsked = true;
@@ -165,6 +172,12 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         } else {
             sendPart(ctx, new PartId(high, low), frame.readLong());
         }
+    }
+
+    /** True on a plain port. */
+    private boolean showsCertificateOfNode(ChannelHandlerContext ctx) throws SSLException {
+        SslHandler tls = ctx.pipeline().get(SslHandler.class);
+        return tls == null || guard.isOfNode((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
     }
 
     private void openCalls(ChannelHandlerContext ctx, CallDoor door, Optional<RescueDoor> rescue, byte[] shown) {

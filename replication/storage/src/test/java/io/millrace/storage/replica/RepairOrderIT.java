@@ -1,13 +1,16 @@
 package io.millrace.storage.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.storage.background.MergeLimits;
@@ -22,6 +25,8 @@ import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.merge.Mutator;
 import io.millrace.storage.merge.SortedRows;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.recovery.Recovery;
+import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
@@ -30,13 +35,16 @@ import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.type.Columns;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -152,6 +160,56 @@ final class RepairOrderIT {
         }
     }
 
+    @Test
+    void aReplicaThatIsDoneWithAMutationLeavesThePartToOneThatHasTheOldRows() throws IOException {
+        Summing recipe = new Summing(TestNode.LAYOUT, new MergeSettings(100, 0, 0, 0, 0));
+        MemoryZooKeeper zooKeeper = new MemoryZooKeeper(InstantSource.system());
+        try (TestNode a = new TestNode(zooKeeper, "a", dir.resolve("a"), Failpoints.NONE);
+                Merges merges = new Merges(a.context, MergeLimits.of(1, 64 << 20), new MemoryBudget(1 << 30))) {
+            TableReplica done = a.open();
+            TableMerges table = merges.register(done, () -> recipe);
+            try (TestNode b = new TestNode(zooKeeper, "b", dir.resolve("b"), Failpoints.NONE)) {
+                TableReplica behind = b.open();
+                insert(a, done).stored().release();
+                await(() -> behind.storage().rowCount() == 1);
+            }
+            mutate(table, done);
+            await(() -> done.storage().index().mutations().all().getFirst().purgedBy().contains("a"));
+            try (PartSnapshot snapshot = done.storage().snapshot()) {
+                StoredPart part = snapshot.parts().getFirst().stored();
+                Files.write(part.file().orElseThrow(), new byte[] {-1, -1}, StandardOpenOption.WRITE);
+                assertThatThrownBy(part::verifyFile).isInstanceOf(CorruptionException.class);
+            }
+
+            try (TestNode b = new TestNode(zooKeeper, "b", dir.resolve("b"), Failpoints.NONE);
+                    Merges others = new Merges(b.context, MergeLimits.of(1, 64 << 20), new MemoryBudget(1 << 30));
+                    Recovery _ = recovery(a, merges)) {
+                TableReplica behind = b.open();
+                await(() -> a.replicas.fetches()
+                        .stream()
+                        .anyMatch(fetch -> fetch.postponement().reason().contains("from before mutation")));
+                others.register(behind, () -> recipe);
+                try (Recovery _ = recovery(b, others)) {
+                    await(() -> done.storage().wholeRowCount().equals(Optional.of(1L)));
+                }
+            }
+            try (PartSnapshot repaired = done.storage().snapshot()) {
+                assertThat(repaired.parts()).extracting(part -> sum(recipe.read(part))).containsExactly(101L);
+            }
+        }
+    }
+
+    private static Recovery recovery(TestNode node, Merges merges) {
+        return new Recovery(node.context, node.replicas, merges, (_, _, _, _) -> false, Duration.ZERO, Meters.NONE);
+    }
+
+    private static void await(BooleanSupplier condition) {
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        while (!condition.getAsBoolean()) {
+            assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(5))).isTrue();
+        }
+    }
+
     /** Returns a reference to the new part. */
     private static VisiblePart insert(TestNode node, TableReplica replica) {
         try (PreparedParts insert = node.prepare(replica, 100, 1)) {
@@ -165,9 +223,6 @@ final class RepairOrderIT {
 
     private static void mutate(TableMerges table, TableReplica replica) {
         long id = table.mutations().submit(new MutationCommand(List.of("+1"), List.of(), 0, false, "+1"), PATIENCE);
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
-        while (replica.storage().partSet().stream().anyMatch(part -> part.fact().mutatedUpTo() < id)) {
-            assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(5))).isTrue();
-        }
+        await(() -> replica.storage().partSet().stream().noneMatch(part -> part.fact().mutatedUpTo() < id));
     }
 }
