@@ -117,6 +117,8 @@ final class OnClusterIT {
                 "DROP TABLE gone SYNC", "CREATE TABLE gone (k UInt8) ENGINE = MergeTree ORDER BY k");
         assertThat(one().ask("ALTER TABLE b ON CLUSTER default DELETE WHERE k = 3 SETTINGS mutations_sync = 2"))
                 .contains("Code: 341", "Shard 02 is stopped");
+        assertThat(one().ask("ALTER TABLE owned ON CLUSTER default REPLACE PARTITION 1 FROM kept"))
+                .contains("Nothing was changed", "Shard 02 is stopped");
         assertThat(one().ask("SYSTEM FLUSH LOGS ON CLUSTER default")).contains("Node s2r1 is stopped");
 
         cluster.start("s2r1").run("INSERT INTO a VALUES (5, 0)", "INSERT INTO gone VALUES (6)");
@@ -134,7 +136,8 @@ final class OnClusterIT {
         create("e2");
         assertThat(cluster.admin("s2r1", "failpoint", "arm", "mutate.1.after=error").exitCode()).isZero();
         inBothShards("ALTER TABLE e ON CLUSTER default UPDATE x = x + 1 WHERE 1 SETTINGS mutations_sync = 1");
-        assertThat(cluster.admin("s2r1", "failpoint", "arm", "order.3.after=error").exitCode()).isZero();
+        // The first is the check's.
+        assertThat(cluster.admin("s2r1", "failpoint", "arm", "order.3.after=error@2").exitCode()).isZero();
         inBothShards("ALTER TABLE e ON CLUSTER default ATTACH PARTITION 0 FROM e2, ATTACH PARTITION 1 FROM e2");
         assertThat(ofBoth("k * 10 + x", "e")).isEqualTo("[10,11,20,21][30,31,40,41]");
     }
@@ -143,15 +146,15 @@ final class OnClusterIT {
     void aFailureInOneShardIsReportedAndBlocksNothing() throws Exception {
         create("f");
         assertThat(one().ask("DELETE FROM f ON CLUSTER default WHERE throwIf(k = 4) OR k = 1"))
-                .contains("Code: 395", "Shard 02 has failed", "Shard 01 has succeeded");
+                .contains("Code: 395", "Nothing was changed", "Shard 02 has failed");
         assertThat(one().ask("SELECT shard FROM system.distributed_ddl_queue WHERE exception_code = 395"))
                 .isEqualTo("02");
         assertThat(one()
                 .ask("ALTER TABLE f ON CLUSTER default UPDATE x = throwIf(k = 4) WHERE 1 SETTINGS mutations_sync = 1"))
-                .contains("Code: 341", "Shard 02");
+                .contains("Code: 341", "Shard 02 has failed", "Shard 01 has succeeded");
         inBothShards("KILL MUTATION ON CLUSTER default WHERE table = 'f'",
                 "ALTER TABLE f ON CLUSTER default UPDATE x = 7 WHERE 1 SETTINGS mutations_sync = 1");
-        assertThat(ofBoth("x", "f")).isEqualTo("[7][7,7]");
+        assertThat(ofBoth("x", "f")).isEqualTo("[7,7][7,7]");
     }
 
     @Test
@@ -162,6 +165,23 @@ final class OnClusterIT {
         assertThat(one().ask("readonly=1", "TRUNCATE TABLE c ON CLUSTER default")).contains("Code: 164");
         assertThat(one().ask("SELECT count() FROM system.distributed_ddl_queue WHERE query LIKE '% c ON %'"))
                 .isEqualTo("0");
+    }
+
+    @Test
+    void noShardChangesRowsUnlessAllAgree() throws Exception {
+        create("day");
+        one().run("CREATE TABLE fix AS day", "INSERT INTO fix VALUES (1, 1), (3, 1)");
+        two().run("INSERT INTO day SELECT 4, rand(number) FROM numbers(1000)");
+        String replace = "ALTER TABLE day ON CLUSTER default REPLACE PARTITION 1 FROM fix";
+        for (String statement : List.of(replace,
+                "ALTER TABLE day ON CLUSTER default DROP PARTITION 0 SETTINGS max_partition_size_to_drop = 3000",
+                "TRUNCATE TABLE day ON CLUSTER default SETTINGS max_table_size_to_drop = 5000",
+                "ALTER TABLE day ON CLUSTER default DELETE WHERE k > (SELECT 0 * intDiv(1, count()) FROM fix)")) {
+            assertThat(one().ask(statement)).as(statement).contains("Nothing was changed", "Shard 02 has failed");
+            assertThat(ofBoth("k * 10 + x", "day WHERE k < 4")).isEqualTo("[10,20][30]");
+        }
+        inBothShards(replace + " SETTINGS allow_replace_partition_from_empty_source = 1");
+        assertThat(ofBoth("k * 10 + x", "day WHERE k < 4")).isEqualTo("[11,20,31][]");
     }
 
     @Test

@@ -124,11 +124,7 @@ public final class PartitionChanges {
 
     public void attachFrom(PartitionTable source, PartChoice choice) {
         try (PartSnapshot held = command.hold(source, choice)) {
-            if (Errand.isRunning() && held.parts().size() > MAX_PARTS) { // a crash between two handovers would double rows
-                throw new UserException(ErrorCode.LIMIT_EXCEEDED, "ATTACH PARTITION FROM copies at most " + MAX_PARTS
-                        + " parts ON CLUSTER, and " + source.name() + " has " + held.parts().size()
-                        + ". Copy one partition at a time, or OPTIMIZE the source first");
-            }
+            requireOneHandover(source, held.parts().size());
             for (List<VisiblePart> batch : batches(held.parts())) {
                 Handover handover = new Handover(command, table);
                 try (HandoverCopies copies = handover.copiesFor(table)) {
@@ -137,6 +133,31 @@ public final class PartitionChanges {
                     handover.finish(table);
                 }
             }
+        }
+    }
+
+    private static void requireOneHandover(PartitionTable source, int partCount) {
+        if (Errand.isRunning() && partCount > MAX_PARTS) { // a crash between two handovers would double rows
+            throw new UserException(ErrorCode.LIMIT_EXCEEDED, "ATTACH PARTITION FROM copies at most " + MAX_PARTS
+                    + " parts ON CLUSTER, and " + source.name() + " has " + partCount
+                    + ". Copy one partition at a time, or OPTIMIZE the source first");
+        }
+    }
+
+    /** Throws what {@link #attach} would be refused with. */
+    public void checkAttach(PartChoice choice) {
+        var _ = CheckedFolder.check(folders(choice), table, origin());
+    }
+
+    /** Throws what {@link #attachFrom} would be refused with. */
+    public void checkAttachFrom(PartitionTable source, PartChoice choice) {
+        requireOneHandover(source, awaitParts(source, choice));
+    }
+
+    /** Waits until the chosen parts are here and have had all mutations, as a command does that takes them. Returns their number. */
+    public int awaitParts(PartitionTable source, PartChoice choice) {
+        try (PartSnapshot held = command.hold(source, choice)) {
+            return held.parts().size();
         }
     }
 

@@ -95,7 +95,8 @@ final class MutationSubmission {
                 partitions.contains(Optional.empty()) ? List.of()
                         : partitions.stream().flatMap(Optional::stream).toList(),
                 table.schemaVersion(), isLightweight, planner.program(ddl::requireLevelOf));
-        return () -> placements.alter(table, shown, () -> submit(command, sync));
+        Runnable change = () -> placements.alter(table, shown, () -> submit(command, sync));
+        return isLightweight ? new CheckedChange(() -> tryOut(command), change) : change;
     }
 
     private void submit(MutationCommand command, long sync) {

@@ -41,7 +41,8 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, Suppli
                     "Partition commands with alter_partition_verbose_result = 1 are not supported");
         }
         PartitionTable own = open(table);
-        Consumer<PartitionChanges> work = new Planner(table, own, catalog, context).plan(command);
+        Planner planner = new Planner(table, own, catalog, context);
+        Consumer<PartitionChanges> work = planner.plan(command);
         Runnable run = () -> partitions.run(own, context.allowance(), PATIENCE, work);
         Optional<TableEntry> filled = switch (command) {
             case PartitionCommand.Attach _,PartitionCommand.AttachFrom _,PartitionCommand.ReplaceFrom _ ->
@@ -51,7 +52,9 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, Suppli
             case PartitionCommand.Detach _,PartitionCommand.DropDetached _,PartitionCommand.Freeze _,PartitionCommand.Unfreeze _,PartitionCommand.MoveToStorage _ ->
                 Optional.empty();
         };
-        return filled.isEmpty() ? run : () -> targets.placements().addRows(filled.get(), run);
+        return new CheckedChange(
+                () -> partitions.run(own, context.allowance(), PATIENCE, changes -> planner.check(command, changes)),
+                filled.isEmpty() ? run : () -> targets.placements().addRows(filled.get(), run));
     }
 
     private PartitionTable open(TableEntry table) {
@@ -114,6 +117,25 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, Suppli
             };
         }
 
+        void check(PartitionCommand command, PartitionChanges changes) {
+            switch (command) {
+                case PartitionCommand.Detach detach -> changes.awaitParts(own, choiceOf(detach.parts()));
+                case PartitionCommand.MoveTo move -> changes.awaitParts(own, choiceOf(move.partition()));
+                case PartitionCommand.Attach attach -> changes.checkAttach(choiceOf(attach.parts()));
+                case PartitionCommand.AttachFrom attach ->
+                    changes.checkAttachFrom(openAlike(attach.source()), choiceOf(attach.partition()));
+                case PartitionCommand.ReplaceFrom replace -> {
+                    PartitionTable source = openAlike(replace.source());
+                    if (changes.awaitParts(source, choiceOf(replace.partition())) == 0) {
+                        requireEmptySourceAllowed(source, onePartition(replace.partition()));
+                    }
+                }
+                case PartitionCommand.Freeze _,PartitionCommand.Unfreeze _,PartitionCommand.DropDetached _,PartitionCommand.MoveToStorage _ -> {
+                    // They change no rows.
+                }
+            }
+        }
+
         private Consumer<PartitionChanges> detach(PartChoice choice) {
             if (choice.name().isEmpty()) {
                 new DropLimits(targets.tables(), context.settings()).checkPartition(table, choice.partition());
@@ -141,14 +163,20 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, Suppli
                 if (changes.replaceFrom(source, partition)) {
                     return;
                 }
-                if (!context.settings().get(QuerySettings.ALLOW_REPLACE_PARTITION_FROM_EMPTY_SOURCE)) {
-                    throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                            "Table " + source.name() + " has no rows in partition " + partition
-                                    + ". To empty that partition of " + own.name()
-                                    + ", set allow_replace_partition_from_empty_source = 1");
-                }
+                requireEmptySourceAllowed(source, partition);
                 own.merges().drops().dropPartition(Optional.of(partition), "REPLACE PARTITION", PATIENCE);
             });
+        }
+
+        private void requireEmptySourceAllowed(PartitionTable source, String partition) {
+            if (!context.settings().get(QuerySettings.ALLOW_REPLACE_PARTITION_FROM_EMPTY_SOURCE)) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "Table " + source.name() + " has no rows in partition " + partition + targets.order()
+                                .map(_ -> " in this shard. If the other shards have all rows that replace it, empty that partition of "
+                                        + own.name() + " here with")
+                                .orElse(". To empty that partition of " + own.name() + ", set")
+                                + " allow_replace_partition_from_empty_source = 1");
+            }
         }
 
         private Consumer<PartitionChanges> thenAwait(PartitionTable filled, Consumer<PartitionChanges> work) {

@@ -100,6 +100,15 @@ public record ShardChanges(AlterParts parts, LoggedDdl logged) {
         };
     }
 
+    /** Refuses a statement that {@link #changesRows} if this shard would. Changes nothing. */
+    public void check(Statement statement, QueryContext context, SharedValues values) {
+        for (Runnable each : prepare(statement, context, values)) {
+            if (each instanceof CheckedChange change) {
+                change.check().run();
+            }
+        }
+    }
+
     /** Refuses an ALTER of the definition that does not fit this shard's rows or unfinished mutations. */
     public void beforeAlter(DdlStatement.AlterTable alter, TableEntry table, QueryContext context) {
         new AlterTable(parts.targets(), parts, logged).awaitMutations(table, alter.actions(), context);

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A statement that changes rows ON CLUSTER, where this node cannot do it all: checks it here, and makes it an order. */
+/** A statement that changes rows ON CLUSTER, where this node cannot do it all: checks it here and in the shards, and makes it an order. */
 public record AllShards(ShardChanges changes) implements StatementTask<Statement> {
 
     private static final Logger LOG = LoggerFactory.getLogger(AllShards.class);
@@ -92,6 +92,11 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         SharedValues values = SharedValues.collecting(query -> isShared(query, catalog, context));
         var _ = changes.prepare(statement, context, values);
         boolean isMaintenance = OrderedStatement.isMaintenance(statement);
+        if (!isMaintenance && (values.isPartial() || OrderedStatement.dependsOnRows(statement))
+                && desk().nodesBehind().isEmpty()) {
+            checkInShards(statement, OrderTerms.of(Kind.CHECK, statement, catalog, context).with(values), catalog,
+                    context);
+        }
         HostReport report = give(statement,
                 OrderTerms.of(isMaintenance ? Kind.MAINTAIN : Kind.CHANGE, statement, catalog, context).with(values),
                 catalog, isMaintenance ? tables.getFirst().uuid().toString() : "", context);
@@ -108,19 +113,35 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     private HostReport give(Statement statement, OrderTerms terms, Catalog checked, String lane, QueryContext context) {
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             Catalog place = tries == 0 ? checked : catalog(statement, context);
-            requireSameRights(context.principal());
-            for (QualifiedName name : terms.tables().keySet()) {
-                if (!place.attached(name).equals(checked.attached(name))) {
-                    throw overtaken("table " + name + " was changed");
-                }
-            }
-            StatementNeeds.check(statement, new Asking(context, place, changes.logged().tables()::collections));
+            requireSameMeaning(statement, terms, checked, place, context);
             Optional<HostReport> report = desk().giveInPlace(statement, terms, place, lane, context);
             if (report.isPresent()) {
                 return report.get();
             }
         }
         throw overtaken("DDL statements kept coming");
+    }
+
+    /** A shard that is stopped cannot object. Nor can one that is late, if the user does not wait for such shards. */
+    private void checkInShards(Statement statement, OrderTerms terms, Catalog checked, QueryContext context) {
+        try {
+            desk().check(statement, terms, checked, context, shard -> OrderedStatement.needsRowsInEachShard(statement, context)
+                    || (shard.isLate() && HostReport.isLateAnError(context)));
+        } catch (UserException e) {
+            requireSameMeaning(statement, terms, checked, catalog(statement, context), context);
+            throw e;
+        }
+    }
+
+    private void requireSameMeaning(Statement statement, OrderTerms terms, Catalog checked, Catalog now,
+            QueryContext context) {
+        requireSameRights(context.principal());
+        for (QualifiedName name : terms.tables().keySet()) {
+            if (!now.attached(name).equals(checked.attached(name))) {
+                throw overtaken("table " + name + " was changed");
+            }
+        }
+        StatementNeeds.check(statement, new Asking(context, now, changes.logged().tables()::collections));
     }
 
     private void requireSameRights(Principal asker) {

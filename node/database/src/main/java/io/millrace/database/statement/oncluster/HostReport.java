@@ -79,16 +79,21 @@ record HostReport(List<Line> lines) {
     /** Throws what the output mode wants thrown. Returns whether it wants rows. */
     boolean judge(QueryContext context) {
         String mode = context.settings().get(QuerySettings.DISTRIBUTED_DDL_OUTPUT_MODE);
-        boolean isAsynchronous = context.settings().get(QuerySettings.DISTRIBUTED_DDL_TASK_TIMEOUT) == 0;
-        if (mode.startsWith("null_status_on_timeout") || (isAsynchronous && !mode.equals("never_throw"))) {
-            requireNoFailure();
-        } else if (!mode.equals("never_throw")) {
+        if (isLateAnError(context)) {
             requireSuccess();
+        } else if (!mode.equals("never_throw")) {
+            requireNoFailure();
         }
         if (!notes().isEmpty()) {
             context.notice(notes());
         }
         return !mode.startsWith("none");
+    }
+
+    static boolean isLateAnError(QueryContext context) {
+        String mode = context.settings().get(QuerySettings.DISTRIBUTED_DDL_OUTPUT_MODE);
+        return context.settings().get(QuerySettings.DISTRIBUTED_DDL_TASK_TIMEOUT) != 0
+                && !mode.startsWith("null_status_on_timeout") && !mode.equals("never_throw");
     }
 
     /** ClickHouse's columns, and the shard. */

@@ -14,6 +14,7 @@ import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.database.catalog.Catalog;
+import io.millrace.database.ddl.DdlService;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.syntax.SqlText;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /** Logs orders and waits for the shards, on the node that got the statement. Any thread. */
 record OrderDesk(LoggedDdl logged) {
@@ -60,7 +62,37 @@ record OrderDesk(LoggedDdl logged) {
                 .of(storage().orders().log(order, deadline)), context).orElseThrow();
     }
 
-    /** The same, but all shards run it with exactly this catalog. Empty if it is too late for that; then nothing was logged. */
+    /**
+     * Gives an order of the kind CHECK.
+     *
+     * @param isNeeded whether the statement fails without the answer of this shard, which has given none
+     * @throws UserException with the code of the first shard that objects
+     */
+    void check(Statement statement, OrderTerms terms, Catalog catalog, QueryContext context,
+            Predicate<HostReport.Line> isNeeded) {
+        String refused = "Nothing was changed, because not every shard has agreed. ";
+        HostReport report;
+        try {
+            report = give(statement, terms, catalog, "", context);
+        } catch (UserException e) {
+            throw new UserException(e.code(), refused + "The check has not ended. " + e.getMessage(), e);
+        }
+        for (HostReport.Line shard : report.lines()) {
+            if (shard.hasFailed()) {
+                throw new UserException(DdlService.codeOf(shard.result().orElseThrow().errorCode()),
+                        refused + shard.who() + " has failed: " + shard.text());
+            }
+        }
+        for (HostReport.Line shard : report.lines()) {
+            if (shard.result().isEmpty() && isNeeded.test(shard)) {
+                throw shard.isStopped() ? new UserException(ErrorCode.ABORTED, refused + shard.who() + " is stopped")
+                        : new UserException(ErrorCode.TIMEOUT_EXCEEDED, refused + shard.who()
+                                + " has not answered in time (setting distributed_ddl_task_timeout)");
+            }
+        }
+    }
+
+    /** As {@link #give}, but all shards run it with exactly this catalog. Empty if it is too late for that; then nothing was logged. */
     Optional<HostReport> giveInPlace(Statement statement, OrderTerms terms, Catalog catalog, String lane,
             QueryContext context) {
         return give(order(statement, terms, catalog, lane), storage().orders()::logInPlace, context);

@@ -101,10 +101,18 @@ public final class OrderExecution implements OrderWork {
         return switch (terms.kind()) {
             case CHANGE, MAINTAIN -> changes.prepare(statement, context, SharedValues.of(terms.values()));
             case FOLLOW -> changes.afterAlter(terms.afterAlter(), tableOf(statement, context));
-            case CHECK -> List.of(statement instanceof DdlStatement.AlterTable alter
-                    ? () -> changes.beforeAlter(alter, tableOf(alter, context), context)
-                    : () -> changes.logged().check((DdlStatement) statement, context));
+            case CHECK -> List.of(() -> check(statement, terms, context));
         };
+    }
+
+    private void check(Statement statement, OrderTerms terms, QueryContext context) {
+        if (ShardChanges.changesRows(statement)) {
+            changes.check(statement, context, SharedValues.of(terms.values()));
+        } else if (statement instanceof DdlStatement.AlterTable alter) {
+            changes.beforeAlter(alter, tableOf(alter, context), context);
+        } else {
+            changes.logged().check((DdlStatement) statement, context);
+        }
     }
 
     @Override

@@ -44,7 +44,7 @@ record OrderTerms(Kind kind, Principal principal, String database, String queryI
         CHANGE,
         /** The statement is all rest, because it may take long and is harmless to repeat. */
         MAINTAIN,
-        /** The statement is DDL that is not logged yet, and which a shard may refuse. */
+        /** The statement is not logged yet, and a shard may refuse it. From format level 8 it may be one that changes rows. */
         CHECK,
         /** The statement is an ALTER that was just applied. */
         FOLLOW

@@ -69,6 +69,18 @@ final class OrderedStatement {
                                         && on.command() instanceof PartitionCommand.MoveToStorage)));
     }
 
+    /** Whether a shard may refuse it for its own rows. A mutation meets them only after it is logged, unless it is lightweight. */
+    static boolean dependsOnRows(Statement statement) {
+        return statement instanceof DdlStatement.DeleteFrom
+                || !(ShardChanges.isMutation(statement) || statement instanceof Statement.Kill);
+    }
+
+    /** If a shard refused it later, the others would have the new rows, and that one the old. */
+    static boolean needsRowsInEachShard(Statement statement, QueryContext context) {
+        return SyntaxTrees.any(statement, PartitionCommand.ReplaceFrom.class::isInstance)
+                && !context.settings().get(QuerySettings.ALLOW_REPLACE_PARTITION_FROM_EMPTY_SOURCE);
+    }
+
     /** Whether it looks for files, which any one replica may have. */
     static boolean isForEachReplica(Statement statement) {
         return SyntaxTrees.any(statement, OrderedStatement::looksForFiles);

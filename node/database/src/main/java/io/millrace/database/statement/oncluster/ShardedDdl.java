@@ -49,13 +49,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
         Catalog before = catalog();
         changes.logged().check(statement, context);
         DdlStatement checked = forShards(statement);
-        try {
-            desk().give(checked, OrderTerms.of(Kind.CHECK, checked, before, context), before, "", context)
-                    .requireSuccess();
-        } catch (UserException e) {
-            throw new UserException(e.code(),
-                    "Nothing was changed, because not every shard has agreed. " + e.getMessage(), e);
-        }
+        desk().check(checked, OrderTerms.of(Kind.CHECK, checked, before, context), before, context, HostReport.Line::isLate);
         try {
             QueryResult result = statement instanceof DdlStatement.CreateMaterializedView view && view.populate()
                     ? population.run(view, call)

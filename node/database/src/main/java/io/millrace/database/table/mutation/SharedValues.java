@@ -37,6 +37,11 @@ public final class SharedValues {
         return Map.copyOf(texts);
     }
 
+    /** Whether some result is left to each shard. */
+    public boolean isPartial() {
+        return texts.size() < asked;
+    }
+
     Block resultOf(Query query, Supplier<Block> compute) {
         String key = Integer.toString(asked++);
         String given = texts.get(key);
