@@ -200,7 +200,8 @@ final class LossCells {
         long rows;
         try {
             rows = node.sql()
-                    .number("SELECT count() FROM " + lost.table() + " WHERE length(body) > 0 AND offset < " + end + THE_REST);
+                    .number("SELECT count() FROM " + lost.table() + " WHERE length(body) > 0 AND offset < " + end
+                            + THE_REST);
         } catch (SqlException refused) {
             if (!String.valueOf(refused.getMessage()).contains("damaged")) {
                 throw refused;

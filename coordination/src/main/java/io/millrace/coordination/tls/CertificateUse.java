@@ -26,7 +26,8 @@ public record CertificateUse(boolean namesHost, boolean mayServe) {
                     names != null && names.stream().anyMatch(name -> DNS_AND_IP.contains(name.getFirst())),
                     usages == null || !Collections.disjoint(usages, SERVER_AUTH_AND_ANY));
         } catch (CertificateParsingException e) {
-            throw new TlsException("the certificate of " + certificate.getSubjectX500Principal() + " cannot be read", e);
+            throw new TlsException("the certificate of " + certificate.getSubjectX500Principal() + " cannot be read",
+                    e);
         }
     }
 

@@ -155,14 +155,17 @@ final class DiskTables {
     }
 
     private static Stream<String> missingParts(NodeFacts node) {
-        return node.catalog().tables().flatMap(table -> node.replica(table.uuid())
-                .flatMap(replica -> Stream
-                        .concat(replica.changes().lostParts().stream(), replica.storage().index().absent().stream())
-                        .filter(part -> !part.isCold())
-                        .findFirst()
-                        .map(replica.changes()::whyAbsent))
-                .map(why -> MISSING_PARTS.replace("{}", "%s").formatted(table.name(), why))
-                .stream());
+        return node.catalog()
+                .tables()
+                .flatMap(table -> node.replica(table.uuid())
+                        .flatMap(replica -> Stream
+                                .concat(replica.changes().lostParts().stream(),
+                                        replica.storage().index().absent().stream())
+                                .filter(part -> !part.isCold())
+                                .findFirst()
+                                .map(replica.changes()::whyAbsent))
+                        .map(why -> MISSING_PARTS.replace("{}", "%s").formatted(table.name(), why))
+                        .stream());
     }
 
     /** The names of live nodes with one installation id, for each such id. */

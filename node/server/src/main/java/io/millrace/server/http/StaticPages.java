@@ -78,7 +78,8 @@ final class StaticPages {
 
     private List<HttpObject> ready(HttpExchange exchange) {
         List<String> unavailable = health.unavailable();
-        return verdict(exchange, health.missing(), (unavailable.isEmpty() ? "Ok." : String.join("\n", unavailable)) + "\n");
+        return verdict(exchange, health.missing(),
+                (unavailable.isEmpty() ? "Ok." : String.join("\n", unavailable)) + "\n");
     }
 
     /** A line for each table with {@code verbose=1}, and always for those that are behind. */

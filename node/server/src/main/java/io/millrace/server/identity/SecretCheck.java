@@ -72,8 +72,10 @@ public record SecretCheck(Znodes znodes, String nodeName, String installationId,
         boolean isAccepted = isAcceptedByOneOf(others) || last.map(own::fits).orElse(true)
                 || (others.isEmpty() && KnownWriter.names(znodes).contains(nodeName));
         if (!isAccepted) {
-            throw new RetriableException("no node of the cluster answers, and the one that joined last had another secret"
-                    + WAYS + ". If all its nodes are gone for good, delete the znode " + PATH + " below the root");
+            throw new RetriableException(
+                    "no node of the cluster answers, and the one that joined last had another secret"
+                            + WAYS + ". If all its nodes are gone for good, delete the znode " + PATH
+                            + " below the root");
         }
         if (!last.equals(Optional.of(own))) {
             write(own, found);

@@ -61,7 +61,8 @@ final class TransferPorts implements AutoCloseable {
                 int port = ports.open("interserver_https_port", config.listenHost(),
                         config.securePorts().transfer().getAsInt(), clusterId, source,
                         new TransferGuard(() -> inForce.get().secret(), start.certificates().server(),
-                                Optional.of(door), start.certificates().client()
+                                Optional.of(door), start.certificates()
+                                        .client()
                                         .filter(_ -> config.tls().server().check() != TlsSettings.Check.NONE)));
                 ports.addresses.put(PeerAddress.SECURE,
                         config.securePorts().transferHost().orElse(config.advertisedHost()) + ":" + port);

@@ -60,7 +60,8 @@ final class ClusterSecretIT {
             assertKeptOut("staging", "", "sends no secret");
         }
         assertKeptOut("staging", THEIRS, "joined last had another secret");
-        try (CuratorZnodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(zooKeeper.connectString()), Ticker.SYSTEM)) {
+        try (CuratorZnodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(zooKeeper.connectString()),
+                Ticker.SYSTEM)) {
             assertThat(KnownWriter.names(znodes)).containsExactly("n1");
         }
 

@@ -172,7 +172,8 @@ final class PartRecovery {
     private Optional<String> obstacle(RecoveryPlan plan, PartCopies.Census census) {
         List<String> holders = census.possibleHolders(missing.partId());
         if (!holders.isEmpty()) {
-            return Optional.of("these replicas may have a good or damaged copy, or had one: " + String.join(", ", holders));
+            return Optional
+                    .of("these replicas may have a good or damaged copy, or had one: " + String.join(", ", holders));
         }
         if (!plan.doubtful().isEmpty()) {
             return Optional.of("part " + plan.doubtful().getFirst().name() + " may hold some of its rows");

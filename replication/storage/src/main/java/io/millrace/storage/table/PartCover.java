@@ -84,7 +84,8 @@ final class PartCover {
     /** The bytes are damaged: a local part becomes known, and a stand-in is removed. Returns its record from before. */
     Optional<PartRecord> lose(PartId id, long nowMs) {
         Optional<PartRecord> lost = Optional.ofNullable(records.get(id)).filter(part -> part.state().hasBytes());
-        lost.ifPresent(part -> set(id, part.state() == PartState.LOCAL ? part.withState(PartState.KNOWN, nowMs) : null));
+        lost.ifPresent(
+                part -> set(id, part.state() == PartState.LOCAL ? part.withState(PartState.KNOWN, nowMs) : null));
         return lost;
     }
 

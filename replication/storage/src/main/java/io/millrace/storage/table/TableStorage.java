@@ -123,7 +123,8 @@ public final class TableStorage implements AutoCloseable {
     }
 
     private void loadDamaged(PartRecord record) {
-        LOG.warn("table {} part {}: bytes are lost or damaged here, to be fetched again", tableId, record.fact().name());
+        LOG.warn("table {} part {}: bytes are lost or damaged here, to be fetched again", tableId,
+                record.fact().name());
         StoreBatch batch = new StoreBatch();
         damaged.recordHole(record, batch);
         if (record.state() == PartState.STAND_IN) {

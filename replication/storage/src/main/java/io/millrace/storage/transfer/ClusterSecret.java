@@ -74,7 +74,8 @@ public record ClusterSecret(List<Credentials> credentials, boolean allowsNone) {
                 (salt + credentials.user()).getBytes(StandardCharsets.UTF_8), FINGERPRINT_ROUNDS, FINGERPRINT_BITS);
         try {
             return HexFormat.of()
-                    .formatHex(SecretKeyFactory.getInstance("PBKDF2With" + ALGORITHM).generateSecret(spec).getEncoded());
+                    .formatHex(
+                            SecretKeyFactory.getInstance("PBKDF2With" + ALGORITHM).generateSecret(spec).getEncoded());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has PBKDF2With" + ALGORITHM, e);
         }

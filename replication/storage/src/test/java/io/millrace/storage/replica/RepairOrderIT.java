@@ -182,7 +182,9 @@ final class RepairOrderIT {
             }
 
             try (TestNode b = new TestNode(zooKeeper, "b", dir.resolve("b"), Failpoints.NONE);
-                    Merges others = new Merges(b.context, new MergeLimits(1, 64 << 20, Duration.ZERO, Duration.ZERO, Duration.ZERO), new MemoryBudget(1 << 30));
+                    Merges others = new Merges(b.context,
+                            new MergeLimits(1, 64 << 20, Duration.ZERO, Duration.ZERO, Duration.ZERO),
+                            new MemoryBudget(1 << 30));
                     Recovery _ = recovery(a, merges)) {
                 TableReplica behind = b.open();
                 await(() -> a.replicas.fetches()

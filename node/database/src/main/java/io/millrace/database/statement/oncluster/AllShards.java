@@ -125,8 +125,9 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     /** A shard that is stopped cannot object. Nor can one that is late, if the user does not wait for such shards. */
     private void checkInShards(Statement statement, OrderTerms terms, Catalog checked, QueryContext context) {
         try {
-            desk().check(statement, terms, checked, context, shard -> OrderedStatement.needsRowsInEachShard(statement, context)
-                    || (shard.isLate() && HostReport.isLateAnError(context)));
+            desk().check(statement, terms, checked, context,
+                    shard -> OrderedStatement.needsRowsInEachShard(statement, context)
+                            || (shard.isLate() && HostReport.isLateAnError(context)));
         } catch (UserException e) {
             requireSameMeaning(statement, terms, checked, catalog(statement, context), context);
             throw e;

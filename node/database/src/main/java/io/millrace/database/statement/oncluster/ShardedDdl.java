@@ -49,7 +49,8 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
         Catalog before = catalog();
         changes.logged().check(statement, context);
         DdlStatement checked = forShards(statement);
-        desk().check(checked, OrderTerms.of(Kind.CHECK, checked, before, context), before, context, HostReport.Line::isLate);
+        desk().check(checked, OrderTerms.of(Kind.CHECK, checked, before, context), before, context,
+                HostReport.Line::isLate);
         try {
             QueryResult result = statement instanceof DdlStatement.CreateMaterializedView view && view.populate()
                     ? population.run(view, call)
