@@ -8,8 +8,11 @@ import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableReader;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.TimeType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -223,12 +226,12 @@ final class CsvReader extends HeaderedReader {
             return value(column, b, q, end);
         }
         boolean empty = last ? q >= end || b[q] == '\n' || b[q] == '\r' : q < end && b[q] == delimiter;
-        if (empty && emptyAsDefault && !NullableReader.readsEmptyCsv(fields.get(column))) {
+        if (empty && isEmptyDefault(column) && !NullableReader.readsEmptyCsv(fields.get(column))) {
             fields.appendOmitted(column);
             return q;
         }
         // Programs that quote all fields write "" where a number is missing.
-        if (emptyAsDefault && FieldReaders.isEmptyString(b, q, end) && !holdsText(column)
+        if (FieldReaders.isEmptyString(b, q, end) && isEmptyDefault(column) && !holdsText(column)
                 && !tuples.startsWithText(column)
                 && NullableReader.endsCsv(b, blanks(b, q + 2, end), end, delimiter)) {
             fields.appendOmitted(column);
@@ -242,6 +245,12 @@ final class CsvReader extends HeaderedReader {
             }
         }
         return value(column, b, q, end);
+    }
+
+    /** With input_format_exact_values, an empty field does not become 0 or the year 1970. */
+    private boolean isEmptyDefault(int column) {
+        DataType type = fields.schema.field(column).type();
+        return emptyAsDefault && !(fields.context.isExact && (type instanceof NumberType || type instanceof TimeType));
     }
 
     private int value(int column, byte[] b, int p, int end) {

@@ -27,6 +27,9 @@ public enum FormatSetting {
     /** Millrace's own. */
     INPUT_FORMAT_INTEGER_OVERFLOW(Type.oneOf("error", "wrap"), "error",
             "Whether an out-of-range number is rejected, or wraps as in ClickHouse."),
+    /** Millrace's own. */
+    INPUT_FORMAT_EXACT_VALUES(Type.BOOL, "0",
+            "Text that a number, date or time column would change or guess at is rejected, such as 007 or 03/04/2026."),
     INPUT_FORMAT_IPV4_DEFAULT_ON_CONVERSION_ERROR(Type.BOOL, "0",
             "Input that is not an IPv4 address becomes the zero address."),
     INPUT_FORMAT_IPV6_DEFAULT_ON_CONVERSION_ERROR(Type.BOOL, "0",

@@ -11,6 +11,8 @@ public final class ReadContext {
     public final FormatSettings settings;
     public final JsonText json;
     public final FieldText field;
+    /** Whether readers make the checks of {@link ExactValues}. */
+    public final boolean isExact;
     /** Whether somebody reads why a text is no value; else no message is made of it. */
     public boolean tellsWhy = true;
     private final Map<ZoneId, ZoneClock> clocks = new HashMap<>();
@@ -19,6 +21,7 @@ public final class ReadContext {
         this.settings = settings;
         this.json = new JsonText(settings);
         this.field = new FieldText(settings);
+        this.isExact = settings.isOn(FormatSetting.INPUT_FORMAT_EXACT_VALUES);
     }
 
     /** {@code zone} null means the server's. */

@@ -33,7 +33,8 @@ public final class NullableReader extends ValueReader {
         this.emptyCsvIsNull = s.isOn(FormatSetting.INPUT_FORMAT_CSV_EMPTY_AS_DEFAULT);
         this.emptyCsvIsText = s.isOn(FormatSetting.INPUT_FORMAT_CSV_MISSING_NULLABLE_AS_EMPTY_STRING)
                 && csvNull.length > 0 && inner.typeName().equals("String");
-        this.emptyTsvIsNull = s.isOn(FormatSetting.INPUT_FORMAT_TSV_EMPTY_AS_DEFAULT);
+        this.emptyTsvIsNull = s.isOn(FormatSetting.INPUT_FORMAT_TSV_EMPTY_AS_DEFAULT)
+                || context.isExact && !inner.typeName().equals("String");
     }
 
     static ColumnBuilder innerOf(ColumnBuilder to) {

@@ -3,6 +3,7 @@ package io.millrace.values.type.number;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.ExactValues;
 import io.millrace.values.text.FloatText;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.JsonKind;
@@ -10,6 +11,7 @@ import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 
 /** Float32 and Float64, correctly rounded; the usual short decimals without an object. */
@@ -25,7 +27,7 @@ final class FloatReader extends ValueReader {
     FloatReader(ReadContext context, ColumnBuilder to, NumberType type) {
         super(context, to);
         this.type = type;
-        this.bools = context.settings.isOn(FormatSetting.INPUT_FORMAT_JSON_READ_BOOLS_AS_NUMBERS);
+        this.bools = !context.isExact && context.settings.isOn(FormatSetting.INPUT_FORMAT_JSON_READ_BOOLS_AS_NUMBERS);
     }
 
     private void append(double value) {
@@ -98,6 +100,9 @@ final class FloatReader extends ValueReader {
         if (digits == 0) {
             return word(b, p, q, end, negative);
         }
+        if (context.isExact) {
+            ExactValues.checkNumber(b, p, q);
+        }
         if (q < end && (b[q] == 'e' || b[q] == 'E')) {
             int e = q + 1;
             boolean negativeExponent = e < end && b[e] == '-';
@@ -124,12 +129,23 @@ final class FloatReader extends ValueReader {
             }
         }
         String text = new String(b, p, q - p, StandardCharsets.ISO_8859_1);
-        if (type == NumberType.FLOAT32) {
-            Append.floating(to, Float.parseFloat(text));
-        } else {
-            Append.floating(to, Double.parseDouble(text));
+        double nearest = type == NumberType.FLOAT32 ? Float.parseFloat(text) : Double.parseDouble(text);
+        if (context.isExact && losesWholeDigits(nearest, text)) {
+            throw ExactValues.refused(b, p, q, "has more digits than " + typeName() + " keeps");
         }
+        append(nearest);
         return q;
+    }
+
+    private static boolean losesWholeDigits(double nearest, String text) {
+        if (Math.abs(nearest) < EXACT_MANTISSA) {
+            return false;
+        }
+        int point = text.indexOf('.');
+        String whole = point < 0 ? text : text.substring(0, point);
+        // Whoever writes an exponent has a float.
+        return Double.isInfinite(nearest) || !text.contains("e") && !text.contains("E")
+                && new BigDecimal(whole).compareTo(BigDecimal.valueOf(nearest)) != 0;
     }
 
     private int word(byte[] b, int p, int q, int end, boolean negative) {
@@ -198,7 +214,7 @@ final class FloatReader extends ValueReader {
 
     @Override
     public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
-        if (kind == JsonKind.BOOLEAN) {
+        if (kind == JsonKind.BOOLEAN && !context.isExact) {
             append(b[from] == 't' ? 1 : 0);
             return true;
         }

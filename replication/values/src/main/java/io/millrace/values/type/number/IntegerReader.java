@@ -2,6 +2,7 @@ package io.millrace.values.type.number;
 
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.text.ExactValues;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonKind;
@@ -31,8 +32,8 @@ final class IntegerReader extends ValueReader {
         this.range = new IntegerRange(type, type.text(), context.settings);
         this.max = range.max();
         this.safeDigits = range.safeDigits();
-        this.bools = type.widthBytes() == 1
-                || context.settings.isOn(FormatSetting.INPUT_FORMAT_JSON_READ_BOOLS_AS_NUMBERS);
+        this.bools = !context.isExact && (type.widthBytes() == 1
+                || context.settings.isOn(FormatSetting.INPUT_FORMAT_JSON_READ_BOOLS_AS_NUMBERS));
     }
 
     @Override
@@ -54,12 +55,19 @@ final class IntegerReader extends ValueReader {
 
     private int parse(byte[] b, int p, int end) {
         int q = Integers.read(b, p, end, type.isSigned());
+        checkSpelling(b, p, q);
         value = Integers.sum(b, p, q);
         boolean isNegative = q > p && b[p] == '-';
         if (isNegative || value < 0 || value > max || q - p > safeDigits) {
             range.check(b, p, q, isNegative ? -value : value, isNegative);
         }
         return q;
+    }
+
+    private void checkSpelling(byte[] b, int from, int endExclusive) {
+        if (context.isExact) {
+            ExactValues.checkNumber(b, from, endExclusive);
+        }
     }
 
     @Override
@@ -70,6 +78,9 @@ final class IntegerReader extends ValueReader {
         int digit = b[p] - '0';
         if (digit < 0 || digit > 9) {
             return jsonSlow(b, p, end);
+        }
+        if (digit == 0) {
+            checkSpelling(b, p, Math.min(p + 2, end));
         }
         long v = digit;
         int q = p + 1;
@@ -98,6 +109,7 @@ final class IntegerReader extends ValueReader {
                 v = v * 10 + (b[r++] - '0');
             }
             if (r > q && r < end && b[r] == '"') {
+                checkSpelling(b, q, r);
                 if (v > max || r - q > safeDigits) {
                     range.check(b, q, r, v, false);
                 }
@@ -142,6 +154,7 @@ final class IntegerReader extends ValueReader {
                 v = v * 10 + (b[q++] - '0');
             }
         }
+        checkSpelling(b, p, q);
         boolean isNegative = b[p] == '-';
         if (isNegative || v > max || q - p > safeDigits) {
             range.check(b, p, q, v, isNegative);

@@ -4,6 +4,7 @@ import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.ExactValues;
 import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
@@ -51,6 +52,9 @@ final class DateReader extends ValueReader {
     }
 
     private int parseAny(byte[] b, int p, int end, int start) {
+        if (context.isExact) {
+            ExactValues.checkDate(b, p, end);
+        }
         int afterZero = ZeroDate.end(b, p, end);
         isAbsent = false;
         isChanged = false;
@@ -94,7 +98,7 @@ final class DateReader extends ValueReader {
         days = CivilDate.daysOrInvalid(year, month, day);
         boolean exists = CivilDate.exists(year, month, day);
         if (!exists || !guard.range().holds(days)) {
-            isChanged = !exists || !TimeGuard.isPlaceholder(year);
+            isChanged = !exists || context.isExact || !TimeGuard.isPlaceholder(year);
             // With more digits behind it, it is no date at all: the caller says so.
             if (isChanged && !digits(b, q, end, 1)) {
                 report(b, start, q, exists);
@@ -144,6 +148,9 @@ final class DateReader extends ValueReader {
             int q = JsonScan.expect('"', b, parse(b, p + 1, end), end);
             Append.bits(to, days);
             return q;
+        }
+        if (context.isExact) {
+            throw ExactValues.refused(b, p, Integers.read(b, p, end, true), "is not a date in quotes");
         }
         if (p < end && (b[p] == 't' || b[p] == 'f')) {
             boolean yes = b[p] == 't';

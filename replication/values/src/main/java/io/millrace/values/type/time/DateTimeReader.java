@@ -5,6 +5,7 @@ import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.ExactValues;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonKind;
@@ -61,6 +62,10 @@ final class DateTimeReader extends ValueReader {
             appendSeconds(text.seconds, b, from, endExclusive);
             return;
         }
+        if (context.isExact && text.fractionDigits > precision
+                && text.fraction % Integers.powerOfTen(text.fractionDigits - precision) != 0) {
+            throw ExactValues.refused(b, from, endExclusive, "has more digits than " + typeName() + " keeps");
+        }
         long fraction = text.fractionDigits > precision
                 ? text.fraction / Integers.powerOfTen(text.fractionDigits - precision)
                 : text.fraction * Integers.powerOfTen(precision - text.fractionDigits);
@@ -79,7 +84,7 @@ final class DateTimeReader extends ValueReader {
         if (guard.overflow() == TimeOverflow.IGNORE) {
             throw new ParseFailure(ErrorCode.DECIMAL_OVERFLOW, "Decimal math overflow", endExclusive);
         }
-        if (!isPlaceholder(text.seconds)) {
+        if (context.isExact || !isPlaceholder(text.seconds)) {
             if (guard.overflow() == TimeOverflow.THROW) { // with ClickHouse's code
                 throw new ParseFailure(ErrorCode.DECIMAL_OVERFLOW,
                         guard.isOutOfRange(TimeGuard.shown(b, from, endExclusive)) + guard.advice(), endExclusive);
@@ -124,6 +129,9 @@ final class DateTimeReader extends ValueReader {
 
     private int number(byte[] b, int p, int end) {
         int q = Integers.read(b, p, end, true);
+        if (context.isExact) {
+            throw ExactValues.refused(b, p, q, "is not a time in quotes");
+        }
         long value = Integers.sum(b, p, q);
         if (q - p > SAFE_LENGTH && guard.overflow() != TimeOverflow.IGNORE && hasWrapped(value, b, p, q)) {
             outOfRange(b, p, q);

@@ -4,6 +4,7 @@ import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.DateTimeInput;
+import io.millrace.values.text.ExactValues;
 import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
@@ -32,6 +33,7 @@ final class DateTimeText {
     private final ZoneClock clock;
     private final TimeGuard guard;
     private final DateTimeInput input;
+    private final boolean isExact;
     private final BestEffort bestEffort;
     private long lastText;
     private short lastTail;
@@ -48,6 +50,7 @@ final class DateTimeText {
         this.clock = clock;
         this.guard = guard;
         this.input = context.settings.dateTimeInput();
+        this.isExact = context.isExact;
         this.bestEffort = new BestEffort(clock, input == DateTimeInput.BEST_EFFORT_US, context.settings.clock());
     }
 
@@ -80,6 +83,8 @@ final class DateTimeText {
             } else if (input == DateTimeInput.BASIC) {
                 return q;
             }
+        } else if (isExact) {
+            ExactValues.checkDate(b, p, end);
         }
         return input == DateTimeInput.BASIC ? basic(b, p, end, withFraction) : bestEffort(b, p, end);
     }
