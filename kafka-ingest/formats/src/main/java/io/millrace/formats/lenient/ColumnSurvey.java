@@ -68,8 +68,9 @@ final class ColumnSurvey {
         byte[] b = record.bytes;
         int from = record.from[cell];
         int to = record.to[cell];
-        // JSON tells strings from numbers; only a column that exists says otherwise.
-        boolean isString = target == null && record.kinds[cell] == RecordReader.CellKind.JSON_STRING;
+        // JSON and formulas tell strings from numbers; only a column that exists says otherwise.
+        boolean isString = target == null && (record.kinds[cell] == RecordReader.CellKind.JSON_STRING
+                || record.kinds[cell] == RecordReader.CellKind.FORMULA);
         int point = isString ? -1 : PlainCells.pointOfNumber(b, from, to);
         if (point >= 0) {
             numbers.addPlain(this, record, point);

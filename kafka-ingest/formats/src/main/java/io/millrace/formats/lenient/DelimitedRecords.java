@@ -62,6 +62,7 @@ final class DelimitedRecords extends RecordReader {
         } while (p < end && b[p] == separator);
         for (int cell = toUnescape.nextSetBit(0); cell >= 0; cell = toUnescape.nextSetBit(cell + 1)) {
             unescape(cell);
+            unwrapFormula(cell);
         }
         line = nextLine;
         nextLine += 1 + innerLines;
@@ -82,6 +83,15 @@ final class DelimitedRecords extends RecordReader {
                 return after;
             }
             strayQuote = at(nextLine + innerLines, start);
+        }
+        if (start + 1 < end && b[start] == '=' && b[start + 1] == quote) {
+            int after = quoted(b, start + 1); // its text may have the separator
+            if (after >= 0) {
+                if (after < end || isAtEnd) { // else the cell is not complete, and is parsed again
+                    kinds[count] = CellKind.FORMULA;
+                }
+                return after;
+            }
         }
         int p = start;
         if (hasEscapes) {
@@ -156,13 +166,27 @@ final class DelimitedRecords extends RecordReader {
             if (c == '\\' && hasEscapes && p + 1 < to[cell]) {
                 int known = "tnrbf0".indexOf(bytes[++p]);
                 c = known < 0 ? bytes[p] : (byte) "\t\n\r\b\f\0".charAt(known);
-            } else if (c == quote && kinds[cell] == CellKind.QUOTED) {
+            } else if (c == quote && kinds[cell] != CellKind.BARE) {
                 p++;
             }
             bytes[written++] = c;
         }
         to[cell] = written;
         kinds[cell] = CellKind.QUOTED; // so that \\N is not taken for \N
+    }
+
+    /** For a formula that stood in quotes itself. One with further quotes may compute its text, and stays as it is. */
+    private void unwrapFormula(int cell) {
+        int first = from[cell] + 2;
+        if (first < to[cell] && bytes[first - 2] == '=' && bytes[first - 1] == quote) {
+            int last = first;
+            while (last < to[cell] && bytes[last] != quote) {
+                last++;
+            }
+            if (last == to[cell] - 1) {
+                set(cell, first, last, CellKind.FORMULA);
+            }
+        }
     }
 
     /** Whether nothing but empty rows, and the end of a code fence, follows this record. */

@@ -1,5 +1,6 @@
 package io.millrace.formats.lenient;
 
+import io.millrace.formats.infer.LosslessGuess;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import java.nio.charset.StandardCharsets;
@@ -49,9 +50,9 @@ final class NestedSurvey {
     private void addNumber(byte[] b, int from, int to) {
         int point = PlainCells.pointOfNumber(b, from, to);
         elements.add(point != to ? Element.FRACTION : to - from > 18 ? Element.OTHER : Element.INTEGER);
-        if ((point < 0 || to - from > NumberSurvey.EXACT_FLOAT_DIGITS) && !exceedsFloat64) {
+        if ((point < 0 || to - from > LosslessGuess.EXACT_FLOAT_DIGITS) && !exceedsFloat64) {
             String number = new String(b, from, to - from, StandardCharsets.US_ASCII);
-            exceedsFloat64 = point < 0 ? NumberSurvey.isBeyondFloat64(number) : NumberSurvey.exceedsFloat64(number);
+            exceedsFloat64 = point < 0 ? LosslessGuess.isBeyondFloat64(number) : LosslessGuess.exceedsFloat64(number);
         }
     }
 

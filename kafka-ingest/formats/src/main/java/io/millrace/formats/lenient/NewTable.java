@@ -1,5 +1,6 @@
 package io.millrace.formats.lenient;
 
+import io.millrace.formats.infer.LosslessGuess;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.Field;
 import java.util.List;
@@ -21,7 +22,7 @@ final class NewTable {
         if (survey.textCount > 0 || valueCount == 0) {
             return ColumnRole.TEXT;
         } else if (survey.numbers.count == valueCount) {
-            return survey.numbers.code == null ? ColumnRole.FLOAT : ColumnRole.TEXT;
+            return survey.numbers.loss().isEmpty() ? ColumnRole.FLOAT : ColumnRole.TEXT;
         } else if (survey.dates.count == valueCount) {
             return ColumnRole.TIME;
         } else if (survey.boolCount == valueCount) {
@@ -61,7 +62,7 @@ final class NewTable {
             boolean areFloats = survey.numbers.unusual != null && digits.whole > MAX_DECIMAL_DIGITS;
             return areFloats && !survey.numbers.exceedsFloat64 ? "Float64" : "String";
         }
-        boolean isLargeAmount = digits.significant > NumberSurvey.EXACT_FLOAT_DIGITS && digits.whole > 12;
+        boolean isLargeAmount = digits.significant > LosslessGuess.EXACT_FLOAT_DIGITS && digits.whole > 12;
         if ((survey.numbers.exceedsFloat64 || isLargeAmount) && survey.notFinite == null
                 && digits.whole + digits.scale <= MAX_DECIMAL_DIGITS) {
             return "Decimal(" + MAX_DECIMAL_DIGITS + ", " + digits.scale + ")";
@@ -70,7 +71,8 @@ final class NewTable {
     }
 
     private static String timeType(DateSurvey dates) {
-        if (dates.leastYear < 1900 || dates.mostYear > (dates.fractionDigits > 6 ? 2261 : 2299)) {
+        if (!LosslessGuess.holdsYear(dates.leastYear, dates.fractionDigits)
+                || !LosslessGuess.holdsYear(dates.mostYear, dates.fractionDigits)) {
             return "String";
         }
         boolean isNarrow = dates.fitNarrowTypes() && dates.shortYear == null;
@@ -87,10 +89,9 @@ final class NewTable {
         String why = null;
         if (survey.text != null && mostValues > survey.textCount) {
             why = survey.text.says("is no " + (survey.numbers.count == mostValues ? "number" : "date"));
-        } else if (survey.text == null && survey.numbers.code != null) {
-            why = survey.numbers.code.says("would lose its beginning as a number");
         } else if (survey.text == null && value != null) {
-            why = "No other type holds all values of column " + survey.name + ", such as " + value.shown();
+            why = survey.numbers.loss()
+                    .orElse("No other type holds all values of column " + survey.name + ", such as " + value.shown());
         }
         if (why != null) {
             findings.add("text", survey.name, why + ", so the column is a String, with its cells as they stand");

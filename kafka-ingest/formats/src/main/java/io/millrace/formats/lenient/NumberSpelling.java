@@ -1,5 +1,6 @@
 package io.millrace.formats.lenient;
 
+import io.millrace.formats.infer.LosslessGuess;
 import java.math.BigDecimal;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -20,9 +21,12 @@ record NumberSpelling(@Nullable String byPoint, @Nullable String byComma, String
     private static final int MAX_PLAIN_SCALE = 80;
     private static final String CURRENCY = "\\p{Sc}|R\\$|US\\$|CHF|EUR|USD|GBP";
     private static final Pattern PARTS = Pattern.compile("(?<sign>[-+(]?)(?:(?<before>" + CURRENCY
-            + ") ?(?<inner>[-(]?))?(?<digits>[.,]?\\d(?:[\\d.,' ]*\\d)?)(?<exponent>[eE][-+]?\\d{1,3})?(?<behind>[-)]?)(?: ?(?<after>"
+            + ") *+(?<inner>[-(]?))?(?<digits>[.,]?\\d(?:[\\d.,' ]*\\d)?)(?<exponent>[eE][-+]?\\d{1,3})?(?<behind>[-)]?)(?: *+(?<after>"
             + CURRENCY
             + "|%|°[CF])| (?<measure>(?i:[kmc]?m|[km]?g|ms|s|min|h|m?l|k?hz|v|k?wh?|[kmgt]b)))?(?<last>[-)]?)");
+    /** The accounting format writes zero as a dash beside the currency. */
+    private static final Pattern DASH = Pattern.compile("(?<before>" + CURRENCY
+            + ")? *+[-–—]{1,2}(?:[.,][-–—]{1,2})? *+(?<after>" + CURRENCY + ")?");
     private static final Pattern POINT = notation("\\.", "[,' ]");
     private static final Pattern COMMA = notation(",", "[.' ]");
     private static final Pattern ADDRESS = Pattern.compile("(?:[12]?\\d?\\d)(?:\\.[12]\\d\\d){3}");
@@ -38,7 +42,7 @@ record NumberSpelling(@Nullable String byPoint, @Nullable String byComma, String
     static @Nullable NumberSpelling of(String text) {
         Matcher parts = PARTS.matcher(text);
         if (text.length() > LONGEST || !parts.matches() || ADDRESS.matcher(text).matches()) {
-            return null;
+            return accountingZero(text);
         }
         String signs = parts.group("sign") + Objects.toString(parts.group("inner"), "") + parts.group("behind")
                 + parts.group("last");
@@ -50,11 +54,18 @@ record NumberSpelling(@Nullable String byPoint, @Nullable String byComma, String
         String exponent = Objects.toString(parts.group("exponent"), "");
         String byPoint = value(POINT.matcher(digits), exponent, isNegative);
         String byComma = value(COMMA.matcher(digits), exponent, isNegative);
-        boolean isCode = digits.length() > 1 && digits.charAt(0) == '0' && Character.isDigit(digits.charAt(1))
-                || signs.equals("+") && digits.length() > 6 && Objects.equals(byPoint, byComma);
+        boolean isCode = LosslessGuess.beginsAsCode(signs.equals("+") ? signs : digits);
         String unit = Objects.toString(parts.group("before"), "") + Objects.toString(parts.group("after"), "")
                 + Objects.toString(parts.group("measure"), "");
         return byPoint == null && byComma == null ? null : new NumberSpelling(byPoint, byComma, unit, isCode);
+    }
+
+    private static @Nullable NumberSpelling accountingZero(String text) {
+        Matcher dash = DASH.matcher(text);
+        String unit = dash.matches()
+                ? Objects.toString(dash.group("before"), "") + Objects.toString(dash.group("after"), "")
+                : "";
+        return unit.isEmpty() ? null : new NumberSpelling("0", "0", unit, false);
     }
 
     private static @Nullable String value(Matcher digits, String exponent, boolean isNegative) {

@@ -1,8 +1,12 @@
 package io.millrace.formats.lenient;
 
+import io.millrace.formats.infer.LosslessGuess;
 import java.math.BigDecimal;
-import java.math.MathContext;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -11,14 +15,9 @@ final class NumberSurvey {
     /** The days of a spreadsheet from 1954 to 2091. */
     private static final int LEAST_SERIAL = 20_000;
     private static final int MOST_SERIAL = 70_000;
-    /** Float64 gives back any number of so many digits. */
-    static final int EXACT_FLOAT_DIGITS = 15;
-    private static final int MOST_FLOAT_CHARS = 400;
-    /** So many tell all floats apart, and some programs always print them. */
-    private static final MathContext PRINTED_FLOAT = new MathContext(17);
+    /** So many different cells are compared with each other. Unusual ones, such as 1E2, have as much room again. */
+    private static final int COMPARED_CELLS = 1000;
     private static final Pattern EXPONENT = Pattern.compile("\\d[eE][-+]?\\d");
-    private static final Pattern NOT_ZERO_WITH_EXPONENT = Pattern
-            .compile("-?(?=[0.]*+[1-9])\\d++(\\.\\d++)?[eE][-+]?\\d++");
 
     /** The most digits under one reading, without zeros at the ends. */
     static final class Digits {
@@ -44,6 +43,7 @@ final class NumberSurvey {
 
     private final Digits byPoint = new Digits();
     private final Digits byComma = new Digits();
+    private final Set<String> compared = new LinkedHashSet<>();
     long count;
     @Nullable
     Excerpt first;
@@ -98,8 +98,11 @@ final class NumberSurvey {
         } else if (pointOnly == null) {
             pointOnly = column.excerpt(record);
         }
-        if (whole + scale > EXACT_FLOAT_DIGITS && column.target == null && !exceedsFloat64) {
-            exceedsFloat64 = exceedsFloat64(record.text(column.cell));
+        if (whole + scale > LosslessGuess.EXACT_FLOAT_DIGITS && column.target == null && !exceedsFloat64) {
+            exceedsFloat64 = LosslessGuess.exceedsFloat64(record.text(column.cell));
+        }
+        if (compared.size() < COMPARED_CELLS && isGuessed(column, record)) {
+            compared.add(record.text(column.cell));
         }
         areSerials &= !isNegative && whole == 5 && b[start] - '0' >= LEAST_SERIAL / 10_000
                 && b[start] - '0' < MOST_SERIAL / 10_000;
@@ -124,8 +127,13 @@ final class NumberSurvey {
         unusual = unusual == null ? column.excerpt(record) : unusual;
         exceedsInt64 |= (any.length() > 18 || any.contains("E")) && exceedsInt64(any);
         // Whoever writes an exponent has a float, with however many digits.
-        exceedsFloat64 |= (any.length() > EXACT_FLOAT_DIGITS || any.contains("E")) && column.target == null
-                && (EXPONENT.matcher(text).find() ? isBeyondFloat64(any) : exceedsFloat64(any));
+        exceedsFloat64 |= (any.length() > LosslessGuess.EXACT_FLOAT_DIGITS || any.contains("E"))
+                && column.target == null
+                && (EXPONENT.matcher(text).find() ? LosslessGuess.isBeyondFloat64(any)
+                        : LosslessGuess.exceedsFloat64(any));
+        if (compared.size() < 2 * COMPARED_CELLS && isGuessed(column, record)) {
+            compared.add(text);
+        }
         areSerials = areSerials && isSerial(any);
         note(column, record, any.startsWith("-"), number.unit());
     }
@@ -139,24 +147,24 @@ final class NumberSurvey {
         return new BigDecimal(number).abs().compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0;
     }
 
-    /** Whether the text is a number with an exponent that would become infinite or zero. */
-    static boolean isBeyondFloat64(String text) {
-        if (!NOT_ZERO_WITH_EXPONENT.matcher(text).matches()) {
-            return false;
-        }
-        double nearest = Double.parseDouble(text);
-        return nearest == 0 || Double.isInfinite(nearest);
+    private static boolean isGuessed(ColumnSurvey column, RecordReader record) {
+        return column.target == null && record.kinds[column.cell] != RecordReader.CellKind.JSON_WORD;
     }
 
-    static boolean exceedsFloat64(String number) {
-        double nearest = Double.parseDouble(number);
-        // The length is looked at first, as a BigDecimal of very many digits takes quadratic time.
-        if (number.length() > MOST_FLOAT_CHARS || Double.isInfinite(nearest)) {
-            return true;
+    /** Why a new table must keep the cells as text; empty if it need not. */
+    Optional<String> loss() {
+        if (code != null) {
+            return Optional.of(code.says("would lose its beginning as a number"));
         }
-        BigDecimal exact = new BigDecimal(number);
-        return exact.compareTo(BigDecimal.valueOf(nearest)) != 0
-                && exact.compareTo(new BigDecimal(nearest, PRINTED_FLOAT)) != 0;
+        // A unit, brackets or groups of digits show that a cell is a number, so only bare ones are compared.
+        List<String> bare = compared.stream()
+                .filter(cell -> (commaOnly != null || !cell.contains(","))
+                        && (pointOnly != null || !cell.contains(".")))
+                .map(cell -> cell.replace(',', '.'))
+                .filter(LosslessGuess::isNumber)
+                .toList();
+        return LosslessGuess.lossAsNumbers(bare, false)
+                .map(why -> "Column " + Objects.requireNonNull(first).column() + ": " + why);
     }
 
     private void note(ColumnSurvey column, RecordReader record, boolean isNegative, String itsUnit) {

@@ -15,7 +15,9 @@ abstract class RecordReader {
     static final int NO_RECORD = -2;
 
     enum CellKind {
-        ABSENT, BARE, QUOTED, JSON_STRING, JSON_WORD, JSON_NESTED
+        ABSENT, BARE, QUOTED,
+        /** The text of {@code ="00123"}, which is how exports keep a spreadsheet from making a number of it. */
+        FORMULA, JSON_STRING, JSON_WORD, JSON_NESTED
     }
 
     private final Supplier<byte[]> chunks;

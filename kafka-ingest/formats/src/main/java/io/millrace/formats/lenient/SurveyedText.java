@@ -1,5 +1,6 @@
 package io.millrace.formats.lenient;
 
+import io.millrace.formats.infer.LosslessGuess;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.text.FormatSetting;
@@ -34,7 +35,10 @@ final class SurveyedText implements FileContent {
     /** @param table null if it is not there yet */
     SurveyedText(KeptUpload file, @Nullable List<Field> table, LoadOptions options, FormatSettings settings,
             Allowance allowance, FileFindings findings) {
-        this.settings = settings;
+        // Cells are respelled as ISO 8601, so the order counts only for the times inside objects and arrays.
+        this.settings = settings.with(LosslessGuess.NO_DATE_GUESSES)
+                .with(FormatSetting.DATE_TIME_INPUT_FORMAT,
+                        options.is(LoadOption.DATE_ORDER, "mdy") ? "best_effort_us" : "best_effort");
         this.nullWords = options.list(LoadOption.NULL).stream().map(w -> w.getBytes(StandardCharsets.UTF_8)).toList();
         TextEncoding encoding = TextEncoding.of(file, options, findings); // step 2
         Supplier<Supplier<byte[]>> text = () -> encoding.utf8(file);
@@ -102,7 +106,7 @@ final class SurveyedText implements FileContent {
             this.mostRows = mostRows;
             this.mostBytes = mostBytes;
             this.builders = builders;
-            ReadContext context = new ReadContext(settings.with(FormatSetting.DATE_TIME_INPUT_FORMAT, "best_effort"));
+            ReadContext context = new ReadContext(settings);
             BlockBuilder first = builders.get();
             this.writers = IntStream.range(0, columns.size())
                     .mapToObj(i -> new CellWriter(columns.get(i), i, nullWords, context, first))

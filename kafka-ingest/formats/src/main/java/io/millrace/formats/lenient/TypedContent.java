@@ -3,6 +3,7 @@ package io.millrace.formats.lenient;
 import io.millrace.formats.columnar.InputSection;
 import io.millrace.formats.columnar.UnpackBudget;
 import io.millrace.formats.infer.FormatDetection;
+import io.millrace.formats.infer.LosslessGuess;
 import io.millrace.formats.infer.SchemaInference;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.InputFormats;
@@ -150,7 +151,8 @@ final class TypedContent implements FileContent {
 
     @Override
     public Supplier<@Nullable FileBlock> blocks(int mostRows, Supplier<BlockBuilder> builders) {
-        StreamDecoder decoder = new StreamDecoder(format, new Schema(read), settings,
+        StreamDecoder decoder = new StreamDecoder(format, new Schema(read),
+                settings.with(LosslessGuess.NO_DATE_GUESSES),
                 new StreamDecoder.Limits(mostRows, BLOCK_BYTES, StreamDecoder.Limits.DEFAULT.rowSizeBytes()), builders,
                 null);
         if (SchemaInference.isColumnar(format)) {

@@ -18,6 +18,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
@@ -114,6 +117,73 @@ class LenientFileTest {
         assertThat(file.cells())
                 .contains(",1,NULL|01067,192.168.100.201,1,NO,1.5,2000-01-01,2026-01-01 10:00:00.000,2,NA");
         assertThat(file.findings()).contains("Line 4, column dirty: 'about 3' is no number");
+    }
+
+    @Test
+    void keepsCellsAsTextThatANumberWouldChange() {
+        LoadedFile file = LoadedFile.of("""
+                version;well;comma;phone;price;float;grouped
+                10.1;1E2;1,1;+49;12.50;1e5;1,200.50
+                10.10;2E4;1,10;+1;3.5;0.5;1200.50
+                """, "");
+        assertThat(file.columns()).isEqualTo("version String; well String; comma String; phone String; price Float64;"
+                + " float Float64; grouped Float64");
+        assertThat(file.findings()).contains("10.1 and 10.10", "1E2");
+        assertThat(LoadedFile.of("a;b\n1;1,5\n1.000;2\n", "").cells()).isEqualTo("1,1.5|1000,2");
+        assertThat(LoadedFile.of("a;b\n1;1,250\n2;1.25\n", "").cells()).isEqualTo("1,1250|2,1.25");
+        assertThat(LoadedFile.of("{\"a\":10}\n{\"a\":10.0}\n{\"a\":1E2}", "").cells()).isEqualTo("10|10|100");
+        assertThat(LoadedFile.of("a\n10.1\n10.10\n1E2\n", "a Float64").cells()).isEqualTo("10.1|10.1|100");
+    }
+
+    @Test
+    void guessedTypesKeepDifferentCellsApartAndKeepTheirZeros() {
+        List<List<String>> parts = List.of(List.of("", "-", "+", "0"), List.of("1", "10", "0", "9007199254740993"),
+                List.of("", ".1", ".10", ".0", ".25", ".10000000000000001"), List.of("", "E1", "e+1", "e-1"));
+        long first = Long.getLong("seed", 1);
+        int numeric = 0;
+        for (long seed = first; seed < first + Integer.getInteger("rounds", 400); seed++) {
+            Random random = new Random(seed);
+            List<String> cells = Stream.generate(() -> parts.stream()
+                    .map(choices -> choices.get(random.nextBoolean() ? 0 : random.nextInt(choices.size())))
+                    .collect(Collectors.joining()))
+                    .filter(cell -> !cell.matches("-0(\\.0)?([eE].*)?")) // the sign of zero makes no other value
+                    .limit(3).distinct().toList();
+            LoadedFile file = LoadedFile.of("a\n" + String.join("\n", cells), "", "decimal=point");
+            List<String> stored = List.of(file.cells().split("\\|", -1));
+            String what = "-Dseed=" + seed + ": " + cells + " as " + file.columns();
+            assertThat(stored).as(what).hasSameSizeAs(cells).doesNotHaveDuplicates();
+            assertThat(cells).as(what).filteredOn(cell -> cell.matches("(\\+|0\\d).*")).isSubsetOf(stored);
+            numeric += file.columns().endsWith("String") ? 0 : 1;
+        }
+        assertThat(numeric).isPositive();
+    }
+
+    @Test
+    void readsTheAccountingZero() {
+        Map.of("$1.50", List.of("$-", " $ -   ", "$–", "$     -"), "1,50 €", List.of("- €", "-   €", "-,-- €"),
+                "CHF   1.50", List.of("CHF -.-"))
+                .forEach((amount, zeros) -> zeros.forEach(zero -> {
+                    for (String table : List.of("", "n UInt8; a Decimal(9, 2)")) {
+                        assertThat(LoadedFile.of("n;a\n1;" + zero + "\n2;" + amount + "\n", table).cells())
+                                .isEqualTo("1,0|2,1.5");
+                    }
+                }));
+    }
+
+    @Test
+    void readsATextThatIsWrittenAsAFormula() {
+        String text = "a,b,c\n=\"00123\",=\"5\",=\"x,y\"\n\"=\"\"00456\"\"\",=\"6\",\"=\"\"a\"\"&\"\"b\"\"\"\n";
+        LoadedFile file = LoadedFile.of(text, "");
+        assertThat(file.columns()).isEqualTo("a String; b String; c String");
+        assertThat(file.cells()).isEqualTo("00123,5,x,y|00456,6,=\\a\\&\\b\\");
+        assertThat(LoadedFile.of(text, "b UInt8").cells()).isEqualTo("5|6");
+    }
+
+    @Test
+    void guessesNoDatesInObjects() {
+        assertThat(LoadedFile.of("{\"o\":{\"a\":\"3 Apr 2026\"}}", "").cells()).contains("3 Apr 2026");
+        assertThat(LoadedFile.of("{\"o\":{\"a\":\"03/04/2026\"}}", "o JSON(a DateTime)", "date_order=mdy").cells())
+                .contains("2026-03-04");
     }
 
     @Test
@@ -223,7 +293,7 @@ class LenientFileTest {
 
     @Test
     void makesNoInfinityOrZeroOfANumber() {
-        assertThat(LoadedFile.of("a,b,c\n1e999,-1e-999,1e308\n1.5,2,0e5\n", "").columns())
+        assertThat(LoadedFile.of("a,b,c\n1e999,-1e-999,1e+308\n1.5,2,0e5\n", "").columns())
                 .isEqualTo("a String; b String; c Float64");
         assertThat(LoadedFile.of("{\"a\":1e999,\"b\":[1e999],\"c\":[1e-999],\"d\":[1e9,0e1]}", "").columns())
                 .isEqualTo("a String; b String; c String; d Array(Float64)");
