@@ -12,6 +12,7 @@ import io.millrace.values.text.SchemaId;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +35,8 @@ public final class FormatDetection {
             "JSONObjectEachRow", "JSONColumns", "JSONCompactColumns", "JSONEachRow", "JSONCompactEachRow");
     private static final Set<String> DOCUMENTS = Set.of("JSONObjectEachRow", "JSONColumns", "JSONCompactColumns");
     private static final int MAX_VOTES = 200;
+    /** Whether such messages have fields shows only when they are compared. */
+    private static final Vote TEXT = new Vote("LineAsString");
 
     private FormatDetection() {}
 
@@ -101,11 +104,10 @@ public final class FormatDetection {
 
     /** 0 if the format does not read the data. The memory of one trial does not count for the next. */
     private static int columnCount(String format, FormatSettings settings, byte[] head, boolean isWhole) {
-        return Allowance.leaving(_ -> 0, () -> trial(format, settings, head, isWhole));
+        return Allowance.leaving(_ -> 0, () -> trial(format, settings, new Sample(head, 0, head.length), isWhole));
     }
 
-    private static int trial(String format, FormatSettings settings, byte[] head, boolean isWhole) {
-        Sample in = new Sample(head, 0, head.length);
+    private static int trial(String format, FormatSettings settings, Sample in, boolean isWhole) {
         try {
             int count = Samplers.of(format).sample(in, settings, "").schema().size();
             return DOCUMENTS.contains(format) && !in.isAtEnd() && in.hasRoom(settings) ? 0 : count;
@@ -117,12 +119,12 @@ public final class FormatDetection {
                 return 0;
             }
             boolean isCutOff = in.isAtEnd() || (e instanceof ParseFailure failure
-                    && (failure.isCutOff() || head.length - failure.position() < "false".length()));
+                    && (failure.isCutOff() || in.end - failure.position() < "false".length()));
             return isCutOff
                     ? columnCount(format,
                             settings.with(FormatSetting.INPUT_FORMAT_MAX_ROWS_TO_READ_FOR_SCHEMA_INFERENCE,
                                     String.valueOf(in.rowCount)),
-                            head, true)
+                            in.bytes, true)
                     : 0;
         }
     }
@@ -146,25 +148,23 @@ public final class FormatDetection {
     public static DetectedFormat ofMessages(FormatSettings settings, String topic,
             List<? extends byte @Nullable []> messages) {
         FoundColumns.hints(settings); // bad hints are not the fault of the data
-        Map<Vote, Integer> votes = new LinkedHashMap<>();
-        int count = 0;
+        Map<Vote, List<byte[]>> votes = new LinkedHashMap<>();
         for (int i = 0; i < messages.size(); i += Math.ceilDiv(messages.size(), MAX_VOTES)) {
             byte[] message = firstWithValue(messages, i, Math.ceilDiv(messages.size(), MAX_VOTES));
             if (message != null) {
-                votes.merge(vote(settings, topic, message), 1, Integer::sum);
-                count++;
+                votes.computeIfAbsent(vote(settings, topic, message), _ -> new ArrayList<>()).add(message);
             }
         }
-        Map.Entry<Vote, Integer> most = votes.entrySet()
+        Map.Entry<Vote, List<byte[]>> most = votes.entrySet()
                 .stream()
-                .max(Map.Entry.<Vote, Integer> comparingByValue().thenComparing(vote -> vote.getKey().isJson()))
+                .max(Comparator.<Map.Entry<Vote, List<byte[]>>> comparingInt(vote -> vote.getValue().size())
+                        .thenComparing(vote -> vote.getKey().isJson()))
                 .orElseThrow(() -> new UserException(ErrorCode.CANNOT_DETECT_FORMAT,
                         "The format cannot be detected: none of the "
                                 + messages.size()
                                 + " messages has a value. Look at other messages, or name the format and the structure"));
-        // Sentences have commas too, but not all of them as many.
-        if (most.getKey().fieldCount() > 0 && most.getValue() * 3 < count * 2) {
-            return new DetectedFormat("LineAsString", 0);
+        if (most.getKey().equals(TEXT)) {
+            return SeparatedMessages.formatOf(settings, most.getValue());
         }
         if (most.getKey().name().isEmpty()) {
             throw new UserException(ErrorCode.CANNOT_DETECT_FORMAT,
@@ -183,13 +183,10 @@ public final class FormatDetection {
         return null;
     }
 
-    /**
-     * @param name       empty if only a registry could tell
-     * @param fieldCount of CSV and TSV; else 0
-     */
-    private record Vote(String name, int skipBytes, int fieldCount) {
+    /** @param name empty if only a registry could tell */
+    private record Vote(String name, int skipBytes) {
         Vote(String name) {
-            this(name, 0, 0);
+            this(name, 0);
         }
 
         boolean isJson() {
@@ -214,19 +211,20 @@ public final class FormatDetection {
             return new Vote("RawBLOB");
         }
         for (String format : List.of("JSONEachRow", "JSONCompactEachRow", "TSKV")) {
-            if (columnCount(format, settings, message, true) >= (format.equals("TSKV") ? 2 : 1)) {
+            if (fieldCount(format, settings, message) >= (format.equals("TSKV") ? 2 : 1)) {
                 return new Vote(format);
             }
         }
-        int tsv = columnCount("TSV", settings, message, true);
-        int csv = message[0] == '{' ? 0 : columnCount("CSV", settings, message, true);
-        return Math.max(tsv, csv) < 2 ? new Vote("LineAsString")
-                : new Vote(tsv > 1 ? "TSV" : "CSV", 0, tsv > 1 ? tsv : csv);
+        return TEXT;
+    }
+
+    private static int fieldCount(String format, FormatSettings settings, byte[] message) {
+        return Allowance.leaving(_ -> 0, () -> trial(format, settings, Sample.ofMessage(message), true));
     }
 
     private static Vote framed(FormatSettings settings, SchemaId id, byte[] body, int idBytes) {
-        if (columnCount("JSONEachRow", settings, body, true) > 0) {
-            return new Vote("JSONEachRow", idBytes, 0);
+        if (fieldCount("JSONEachRow", settings, body) > 0) {
+            return new Vote("JSONEachRow", idBytes);
         }
         if (settings.text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL).isEmpty()) {
             return new Vote("");
@@ -236,7 +234,7 @@ public final class FormatDetection {
             return switch (registry.fetch(id).type()) {
                 case "AVRO" -> new Vote("AvroConfluent");
                 case "PROTOBUF" -> new Vote("ProtobufConfluent");
-                default -> new Vote("JSONEachRow", idBytes, 0);
+                default -> new Vote("JSONEachRow", idBytes);
             };
         } catch (UserException e) {
             if (e.isOfStatement()) {

@@ -90,6 +90,9 @@ final class JsonGuesser {
     private Guess object(Sample in, int depth) {
         SortedMap<String, Guess> members = new TreeMap<>();
         in.list('{', '}', () -> members.put(key(in), value(in, depth)));
+        if (in.skipsEmptyKeys) {
+            members.remove("");
+        }
         if (settings.isOn(FormatSetting.INPUT_FORMAT_JSON_TRY_INFER_NAMED_TUPLES_FROM_OBJECTS)) {
             return new Guess.Members(members);
         }

@@ -44,7 +44,10 @@ final class JsonSampler {
             if (!keys.add(key)) {
                 throw FoundColumns.repeated(key);
             }
-            columns.add(key, json.value(in));
+            Guess value = json.value(in);
+            if (!key.isEmpty() || !in.skipsEmptyKeys) {
+                columns.add(key, value);
+            }
         });
         in.rowCount++;
     }

@@ -56,7 +56,7 @@ final class MessageInference {
             if (message == null || message.length == 0) {
                 continue;
             }
-            Sample in = new Sample(message, 0, message.length);
+            Sample in = Sample.ofMessage(message);
             FoundColumns found = Allowance.leaving(_ -> 0, () -> sample(in));
             if (!found.isEmpty()) {
                 readable.add(found);

@@ -21,6 +21,8 @@ final class Sample {
     final int end;
     int at;
     long rowCount;
+    /** Whether an empty key of JSON is passed over. In a file it is an error, as in ClickHouse. */
+    boolean skipsEmptyKeys;
     private final int start;
     private long innerGuesses;
     private long allowedGuesses = ASKED_GUESSES;
@@ -30,6 +32,12 @@ final class Sample {
         this.start = from;
         this.at = from;
         this.end = end;
+    }
+
+    static Sample ofMessage(byte[] message) {
+        Sample in = new Sample(message, 0, message.length);
+        in.skipsEmptyKeys = true;
+        return in;
     }
 
     boolean isAtEnd() {

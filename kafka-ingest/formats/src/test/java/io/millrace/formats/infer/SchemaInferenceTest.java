@@ -111,6 +111,50 @@ class SchemaInferenceTest {
                 .hasMessageContaining("format_avro_schema_registry_url");
     }
 
+    private static DetectedFormat detected(String... messages) {
+        return FormatDetection.ofMessages(SETTINGS, "t", messages(messages));
+    }
+
+    @Test
+    void findsTheSeparatorOfMessages() {
+        for (String separator : List.of(";", "|")) {
+            for (String row : List.of("1;Tea;12,50", "Tea;12,50", "12,50;7,05", "1;a,b,c,d;5", "Berg, Ann;Oslo;NO",
+                    "2026-03-04 05:06:07,123 ; INFO ; up, at last")) {
+                assertThat(detected(row.replace(";", separator))).as(row)
+                        .isEqualTo(new DetectedFormat("CSV", 0, Map.of("format_csv_delimiter", separator)));
+            }
+        }
+        assertThat(List.of("1,Tea,a;b", "5,x|y|z|w", "Ann Berg,Oslo", "The Old Man,1952", "2026-03-04 05:06:07,123,x",
+                "\"a;b\",c", "INFO,a b c d", "2026-03-04 05:06:07 +0000 UTC,5"))
+                .allSatisfy(row -> assertThat(detected(row)).isEqualTo(new DetectedFormat("CSV", 0)));
+    }
+
+    @Test
+    void doesNotCutLogLines() {
+        assertThat(List.of("2026-03-04 05:06:07,123 started", "[INFO] got ids 1,2,3", "the disk is full, again",
+                "Mar  4 05:06:07 host su: failed for 1,2",
+                "10.0.0.1 - - [04/Mar/2026:05:06:07 +0000] \"GET /\" 200 5 \"Mozilla (X11; Linux) (KHTML, like)\""))
+                .allSatisfy(line -> assertThat(detected(line, line).name()).isEqualTo("LineAsString"));
+        assertThat(detected("1;Tea;12,50", "2;Jam;x;7,05").name()).isEqualTo("LineAsString");
+    }
+
+    @Test
+    void findsTheHeaderOfEachMessage() {
+        assertThat(detected("id,item\n1,a\n", "id,item\r\n2,b").name()).isEqualTo("CSVWithNames");
+        assertThat(detected("from\tto\na\tb", "from\tto\nc\td").name()).isEqualTo("TSVWithNames");
+        assertThat(detected("id;n\n1;2,5"))
+                .isEqualTo(new DetectedFormat("CSVWithNames", 0, Map.of("format_csv_delimiter", ";")));
+        assertThat(detected(",n\n0,2", ",n\n1,3"))
+                .isEqualTo(new DetectedFormat("CSV", 0, Map.of("input_format_csv_skip_first_lines", "1")));
+        assertThat(List.of(detected("a,b", "a,b"), detected("a,b\nc,d", "e,f\ng,h"), detected("a,1\nb,2", "a,1\nc,3")))
+                .containsOnly(new DetectedFormat("CSV", 0));
+    }
+
+    @Test
+    void anEmptyKeyIsStillJson() {
+        assertThat(detected("{\"\":0,\"a\":{\"\":1,\"b\":2}}").name()).isEqualTo("JSONEachRow");
+    }
+
     @Test
     void detectsTheFormatOfMostMessages() {
         Map.of(messages("{\"a\":{\"b\":1}}", "oops", null, "{\"a\":1}"), new DetectedFormat("JSONEachRow", 0),

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -110,6 +111,8 @@ record TopicOptions(TopicCall call) {
     TopicOptions with(DetectedFormat format) {
         Map<String, Literal> options = new LinkedHashMap<>(call.options());
         options.put("format", new Literal.StringLiteral(format.name()));
+        new TreeMap<>(format.settings())
+                .forEach((name, value) -> options.putIfAbsent(name, new Literal.StringLiteral(value)));
         if (format.skipBytes() > 0) {
             options.put("kafka_schema_registry_skip_bytes",
                     new Literal.IntegerLiteral(BigInteger.valueOf(format.skipBytes())));
