@@ -1,5 +1,6 @@
 package io.millrace.database.statement.proposal;
 
+import io.millrace.formats.infer.LosslessGuess;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
@@ -40,8 +41,6 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
             .compile("price|amount|total|cost|fee|tax|revenue|balance|discount|rate|ratio"
                     + "|percent|score|value|weight|temp|temperature|humidity|speed|lat|latitude|lon|lng|longitude");
     private static final Pattern IDENTITY = Pattern.compile("id|uuid|guid|key|ip|email|url|token|hash");
-    /** With 16 digits or more before the point, which Float64 may round. */
-    private static final Pattern LONG_NUMBER = Pattern.compile("-?\\d{16}.*|.*e\\+?(1[5-9]|[2-9]\\d|\\d{3})");
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_]\\w*");
     /** Fewer values say nothing of their kind. */
     private static final int TELLING_VALUES = 10;
@@ -128,6 +127,10 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
         return ColumnChoice.plain(column.name(), column.type(), GIVEN);
     }
 
+    static boolean isGiven(ColumnChoice column) {
+        return column.reason().equals(GIVEN);
+    }
+
     private static ColumnChoice ofSchema(FieldSample field, DataType type) {
         return ColumnChoice.plain(field.name(), type, "As in the schema");
     }
@@ -139,10 +142,6 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
         }
         if (hasSchema) {
             return exact(ofSchema(field, type));
-        }
-        if (NumberRules.isFloating(type) && !fitsFloat(field)) {
-            return ColumnChoice.plain(field.name(), StringType.STRING,
-                    "Numbers with more digits than Float64 keeps. A Decimal or Int128 may suit them");
         }
         if (NumberRules.isInteger(type) && type != BoolType.BOOL) {
             return isMeasure(field)
@@ -170,7 +169,7 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
     }
 
     private static boolean fitsFloat(FieldSample numbers) {
-        return numbers.texts().stream().noneMatch(LONG_NUMBER.asMatchPredicate());
+        return numbers.texts().stream().allMatch(LosslessGuess::fitsFloat64);
     }
 
     private ColumnChoice ofTexts(FieldSample field) {
@@ -189,7 +188,10 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
         boolean repeats = texts.size() >= TELLING_VALUES && distinct * REPEATS <= texts.size()
                 && !IDENTITY.matcher(field.words().getLast()).matches();
         return ColumnChoice.plain(field.name(), repeats ? new LowCardinalityType(StringType.STRING) : StringType.STRING,
-                "Text, with " + (repeats ? "only " : "") + distinct + " different of " + texts.size() + " values");
+                "Text, with " + (repeats ? "only " : "") + distinct + " different of " + texts.size() + " values"
+                        + (!hasSchema && texts.stream().allMatch(LosslessGuess::isNumber)
+                                ? new NumberFields(isJson).loss(texts, true).map(why -> ". " + why).orElse("")
+                                : ""));
     }
 
     /** The type that takes any object. JSON would drop its nulls and respell its dates on the way to a lake's text. */
@@ -223,6 +225,11 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
                     DataType type = member.plainType();
                     if (type instanceof TupleType) {
                         return typedPaths(member, prefix + member.name() + ".");
+                    }
+                    // Without a type, JSON rejects a number beyond 64 bits, and rounds a long fraction.
+                    if (type == StringType.STRING && member.nullCount() > 0
+                            && member.texts().stream().allMatch(LosslessGuess::isNumber) && !fitsFloat(member)) {
+                        return Stream.of(SqlText.quotedIdentifier(prefix + member.name()) + " Nullable(String)");
                     }
                     // A path with an integer type would cut off a later fraction, and make no dead letter.
                     boolean isFloat = NumberRules.isFloating(type) ? fitsFloat(member)

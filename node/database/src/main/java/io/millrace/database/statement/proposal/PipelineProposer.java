@@ -1,13 +1,16 @@
 package io.millrace.database.statement.proposal;
 
+import io.millrace.formats.infer.LosslessGuess;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.peek.TopicSample;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.DynamicType;
 import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
@@ -19,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /** Proposes a pipeline for a sample. The same sample and request give the same proposal. */
@@ -27,6 +32,7 @@ public record PipelineProposer(TopicSample sample, SampleParser parser, Pipeline
     private static final Map<String, String> OF_VALUES = Map.of("input_format_try_infer_dates", "0",
             "input_format_try_infer_datetimes", "0", "schema_inference_make_columns_nullable", "1");
     private static final Map<String, String> OF_SCHEMA = Map.of("schema_inference_make_columns_nullable", "auto");
+    private static final Map<String, String> EXACT = Map.of(FormatSetting.INPUT_FORMAT_EXACT_VALUES.settingName(), "1");
     /** One message in this many may be an outlier that no type makes room for. */
     private static final int TOLERATED = 50;
 
@@ -48,7 +54,8 @@ public record PipelineProposer(TopicSample sample, SampleParser parser, Pipeline
         FreeNames names = FreeNames.of(request, sample.topic().name());
         Optional<LakeText> lake = request.lake()
                 .map(named -> new LakeText(design, named, LakeColumns.of(design, keys(), today), names, today));
-        PipelineText text = new PipelineText(design, request, names, sample.topic().name(), format, today, lake);
+        PipelineText text = new PipelineText(design, request, names, sample.topic().name(), format,
+                formatSettings(design), today, lake);
 
         List<Proposal.Line> lines = new ArrayList<>(text.statements());
         lines.add(new Proposal.Line(Proposal.Kind.FORMAT, format, format, kindOfMessages(envelope)));
@@ -76,17 +83,56 @@ public record PipelineProposer(TopicSample sample, SampleParser parser, Pipeline
             }
             return List.of(); // the structure alone decides, and the dry run shows what is wrong with the messages
         }
-        List<KeptMessage> withValues = sample.messages()
-                .stream()
-                .filter(message -> message.content().hasValue())
-                .toList();
+        List<KeptMessage> withValues = withValues();
         ParsedSample parsed = probe.parse(withValues, inferred, "");
         List<FieldSample> fields = FieldSample.of(inferred, parsed.rows());
-        if (!parser.isJson() || areFew(parsed.rejected()) || !Envelope.of(fields).isPlain()) {
+        Envelope envelope = Envelope.of(fields);
+        if (!isGuessedFromText(envelope)) {
             return fields;
         }
-        Schema wide = widened(inferred, parsed.rejected().stream().map(RejectedMessage::message).toList(), probe);
-        return FieldSample.of(wide, probe.parse(withValues, wide, "").rows());
+        Schema wide = !parser.isJson() || areFew(parsed.rejected()) || !envelope.isPlain() ? inferred
+                : widened(inferred, parsed.rejected().stream().map(RejectedMessage::message).toList(), probe);
+        Schema lossless = new NumberFields(parser.isJson()).lossless(wide, withValues, probe);
+        return FieldSample.of(lossless, probe.with(EXACT).parse(withValues, lossless, "").rows());
+    }
+
+    private List<KeptMessage> withValues() {
+        return sample.messages().stream().filter(message -> message.content().hasValue()).toList();
+    }
+
+    private boolean isGuessedFromText(Envelope envelope) {
+        return !parser.hasSchema() && !envelope.isWrapped() && !parser.table().format().matches("(?i)BSON.*|MsgPack");
+    }
+
+    /** Those with which the Kafka table rejects a later message rather than change its values. */
+    private Map<String, String> formatSettings(TargetDesign design) {
+        Map<String, String> settings = new TreeMap<>();
+        Schema queue = new Schema(new ViewQuery(design).queueColumns());
+        List<FieldSample> fields = design.envelope().fields();
+        if (!fields.isEmpty() && isGuessedFromText(design.envelope()) && !needsConversions(design, queue)) {
+            settings.putAll(EXACT);
+        }
+        if (queue.fields().stream().map(Field::type).anyMatch(PipelineProposer::guessesTypes)) {
+            settings.putAll(LosslessGuess.NO_DATE_GUESSES);
+        }
+        // The first row of a message without a header would be skipped as the names of unknown columns.
+        if (parser.table().format().matches("(?i).*WithNames") && !fields.isEmpty()
+                && fields.stream().allMatch(field -> queue.indexOf(field.name()) >= 0)) {
+            settings.put(FormatSetting.INPUT_FORMAT_SKIP_UNKNOWN_FIELDS.settingName(), "0");
+        }
+        return settings;
+    }
+
+    /** Whether the user has given a type that takes the sample only by converting it, such as UInt8 for "007". */
+    private boolean needsConversions(TargetDesign design, Schema queue) {
+        ToIntFunction<SampleParser> rejected = each -> each.parse(withValues(), queue, "").rejected().size();
+        return design.read().stream().anyMatch(ColumnChooser::isGiven)
+                && rejected.applyAsInt(parser.with(EXACT)) > rejected.applyAsInt(parser);
+    }
+
+    private static boolean guessesTypes(DataType type) {
+        return type instanceof JsonType || type instanceof DynamicType
+                || type.innerTypes().stream().anyMatch(PipelineProposer::guessesTypes);
     }
 
     /** Inference follows the majority. But many messages that differ are no accident, and must not become dead letters. */

@@ -3,6 +3,7 @@ package io.millrace.database.statement.proposal;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.time.DateType;
@@ -21,10 +22,11 @@ import java.util.stream.Stream;
 /**
  * Writes the statements of a design, and says why they are so. Pure.
  *
- * @param today the day of the messages' timestamps
+ * @param formatSettings for the Kafka table, with their values as SQL
+ * @param today          the day of the messages' timestamps
  */
 record PipelineText(TargetDesign design, PipelineRequest request, FreeNames names, String topic, String format,
-        LocalDate today, Optional<LakeText> lake) {
+        Map<String, String> formatSettings, LocalDate today, Optional<LakeText> lake) {
     /** 96 months: a block that touches over 100 partitions is refused, and would stop the pipeline. */
     private static final int YEARS = 8;
     private static final int YEARS_BEFORE = 2;
@@ -111,6 +113,7 @@ record PipelineText(TargetDesign design, PipelineRequest request, FreeNames name
         settings.put("kafka_auto_offset_reset", "'earliest'");
         settings.put("kafka_handle_error_mode", "'dead_letter_queue'");
         settings.put("kafka_flush_interval_ms", "1000");
+        settings.putAll(formatSettings);
         if (design.isReplacing() && !design.envelope().isChange()) {
             settings.put("kafka_read_tombstones", "1");
         }
@@ -140,6 +143,9 @@ record PipelineText(TargetDesign design, PipelineRequest request, FreeNames name
                                 : " Its group is new.")
                         + (holds.test("kafka_handle_error_mode")
                                 ? " A message that does not fit goes to system.dead_letter_queue, from where it can be replayed."
+                                : "")
+                        + (holds.test(FormatSetting.INPUT_FORMAT_EXACT_VALUES.settingName())
+                                ? " A value does not fit if its type would change it, as an integer would change 007."
                                 : ""));
     }
 

@@ -4,13 +4,16 @@ import io.millrace.ingest.peek.TopicSample;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SqlText;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 
 /** What a reader of a proposal should know besides its statements. Clients find some notes by their names. Pure. */
 record ProposalNotes(TopicSample sample, PipelineText text, boolean hasSchema) {
     private static final int FEW_MESSAGES = 100;
+    private static final Pattern EMPTY_KEY = Pattern.compile("[{,]\\s*\"\"\\s*:");
 
     List<Proposal.Line> all() {
         List<Proposal.Line> notes = new ArrayList<>();
@@ -71,6 +74,13 @@ record ProposalNotes(TopicSample sample, PipelineText text, boolean hasSchema) {
             note.accept("binary",
                     "Each message is stored as it is. If they are Protobuf, give the format ProtobufSingle and the"
                             + " setting kafka_schema = 'file:Message'.");
+        }
+        if (text.format().contains("JSON") && sample.messages()
+                .stream()
+                .flatMap(message -> message.value().stream())
+                .anyMatch(value -> EMPTY_KEY.matcher(new String(value, StandardCharsets.ISO_8859_1)).find())) {
+            note.accept("empty_key",
+                    "A field has an empty name. No column can have that, so it is stored only inside an object.");
         }
         design.hidden()
                 .forEach(name -> note.accept("hidden_field",

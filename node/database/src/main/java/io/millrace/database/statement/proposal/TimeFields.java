@@ -1,5 +1,7 @@
 package io.millrace.database.statement.proposal;
 
+import io.millrace.formats.infer.LosslessGuess;
+import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.number.NumberRules;
@@ -8,24 +10,32 @@ import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.TimeType;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Recognises times in texts and numbers. Pure. */
 final class TimeFields {
     private static final Pattern ISO = Pattern.compile("(\\d{4})-(0[1-9]|1[0-2])-(0[1-9]|[12]\\d|3[01])"
-            + "([T ]\\d\\d:\\d\\d(?::\\d\\d(?:\\.(\\d{1,9}))?)?(Z|[+-]\\d\\d(?::?\\d\\d)?)?)?");
+            + "([T ](?:[01]\\d|2[0-3]):[0-5]\\d(?::[0-5]\\d(?:\\.(\\d{1,9}))?)?(Z|[+-]\\d\\d(?::?\\d\\d)?)?)?");
     private static final int CLOCK = 4;
     private static final int FRACTION = 5;
     private static final int ZONE = 6;
     private static final Pattern NUMBER = Pattern.compile("\\d{1,19}(\\.\\d+)?");
-    private static final Pattern TIME_WORD = Pattern
-            .compile(".*(time|timestamp|date)|ts|at|on|t|dt|epoch|when|since|until|"
-                    + "created|updated|modified|deleted|received|sent|seen|start|started|end|ended|expires|expiry|exp|iat");
-    private static final Pattern OTHER_LAST_WORD = Pattern
-            .compile("id|count|bytes|size|offset|duration|elapsed|total|by");
+    /** These two match the words of a name, with an underscore between them. */
+    private static final Pattern TIME_NAME = Pattern.compile("(time|timestamp|date|ts|epoch)_.*|("
+            + "(.*_)?([a-z]*(time|timestamp|(?<!up|candi|vali|man)date)|ts|at|on|t|dt|epoch|when|since|until|expires|expiry)"
+            + "|((first|last)_?)?(created|updated|modified|deleted|started|ended|seen|exp|iat|nbf)"
+            + "|(first|last)_?(sent|received|update|login))"
+            + "(_(s|sec|secs|seconds|ms|millis|us|micros|ns|nanos|utc|unix|\\d+))*");
+    private static final Pattern OTHER_NAME = Pattern
+            .compile(".*_(id|count|bytes|size|offset|duration|elapsed|total|by|spent|taken)"
+                    + "|(.*_)?(cpu|elapsed|total|wait|up|down|run|life)_?time(_.*)?");
+    private static final Map<String, EpochUnit> UNIT_WORDS = Map.of("ms", EpochUnit.MILLIS, "millis", EpochUnit.MILLIS,
+            "us", EpochUnit.MICROS, "micros", EpochUnit.MICROS, "ns", EpochUnit.NANOS, "nanos", EpochUnit.NANOS);
     /** Such times say nothing of when a message was sent. */
     private static final Pattern NOT_OF_EVENTS = Pattern.compile("birth.*|born|dob|expir.*|exp|until|due|deadline");
     /** One value in this many may be no time. */
@@ -40,9 +50,11 @@ final class TimeFields {
             return Optional.of(ColumnChoice.plain(field.name(), type, "A time in the schema").around(usualDay(field)));
         }
         Optional<ColumnChoice> text = type == StringType.STRING ? ofTexts(field) : Optional.empty();
-        boolean isNamedSo = field.words().stream().anyMatch(word -> TIME_WORD.matcher(word).matches())
-                && !OTHER_LAST_WORD.matcher(field.words().getLast()).matches();
-        return text.or(() -> isNamedSo ? ofNumbers(field) : Optional.empty());
+        String name = String.join("_", field.words());
+        boolean isNamedSo = TIME_NAME.matcher(name).matches() && !OTHER_NAME.matcher(name).matches();
+        // time_ns with the range of seconds is a duration.
+        EpochUnit named = UNIT_WORDS.get(field.words().getLast());
+        return text.or(() -> isNamedSo ? ofNumbers(field, unit -> named == null || unit == named) : Optional.empty());
     }
 
     private static Optional<ColumnChoice> ofTexts(FieldSample field) {
@@ -59,6 +71,14 @@ final class TimeFields {
                 .max()
                 .orElse(0);
         int precision = Math.max(1, Math.ceilDiv(digits, 3)) * 3;
+        // Up to microseconds, DateTime64 has all years.
+        Optional<Matcher> far = times.stream()
+                .filter(time -> (!hasClock || precision > 6) && !LosslessGuess.holdsYear(number(time, 1), precision))
+                .findFirst();
+        if (far.isPresent()) {
+            return Optional.of(ColumnChoice.plain(field.name(), StringType.STRING, "Text, since "
+                    + (hasClock ? "DateTime64(9)" : "Date32") + " does not hold " + far.get().group()));
+        }
         String type = !hasClock ? "Date32" : "DateTime64(" + precision + (hasZone ? ", 'UTC')" : ")");
         String reason = (hasClock ? "Times" : "Dates") + " such as " + times.getFirst().group()
                 + (hasClock && !hasZone ? ", read in the server's time zone" : "")
@@ -69,6 +89,10 @@ final class TimeFields {
 
     /** By the range of the values alone. Zero stands for "none", and fits every unit. */
     static Optional<ColumnChoice> ofNumbers(FieldSample field) {
+        return ofNumbers(field, _ -> true);
+    }
+
+    private static Optional<ColumnChoice> ofNumbers(FieldSample field, Predicate<EpochUnit> isPossible) {
         DataType type = field.plainType();
         List<String> texts = type == StringType.STRING || NumberRules.isNumber(type)
                 ? field.texts().stream().filter(text -> !text.equals("0")).toList()
@@ -79,6 +103,7 @@ final class TimeFields {
         }
         boolean hasFraction = NumberRules.isFloating(type) || texts.stream().anyMatch(text -> text.contains("."));
         return EpochUnit.of(numbers.get(numbers.size() / 2))
+                .filter(isPossible)
                 .filter(unit -> areEnough(
                         numbers.stream().filter(n -> EpochUnit.of(n).equals(Optional.of(unit))).count(),
                         texts.size()))
@@ -107,9 +132,7 @@ final class TimeFields {
     /** Of a field whose values are written as ISO 8601 writes them. */
     static Optional<LocalDate> usualDay(FieldSample field) {
         return usualDay(field, matching(field.texts()).stream()
-                .map(time -> LocalDate.of(Integer.parseInt(time.group(1)), Integer.parseInt(time.group(2)), 1)
-                        .toEpochDay()
-                        + Integer.parseInt(time.group(3)) - 1)
+                .map(time -> LocalDate.of(number(time, 1), number(time, 2), number(time, 3)).toEpochDay())
                 .toList());
     }
 
@@ -126,7 +149,14 @@ final class TimeFields {
     }
 
     private static List<Matcher> matching(List<String> texts) {
-        return texts.stream().map(ISO::matcher).filter(Matcher::matches).toList();
+        return texts.stream()
+                .map(ISO::matcher)
+                .filter(time -> time.matches() && CivilDate.exists(number(time, 1), number(time, 2), number(time, 3)))
+                .toList();
+    }
+
+    private static int number(Matcher time, int group) {
+        return Integer.parseInt(time.group(group));
     }
 
     private static boolean areEnough(long fitting, int all) {

@@ -252,6 +252,97 @@ final class PipelineProposerTest {
     }
 
     @Test
+    void onlyANameThatSaysTimeMakesATimeOfANumber() {
+        Map.of("DateTime64", "ts sent_at eventTime time_sent created last_seen updated_at_utc unixtime exp",
+                "Int64", "bytes_sent sent_to sent rows_updated end_user candidate cpu_time time_ns on_hand t_shirt")
+                .forEach((type, names) -> Stream.of(names.split(" ", -1)).forEach(name -> {
+                    messages.clear();
+                    send(1, _ -> "{\"" + name + "\":" + NOW.getEpochSecond() + "}");
+                    assertThat(columns(propose()).getFirst()).startsWith(name + " " + type);
+                }));
+    }
+
+    @Test
+    void fieldsThatANumberWouldChangeStayText() {
+        for (String separator : List.of(",", "\t")) {
+            messages.clear();
+            format = separator.equals(",") ? "CSV" : "TSV";
+            add("", "01067,+4930,10.1,1E2,12.50,1".replace(",", separator));
+            add("", "10115,+4940,10.10,2E4,7.05,".replace(",", separator));
+            Proposal proposal = propose();
+            assertThat(columns(proposal)).startsWith("c1 String", "c2 String", "c3 String", "c4 String", "c5 Float64",
+                    "c6 Nullable(Int64)");
+            assertThat(lines(proposal, Proposal.Kind.COLUMN).get(2).reason()).contains("10.1 and 10.10");
+            assertThat(later(proposal, "007,+1,1.10,1E2,0.50,".replace(",", separator)))
+                    .startsWith("007|+1|1.10|1E2|0.5|NULL|");
+        }
+    }
+
+    @Test
+    void theProposedTypesHoldTheSample() {
+        String first = """
+                {"day":"1872-11-13","end":"9999-12-31","odd":"2026-02-30","fine":"1500-01-01T00:00:00.123456789Z","n":10,
+                 "all":[0.5,9007199254740993],"o":{"big":123456789012345678901234567},"":1,"p":{"":2,"a":true}}""";
+        add("", first);
+        add("", "{\"day\":\"1961-04-02\",\"n\":10.0,\"o\":{}}");
+        Proposal proposal = propose();
+        assertThat(note(proposal, "accepted")).isEqualTo("2");
+        assertThat(note(proposal, "empty_key")).isEmpty();
+        assertThat(columns(proposal)).contains("n Float64");
+        assertThat(later(proposal, first)).contains("1872-11-13|9999-12-31|2026-02-30|1500-01-01T00:00:00.123456789Z",
+                "9007199254740993", "123456789012345678901234567", "\"\":2");
+    }
+
+    @Test
+    void aLaterValueInAnotherSpellingIsADeadLetter() {
+        String message = "{\"n\":12,\"x\":0.5,\"at\":\"2026-03-04T05:06:07Z\",\"day\":\"2026-03-04\",\"o\":{\"x\":0.5}}";
+        send(1, _ -> message);
+        Proposal proposal = propose();
+        Map.of("n", List.of("\"007\"", "\"\"", "\"+7\"", "\"-\"", "true", "007", "1e2"),
+                "x", List.of("\"01.5\"", "\"\"", "\"+1\"", "false", "9007199254740993", "1e999"),
+                "at", List.of("1740823215", "\"1740823215\"", "\"03/04/2026 05:06:07\"", "\"\"", "\"2026\"",
+                        "\"2026-03-04T05:06:07.1234Z\""),
+                "day", List.of("20000", "true", "\"2026/03/04\"", "\"9999-12-31\""),
+                "o", List.of("{\"x\":\"007\"}", "{\"x\":true}"))
+                .forEach((name, values) -> assertThat(values).allSatisfy(
+                        value -> assertThat(later(proposal, "{\"" + name + "\":" + value + "}")).isEqualTo(DEAD)));
+        assertThat(later(proposal, "{\"n\":\"-7\",\"x\":1E2,\"at\":\"2026-03-04T06:06:07.120000+01:00\",\"day\":null}"))
+                .startsWith("-7|100|2026-03-04 05:06:07.120|");
+        for (String separator : List.of(",", "\t")) {
+            messages.clear();
+            format = separator.equals(",") ? "CSV" : "TSV";
+            add("", "1" + separator + "a");
+            Proposal positional = propose();
+            assertThat(List.of("007", "+7", "", "\"\"", "1.5"))
+                    .allSatisfy(value -> assertThat(later(positional, value + separator + "a")).isEqualTo(DEAD));
+            assertThat(later(positional, "0" + separator)).startsWith("0||");
+        }
+    }
+
+    @Test
+    void aGivenTypeTakesTheSpellingOfTheSample() {
+        send(1, _ -> "{\"code\":\"007\",\"n\":1}");
+        assertThat(later(propose(field("code", "UInt8")), "{\"code\":\"008\"}")).isEqualTo("8");
+        assertThat(later(propose(field("n", "UInt8")), "{\"n\":\"008\"}")).isEqualTo(DEAD);
+    }
+
+    @Test
+    void textsInObjectsStayAsTheyWereSent() {
+        add("", "{\"o\":{\"a\":1}}");
+        String texts = "{\"at\":\"2026-03-04T05:06:07+01:00\",\"day\":\"3 Apr 2026\"}";
+        assertThat(later(propose(), "{\"o\":" + texts + "}")).startsWith(texts);
+    }
+
+    @Test
+    void aMessageWithoutTheHeaderOfTheSampleIsADeadLetter() {
+        format = "CSVWithNames";
+        add("", "id,item\n1,bolt\n");
+        assertThat(later(propose(), "item,id\nnut,2\n")).startsWith("2|nut|");
+        assertThat(later(propose(), "2,nut\n")).isEqualTo(DEAD);
+        assertThat(later(propose(field("id", "Int64")), "id,item\n2,nut\n")).isEqualTo("2");
+    }
+
+    @Test
     void aChangeWithoutItsKeyTouchesNoOtherRow() {
         add("{\"a\":1,\"b\":\"x\"}", "{\"op\":\"c\",\"after\":{\"a\":1,\"b\":\"x\",\"o\":{\"s\":\"y\"}}}");
         Proposal proposal = propose();
