@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ final class NumberSurvey {
     private static final int MOST_SERIAL = 70_000;
     /** So many different cells are compared with each other. Unusual ones, such as 1E2, have as much room again. */
     private static final int COMPARED_CELLS = 1000;
+    private static final Pattern DECIMAL_COMMA = Pattern.compile("-?\\d++,(\\d*?)0*");
     private static final Pattern EXPONENT = Pattern.compile("\\d[eE][-+]?\\d");
 
     /** The most digits under one reading, without zeros at the ends. */
@@ -44,6 +46,10 @@ final class NumberSurvey {
     private final Digits byPoint = new Digits();
     private final Digits byComma = new Digits();
     private final Set<String> compared = new LinkedHashSet<>();
+    /** The cell with the most digits after the point whose last is a zero. A cell with fewer digits may be the same number. */
+    private @Nullable Excerpt padded;
+    private int paddedScale;
+    private int leastWrittenScale = Integer.MAX_VALUE;
     long count;
     @Nullable
     Excerpt first;
@@ -101,8 +107,11 @@ final class NumberSurvey {
         if (whole + scale > LosslessGuess.EXACT_FLOAT_DIGITS && column.target == null && !exceedsFloat64) {
             exceedsFloat64 = LosslessGuess.exceedsFloat64(record.text(column.cell));
         }
-        if (compared.size() < COMPARED_CELLS && isGuessed(column, record)) {
-            compared.add(record.text(column.cell));
+        if (isGuessed(column, record)) {
+            notePadding(column, record, Math.max(0, to - point - 1), scale);
+            if (compared.size() < COMPARED_CELLS) {
+                compared.add(record.text(column.cell));
+            }
         }
         areSerials &= !isNegative && whole == 5 && b[start] - '0' >= LEAST_SERIAL / 10_000
                 && b[start] - '0' < MOST_SERIAL / 10_000;
@@ -134,8 +143,20 @@ final class NumberSurvey {
         if (compared.size() < 2 * COMPARED_CELLS && isGuessed(column, record)) {
             compared.add(text);
         }
+        Matcher comma = DECIMAL_COMMA.matcher(text);
+        if (number.byPoint() == null && comma.matches() && isGuessed(column, record)) {
+            notePadding(column, record, text.length() - comma.start(1), comma.group(1).length());
+        }
         areSerials = areSerials && isSerial(any);
         note(column, record, any.startsWith("-"), number.unit());
+    }
+
+    private void notePadding(ColumnSurvey column, RecordReader record, int writtenScale, int scale) {
+        leastWrittenScale = Math.min(leastWrittenScale, writtenScale);
+        if (writtenScale > scale && writtenScale > paddedScale) {
+            paddedScale = writtenScale;
+            padded = column.excerpt(record);
+        }
     }
 
     private static boolean isSerial(String number) {
@@ -155,6 +176,9 @@ final class NumberSurvey {
     Optional<String> loss() {
         if (code != null) {
             return Optional.of(code.says("would lose its beginning as a number"));
+        }
+        if (padded != null && paddedScale > leastWrittenScale && compared.size() >= COMPARED_CELLS) {
+            return Optional.of(padded.says("ends in a zero, and may be the same number as a cell with fewer digits"));
         }
         // A unit, brackets or groups of digits show that a cell is a number, so only bare ones are compared.
         List<String> bare = compared.stream()

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -133,6 +134,15 @@ class LenientFileTest {
         assertThat(LoadedFile.of("a;b\n1;1,250\n2;1.25\n", "").cells()).isEqualTo("1,1250|2,1.25");
         assertThat(LoadedFile.of("{\"a\":10}\n{\"a\":10.0}\n{\"a\":1E2}", "").cells()).isEqualTo("10|10|100");
         assertThat(LoadedFile.of("a\n10.1\n10.10\n1E2\n", "a Float64").cells()).isEqualTo("10.1|10.1|100");
+    }
+
+    @Test
+    void cellsThatMayBecomeEqualAreFoundInALongFileToo() {
+        String versions = IntStream.range(0, 3000).mapToObj(n -> n + ".1;" + n + ".50;" + n + ",1;" + n + ".25\n")
+                .collect(Collectors.joining());
+        LoadedFile file = LoadedFile.of("version;price;comma;float\n" + versions + "2999.10;7.05;2999,10;7.0\n", "");
+        assertThat(file.columns()).isEqualTo("version String; price Float64; comma String; float Float64");
+        assertThat(file.findings()).contains("2999.10");
     }
 
     @Test
