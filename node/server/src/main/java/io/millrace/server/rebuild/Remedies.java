@@ -1,5 +1,6 @@
 package io.millrace.server.rebuild;
 
+import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlSeed;
 import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.log.TableLog;
@@ -113,6 +114,11 @@ record Remedies(Gathering gathering, String clusterId) {
                     "A RESTORE was under way, and is given up. If it was just ending, its offsets may be set although its tables are not."
                             + " Run it again, with replace_existing_tables = 1 if the tables are there.");
         }
+        CommonRights rights = CommonRights.of(catalog.directory(), isOutdated ? directories() : List.of());
+        if (!rights.withdrawn().isEmpty()) {
+            warnings.add("Not every node has these grants, so they are withdrawn. Repeat those that are right: "
+                    + String.join("; ", rights.withdrawn()));
+        }
         if (isOutdated) {
             warnings.addAll(lostTables(logs.keySet(), furthest.name()));
             warnings.addAll(otherRights(catalog.directory(), furthest.name()));
@@ -143,7 +149,7 @@ record Remedies(Gathering gathering, String clusterId) {
         return new Remedy(seats, topology, lines, warnings, nextId -> new RebuiltTree(
                 new Succession(clusterId, nextId, isOutdated ? Succession.Kind.OUTDATED : Succession.Kind.EMPTIED,
                         catalog.ddlIndex(), names(), List.copyOf(plan.forkedNodes())),
-                furthest.report().formerIds(), plan, CatalogSnapshot.of(catalog.at(lastIndex + 1)), seats, witness)
+                furthest.report().formerIds(), plan, CatalogSnapshot.of(catalog.with(rights.directory()).at(lastIndex + 1)), seats, witness)
                 .build(log -> {
                     TableEntry table = Objects.requireNonNull(logs.get(log.tableId()));
                     return new RebuiltTree.Table(schema(table),
@@ -211,6 +217,15 @@ record Remedies(Gathering gathering, String clusterId) {
                 .toList();
     }
 
+    /** Of the nodes that have applied any statement. */
+    private List<Directory> directories() {
+        return gathering.members()
+                .stream()
+                .filter(member -> member.report().ddlIndex() != DdlLog.START)
+                .map(member -> member.report().decodeCatalog().directory())
+                .toList();
+    }
+
     /** A node that is behind differs too. After a rollback, what it has may be of another history, and newer. */
     private List<String> otherRights(Directory kept, String source) {
         List<String> warnings = new ArrayList<>();
@@ -221,7 +236,8 @@ record Remedies(Gathering gathering, String clusterId) {
                 warnings.add("Node " + member.name() + " differs from node " + source + " in "
                         + String.join(", ", titles.subList(0, Math.min(titles.size(), MAX_NAMED)))
                         + (titles.size() > MAX_NAMED ? " and " + (titles.size() - MAX_NAMED) + " more" : "")
-                        + ". What node " + source + " has holds. If that undoes a REVOKE or a DROP, repeat it.");
+                        + ". Passwords, row policies, profiles and quotas are those of node " + source
+                        + ". Repeat a change of them that it lacks.");
             }
         }
         return warnings;

@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -154,19 +155,26 @@ final class LostZooKeeperIT {
 
     @Test
     void lostStatementsAreNoticedEvenAfterOthersHaveTakenTheirPlace() throws Exception {
-        run("a", CREATE, insert(1), "CREATE USER ann", "GRANT SELECT ON t TO ann");
+        run("a", CREATE, insert(1), "CREATE USER ann, bob, eve", "CREATE ROLE reader",
+                "GRANT SELECT ON t TO ann, bob, reader", "GRANT reader TO eve");
         SavedDirectory older = zooKeeper.save();
-        run("a", "REVOKE SELECT ON t FROM ann");
+        run("a", "REVOKE SELECT ON t FROM ann", "DROP USER eve");
         zooKeeper.restore(older);
         try (TestNode a = start("a")) {
             assertRescueMode(a, "ends before statement", "[1]");
         }
         try (TestNode b = start("b")) {
-            b.run("CREATE DATABASE other", "CREATE DATABASE longer");
+            b.run("CREATE DATABASE other", "CREATE DATABASE longer", "CREATE DATABASE longest");
             try (TestNode a = start("a")) {
                 assertRescueMode(a, "has another statement", "[1]");
                 assertThat(a.ask("user=ann", ROWS)).startsWith("Code: 497.");
-                AdminRun.of(a, "recover").expect(0, "Warning: Node a differs from node b in user `ann`", "REVOKE");
+                AdminRun.of(a, "recover").expect(0, "Warning: Node a differs from node b in user `ann`",
+                        "are withdrawn", "GRANT SELECT ON default.t TO ann; GRANT reader TO eve");
+                AdminRun.of(a, "recover", "--apply").expect(0);
+                for (TestNode node : List.of(a, b)) {
+                    node.await("SELECT user_name FROM system.grants WHERE user_name IN ('ann', 'bob')", "bob");
+                    assertThat(node.ask("user=eve", ROWS)).startsWith("Code: 497.");
+                }
             }
         }
     }
