@@ -19,7 +19,7 @@ final class StorageChecks {
     static final String REPLICA_COLUMNS = "concat(database, '.', table) AS name, is_readonly, absolute_delay, parts_to_check,"
             + " lost_part_count, replicas_agree";
     static final String BACKUP_QUERY = """
-            SELECT name, toString(status) AS outcome, error, dateDiff('second', start_time, now64(6)) AS age_seconds
+            SELECT name, toString(status) AS outcome, error, num_files, dateDiff('second', start_time, now64(6)) AS age_seconds
             FROM system.backups WHERE toString(status) IN ('BACKUP_CREATED', 'BACKUP_FAILED') ORDER BY start_time DESC""";
 
     private static final double LOW_SHARE = 0.1;
@@ -118,10 +118,14 @@ final class StorageChecks {
         }
         List<Finding> found = new ArrayList<>();
         JsonNode latest = rows.getFirst();
-        if (!isGood(latest)) {
+        if (!isCreated(latest)) {
             found.add(Finding.of(Level.FAIL,
                     "The last backup, " + latest.path("name").asText() + ", failed " + ago(latest) + ".",
                     "Error: " + latest.path("error").asText(), "Mend the cause, and back up again."));
+        }
+        if (isCreated(latest) && !isGood(latest)) {
+            found.add(Finding.of(Level.WARN, "The last backup, " + latest.path("name").asText() + ", has no parts.",
+                    "Back up again when the tables have rows. To restore rows, choose an earlier backup."));
         }
         rows.stream().filter(StorageChecks::isGood).findFirst().ifPresent(good -> {
             String text = "The last good backup, " + good.path("name").asText() + ", began " + ago(good) + ".";
@@ -132,6 +136,10 @@ final class StorageChecks {
     }
 
     private static boolean isGood(JsonNode backup) {
+        return isCreated(backup) && backup.path("num_files").asLong() > 0;
+    }
+
+    private static boolean isCreated(JsonNode backup) {
         return backup.path("outcome").asText().equals("BACKUP_CREATED");
     }
 

@@ -77,11 +77,14 @@ final class DoctorTest {
     void backupsAreMissingOldOrFailed() {
         Duration day = Duration.ofDays(1);
         JsonNode failed = row("outcome", "BACKUP_FAILED", "age_seconds", 500);
-        JsonNode fresh = row("outcome", "BACKUP_CREATED", "age_seconds", 100);
-        JsonNode old = row("outcome", "BACKUP_CREATED", "age_seconds", 90_000);
+        JsonNode fresh = row("outcome", "BACKUP_CREATED", "num_files", 1, "age_seconds", 100);
+        JsonNode old = row("outcome", "BACKUP_CREATED", "num_files", 1, "age_seconds", 90_000);
         assertThat(levels(StorageChecks.backups(List.of(), day))).containsExactly(Level.NOTE);
         assertThat(levels(StorageChecks.backups(List.of(fresh, failed), day))).containsExactly(Level.OK);
         assertThat(levels(StorageChecks.backups(List.of(failed, old), day))).containsExactly(Level.FAIL, Level.WARN);
+        JsonNode empty = row("outcome", "BACKUP_CREATED", "num_files", 0, "age_seconds", 50);
+        assertThat(levels(StorageChecks.backups(List.of(empty), day))).containsExactly(Level.WARN);
+        assertThat(levels(StorageChecks.backups(List.of(empty, old), day))).containsExactly(Level.WARN, Level.WARN);
     }
 
     @Test

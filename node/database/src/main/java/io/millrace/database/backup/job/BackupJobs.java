@@ -69,7 +69,7 @@ public final class BackupJobs implements AutoCloseable {
      * Puts a job into the history. The caller must then run it, once.
      *
      * @param context of its statement, whose cancellation ends the job
-     * @param countsAsGood whether its success is that of {@link JobHistory#lastGoodAtMs}
+     * @param countsAsGood whether its success, if it has parts, is that of {@link JobHistory#lastGoodAtMs}
      * @throws UserException the id is taken, another RESTORE is running, or the node has too many jobs
      */
     public Run begin(BackupJob.Wish wish, QueryContext context, boolean countsAsGood) {
@@ -249,7 +249,7 @@ public final class BackupJobs implements AutoCloseable {
                 return;
             }
             try {
-                history.save(job, countsAsGood && job.status() == BackupJob.Status.BACKUP_CREATED);
+                history.save(job, countsAsGood && job.status() == BackupJob.Status.BACKUP_CREATED && job.counts().expected().files() > 0);
                 if (!job.isRunning()) {
                     forget(this);
                 }

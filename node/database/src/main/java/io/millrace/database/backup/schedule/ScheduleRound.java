@@ -45,7 +45,8 @@ final class ScheduleRound {
     boolean backUp(BackupSchedule schedule) {
         ScheduleDiary before = stored.read();
         long nowMs = clock.millis();
-        if (nowMs < before.dueAtMs(schedule)
+        // A backup of nothing would pass for the latest good one, and push those with rows out.
+        if (nowMs < before.dueAtMs(schedule) || !site.hasTables()
                 || before.unfinished().filter(entry -> site.isRunning(entry.jobId())).isPresent()) {
             return false;
         }

@@ -8,6 +8,8 @@ public interface ScheduleSite {
 
     BackupPlace folder(BackupSchedule schedule);
 
+    boolean hasTables();
+
     /** Whether that job runs on any node. */
     boolean isRunning(String jobId);
 

@@ -43,6 +43,11 @@ public final class ScheduledStatements implements ScheduleSite {
     }
 
     @Override
+    public boolean hasTables() {
+        return tasks.places().tables().names().catalog().tables().anyMatch(table -> !table.database().equals("system"));
+    }
+
+    @Override
     public boolean isRunning(String jobId) {
         return tasks.starter().jobs().all().stream().anyMatch(job -> job.id().equals(jobId) && job.isRunning());
     }

@@ -35,6 +35,7 @@ final class ScheduleRoundTest {
     private final List<String> attempts = new ArrayList<>();
     private Runnable whileCopying = () -> {};
     private Runnable afterwards = () -> {};
+    private boolean hasTables = true;
     private boolean isJobRunning;
 
     private static BackupSchedule schedule(int keep, Duration keepFor) {
@@ -47,6 +48,11 @@ final class ScheduleRoundTest {
         @Override
         public BackupPlace folder(BackupSchedule of) {
             return folder;
+        }
+
+        @Override
+        public boolean hasTables() {
+            return hasTables;
         }
 
         @Override
@@ -118,6 +124,18 @@ final class ScheduleRoundTest {
         at("10:20", "11:14", "11:15", "11:16", "12:15", "13:15", "20:00", "20:01", "20:15");
         assertThat(attempts).containsExactly("1020", "1115<1020", "1215<1115", "1315", "2000", "2015<2000");
         assertThat(kept()).containsExactly("2000", "2015");
+    }
+
+    @Test
+    void aClusterWithoutTablesIsNotBackedUpAndKeepsItsBackups() {
+        hasTables = false;
+        at("10:20");
+        hasTables = true;
+        at("10:21");
+        hasTables = false;
+        at("11:15", "12:15", "13:15");
+        assertThat(attempts).containsExactly("1021");
+        assertThat(kept()).containsExactly("1021");
     }
 
     @Test
