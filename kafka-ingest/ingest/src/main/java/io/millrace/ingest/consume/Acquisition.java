@@ -143,7 +143,10 @@ final class Acquisition {
             identity.leave(partition, found, cluster, topicId);
             found = null;
         }
-        OffsetAndMetadata usable = found == null && isOfAfterCut(tp, ofGroup) ? null : ofGroup;
+        OffsetAndMetadata marked = ofGroup != null && mayBeOursUnmarked(tp, ofGroup, found)
+                ? new OffsetAndMetadata(ofGroup.offset(), StartPosition.metadata(0))
+                : ofGroup;
+        OffsetAndMetadata usable = found == null && isOfAfterCut(tp, marked) ? null : marked;
         if (found == null) {
             found = clusterLedger.create(partition.key(), topicId, () -> firstOffset(tp, usable)).orElse(null);
         }
@@ -196,6 +199,26 @@ final class Acquisition {
         partition.become(PartitionPhase.RUNNING,
                 "epoch " + held.value().epoch() + ", next offset " + held.value().nextOffset());
         assignment.seek(partition);
+    }
+
+    /**
+     * A broker that drops the metadata of offsets makes our own, lagging one look like an operator's reset. So before an offset without
+     * metadata overrides a position, it is committed again with some, and read back.
+     */
+    private boolean mayBeOursUnmarked(TopicPartition tp, OffsetAndMetadata committed, @Nullable LedgerState ledger) {
+        boolean overrides = ledger == null ? restoredCut(tp).isPresent() : ledger.nextOffset() != committed.offset();
+        if (!committed.metadata().isEmpty() || !overrides) {
+            return false;
+        }
+        Duration timeout = timing.tuning().brokerTimeout();
+        source.commitSync(Map.of(tp, new OffsetAndMetadata(committed.offset(), StartPosition.PROBE)), timeout);
+        OffsetAndMetadata back = source.committed(Set.of(tp), timeout).get(tp);
+        if (back != null && !back.metadata().isEmpty()) {
+            return false;
+        }
+        log.record(tp + ": the brokers keep no metadata with offsets, so the group's offset " + committed.offset()
+                + " is not taken for a reset. Use SYSTEM SEEK to move the position");
+        return true;
     }
 
     /**

@@ -25,6 +25,9 @@ sealed interface StartPosition {
     /** Marks offsets that we committed to the group, so that anyone else's can be told from ours. */
     String METADATA_PREFIX = "millrace;epoch=";
 
+    /** Tests whether the brokers keep metadata. It lacks our prefix, so that a reset outlives the test. */
+    String PROBE = "millrace-probe";
+
     static String metadata(long epoch) {
         return METADATA_PREFIX + epoch;
     }

@@ -92,15 +92,18 @@ final class BrokerAnswers {
      * position; Kafka's own client goes on as well when it does not.
      */
     private static void diverged(FetchedPartition partition, PartitionData data) {
-        long end = data.divergingEpoch().endOffset();
-        if (end < partition.fetchOffset()) {
-            TopicPartition tp = partition.topicPartition();
-            partition.failed(new LogTruncationException(Map.of(tp, partition.fetchOffset()),
-                    Map.of(tp, new OffsetAndMetadata(Math.max(0, end), Optional.of(data.divergingEpoch().epoch()),
-                            ""))));
+        if (data.divergingEpoch().endOffset() < partition.fetchOffset()) {
+            truncated(partition, data.divergingEpoch().epoch(), data.divergingEpoch().endOffset());
         } else {
             partition.forgetEpoch();
         }
+    }
+
+    /** @param endOffset where the broker's log leaves that epoch */
+    static void truncated(FetchedPartition partition, int epoch, long endOffset) {
+        TopicPartition tp = partition.topicPartition();
+        partition.failed(new LogTruncationException(Map.of(tp, partition.fetchOffset()),
+                Map.of(tp, new OffsetAndMetadata(Math.max(0, endOffset), Optional.of(epoch), ""))));
     }
 
     void freeBuffers() {

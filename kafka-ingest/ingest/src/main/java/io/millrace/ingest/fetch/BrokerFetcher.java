@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.ClientResponse;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.LogContext;
@@ -210,6 +212,9 @@ public final class BrokerFetcher implements AutoCloseable {
             if (!partition.isWanted()) {
                 continue;
             }
+            if (partition.isUnchecked(leaderEpoch(partition))) {
+                var _ = partition.leavePreferred(); // only the leader answers the check
+            }
             Optional<Node> node = node(partition, nowMs);
             if (partition.hasFetched()) {
                 node.ifPresent(asked -> busy.add(asked.id())); // one question about all of them costs less than one about each
@@ -228,7 +233,9 @@ public final class BrokerFetcher implements AutoCloseable {
         byNode.forEach((node, asked) -> {
             if (memory.mayAsk() && busy.add(node.id())) {
                 if (network().client().ready(node, nowMs)) {
-                    ask(node, asked, Math.min(fetch.maxBytes, memory.requestBytes(brokers.size())), nowMs);
+                    if (!check(node, asked, nowMs)) {
+                        ask(node, asked, Math.min(fetch.maxBytes, memory.requestBytes(brokers.size())), nowMs);
+                    }
                 } else if (network().client().connectionFailed(node)) {
                     failed(node, asked);
                 }
@@ -265,7 +272,12 @@ public final class BrokerFetcher implements AutoCloseable {
 
     /** Whether messages were read of a later leader than the one that is known: that one may not have them. */
     private boolean isBehind(FetchedPartition partition, long nowMs) {
-        return partition.isAhead(metadata.leaderEpoch(partition.topicPartition()).orElse(-1), nowMs, requestTimeoutMs);
+        return partition.isAhead(leaderEpoch(partition), nowMs, requestTimeoutMs);
+    }
+
+    /** Negative if unknown. */
+    private int leaderEpoch(FetchedPartition partition) {
+        return metadata.leaderEpoch(partition.topicPartition()).orElse(-1);
     }
 
     /** No connection; others are asked nevertheless. */
@@ -278,6 +290,30 @@ public final class BrokerFetcher implements AutoCloseable {
         for (FetchedPartition partition : unasked) {
             var _ = partition.leavePreferred();
         }
+    }
+
+    /** Sends an {@link EpochCheck} if some of them have a new leader. Returns whether it has. */
+    private boolean check(Node node, List<FetchedPartition> asked, long nowMs) {
+        Map<FetchedPartition, Integer> epochs = new LinkedHashMap<>();
+        Map<TopicPartition, Question> questions = new HashMap<>();
+        for (FetchedPartition partition : asked) {
+            int leaderEpoch = leaderEpoch(partition);
+            if (partition.isUnchecked(leaderEpoch)) {
+                epochs.put(partition, leaderEpoch);
+                questions.put(partition.topicPartition(), new Question(partition, partition.seeks()));
+            }
+        }
+        if (!epochs.isEmpty()) {
+            EpochCheck check = new EpochCheck(epochs);
+            send(node, check.request(), questions, nowMs, response -> {
+                for (Question question : questions.values()) {
+                    if (!check.take(question.partition(), response)) {
+                        askAgain(List.of(question));
+                    }
+                }
+            });
+        }
+        return !epochs.isEmpty();
     }
 
     private void ask(Node node, List<FetchedPartition> asked, int maxBytes, long nowMs) {
@@ -294,7 +330,6 @@ public final class BrokerFetcher implements AutoCloseable {
                             FetchRequest.INVALID_LOG_START_OFFSET, fetch.fetchSize, metadata.leaderEpoch(tp),
                             lastEpoch));
             questions.put(tp, new Question(partition, partition.seeks()));
-            partition.asked();
         }
         FetchSessionHandler.FetchRequestData data = builder.build();
         short version = data.canUseTopicIds() ? ApiKeys.FETCH.latestVersion() : LAST_VERSION_WITHOUT_IDS;
@@ -306,27 +341,33 @@ public final class BrokerFetcher implements AutoCloseable {
                 .removed(data.toForget())
                 .replaced(data.toReplace())
                 .rackId(fetch.clientRackId);
+        send(node, request, questions, nowMs, response -> take(node.id(), session, questions, response));
+    }
+
+    /** @param taker runs when the questions that a seek has overtaken are removed */
+    private void send(Node node, AbstractRequest.Builder<?> request, Map<TopicPartition, Question> questions, long nowMs,
+            Consumer<ClientResponse> taker) {
+        questions.values().forEach(question -> question.partition().asked());
         askedNodes.add(node.id());
         KafkaClient client = network().client();
         client.send(client.newClientRequest(node.idString(), request, nowMs, true, requestTimeoutMs,
-                response -> answered(node.id(), session, questions, response)), nowMs);
+                response -> answered(node.id(), questions, () -> taker.accept(response))), nowMs);
     }
 
-    /** To an older broker the question cannot be put; the group's member asks for the epoch's end when it seeks. */
+    /** To an older broker the question cannot be put. */
     private boolean comparesEpochs(Node node) {
         NodeApiVersions known = network().versions().get(node.idString());
         return known == null || known.latestUsableVersion(ApiKeys.FETCH) >= FIRST_VERSION_WITH_EPOCHS;
     }
 
-    private void answered(int node, FetchSessionHandler session, Map<TopicPartition, Question> questions,
-            ClientResponse response) {
+    private void answered(int node, Map<TopicPartition, Question> questions, Runnable taking) {
         askedNodes.remove(node);
         questions.values()
                 .removeIf(q -> q.partition().seeks() != q.seeks()
                         || partitions.get(q.partition().topicPartition()) != q.partition());
         questions.values().forEach(question -> question.partition().answered());
         try {
-            take(node, session, questions, response);
+            taking.run();
         } catch (RuntimeException e) { // the network client would only log it
             failure = e instanceof KafkaException known ? known
                     : new KafkaException("the answer of broker " + node + " cannot be processed", e);

@@ -17,6 +17,8 @@ final class FetchedPartition {
     private boolean hasPosition;
     private long fetchOffset;
     private int lastEpoch = -1;
+    /** The leader epoch whose leader has been asked whether its log has what lies before the position; -1 for none. */
+    private int checkedEpoch = -1;
     /** Of the topic that was there at the first question; zero if that is not known. */
     private Uuid topicId = Uuid.ZERO_UUID;
     /** There is another topic of the name, and whoever seeks has been told so. */
@@ -85,6 +87,7 @@ final class FetchedPartition {
         deliveredOffset = position.offset();
         lastEpoch = position.leaderEpoch().orElse(-1);
         deliveredEpoch = lastEpoch;
+        checkedEpoch = -1;
         aheadSinceMs = -1;
         if (isTopicGone) {
             topicId = Uuid.ZERO_UUID;
@@ -128,6 +131,15 @@ final class FetchedPartition {
             aheadSinceMs = nowMs;
         }
         return nowMs - aheadSinceMs < patienceMs;
+    }
+
+    /** Whether the leader came after the last message, and may lack it. */
+    boolean isUnchecked(int leaderEpoch) {
+        return lastEpoch >= 0 && leaderEpoch > lastEpoch && leaderEpoch != checkedEpoch;
+    }
+
+    void checked(int leaderEpoch) {
+        checkedEpoch = leaderEpoch;
     }
 
     Uuid topicId() {

@@ -21,6 +21,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where a consumer reads: at its first start, after a seek, and when the log has changed. */
 final class ConsumerPositionTest {
@@ -40,6 +42,24 @@ final class ConsumerPositionTest {
         assertThat(world.store().offsets().keySet()).containsExactly("events-0@5", "events-1@2", "events-1@3",
                 "events-1@4");
         assertThat(world.kafka().committed.get(P1).metadata()).isEqualTo("millrace;epoch=1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 2", "false, 1"})
+    void anOffsetWithoutMetadataIsAResetOnlyOnBrokersThatKeepMetadata(boolean keepsMetadata, int timesRead) {
+        world.kafka().keepsMetadata = keepsMetadata;
+        LoopFixture first = LoopFixture.of(world, "node1");
+        first.source.assign(List.of(P0));
+        first.produce(P0, 5);
+        first.flush();
+        world.kafka().committed.put(P0, new OffsetAndMetadata(3)); // a reset, or a commit of ours that lags
+
+        LoopFixture next = LoopFixture.of(world, "node2");
+        next.source.assign(List.of(P0));
+        next.flush();
+
+        assertThat(world.store().offsets()).containsEntry("events-0@2", 1).containsEntry("events-0@4", timesRead);
+        assertThat(next.exceptions()).contains(keepsMetadata ? "GROUP_RESET" : "keep no metadata");
     }
 
     @Test

@@ -27,6 +27,7 @@ final class FakeKafka implements TopicIds {
     private final Map<TopicPartition, Long> ends = new HashMap<>();
     private final Map<TopicPartition, Long> begins = new HashMap<>();
     final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
+    boolean keepsMetadata = true;
     /** Positions with one of these are refused. */
     final Set<Integer> forgottenEpochs = new HashSet<>();
     /** Null when there is no topic. */
@@ -57,6 +58,10 @@ final class FakeKafka implements TopicIds {
     /** An offset without a message: a control record. */
     void appendHole(TopicPartition partition) {
         ends.merge(partition, 1L, Long::sum);
+    }
+
+    void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        offsets.forEach((tp, offset) -> committed.put(tp, keepsMetadata ? offset : new OffsetAndMetadata(offset.offset())));
     }
 
     /** The topic is deleted, with the offsets that groups committed, and created again, empty. */

@@ -219,12 +219,12 @@ final class FakeRecordSource implements RecordSource {
 
     @Override
     public void commitAdvisory(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        kafka.committed.putAll(offsets);
+        kafka.commit(offsets);
     }
 
     @Override
     public void commitSync(Map<TopicPartition, OffsetAndMetadata> offsets, Duration timeout) {
-        kafka.committed.putAll(offsets);
+        kafka.commit(offsets);
     }
 
     @Override

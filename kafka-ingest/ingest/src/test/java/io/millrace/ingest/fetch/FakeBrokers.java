@@ -22,6 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
@@ -29,15 +30,19 @@ import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.record.internal.UnalignedFileRecords;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
@@ -63,6 +68,9 @@ final class FakeBrokers implements KafkaClient {
     /** What comes is nothing that a network brings. */
     final Set<TopicPartition> absurd = new HashSet<>();
     boolean isMetadataOld;
+    /** Whether Fetch looks at the epoch of what was read. */
+    boolean comparesEpochs = true;
+    boolean knowsEpochEnds = true;
     short version = ApiKeys.FETCH.latestVersion();
     int messagesInAnswer = 2;
     int timeoutMs;
@@ -84,7 +92,7 @@ final class FakeBrokers implements KafkaClient {
 
     private record Asked(long offset, int leaderEpoch, int lastEpoch) {}
 
-    private record Sent(ClientRequest request, int node, FetchRequest question, boolean isLost,
+    private record Sent(ClientRequest request, int node, AbstractRequest question, boolean isLost,
             AuthenticationException refusal) {}
 
     private record Entry(long offset, int epoch, String value) {}
@@ -217,7 +225,7 @@ final class FakeBrokers implements KafkaClient {
             throw new IllegalStateException("broker " + node + " is asked twice at a time");
         }
         short used = (short) Math.min(version, request.requestBuilder().latestAllowedVersion());
-        sent.add(new Sent(request, node, (FetchRequest) request.requestBuilder().build(used), false, null));
+        sent.add(new Sent(request, node, request.requestBuilder().build(used), false, null));
     }
 
     @Override
@@ -230,11 +238,14 @@ final class FakeBrokers implements KafkaClient {
         for (Sent each : List.copyOf(sent)) {
             if (each.isLost() || !silent.contains(each.node())) {
                 sent.remove(each);
-                FetchResponse body = each.isLost() ? null : answer(each.node(), each.question());
+                boolean isUnknown = !knowsEpochEnds && each.question() instanceof OffsetsForLeaderEpochRequest;
+                AbstractResponse body = each.isLost() || isUnknown ? null
+                        : each.question() instanceof FetchRequest fetch ? answer(each.node(), fetch)
+                                : answer(each.node(), (OffsetsForLeaderEpochRequest) each.question());
                 answers.add(new ClientResponse(
-                        new RequestHeader(ApiKeys.FETCH, each.question().version(), "fetcher",
+                        new RequestHeader(each.question().apiKey(), each.question().version(), "fetcher",
                                 each.request().correlationId()),
-                        each.request().callback(), each.request().destination(), nowMs, nowMs, each.isLost(), null,
+                        each.request().callback(), each.request().destination(), nowMs, nowMs, each.isLost(), isUnknown ? new UnsupportedVersionException("no such request") : null,
                         each.refusal(), body));
             }
         }
@@ -312,6 +323,36 @@ final class FakeBrokers implements KafkaClient {
         return FetchResponse.of(new FetchResponseData().setSessionId(sessionIds.get(node)).setResponses(answers));
     }
 
+    private AbstractResponse answer(int node, OffsetsForLeaderEpochRequest question) {
+        OffsetForLeaderEpochResponseData data = new OffsetForLeaderEpochResponseData();
+        question.data().topics().forEach(topic -> {
+            var ends = new OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult().setTopic(topic.topic());
+            topic.partitions().forEach(asked -> {
+                Log log = logs.get(new TopicPartition(topic.topic(), asked.partition()));
+                Errors error = log.leader != node ? Errors.NOT_LEADER_OR_FOLLOWER
+                        : asked.currentLeaderEpoch() != log.epoch ? Errors.FENCED_LEADER_EPOCH : Errors.NONE;
+                EpochEndOffset end = endOf(log, asked.leaderEpoch());
+                ends.partitions()
+                        .add(new OffsetForLeaderEpochResponseData.EpochEndOffset().setPartition(asked.partition())
+                                .setErrorCode(error.code())
+                                .setLeaderEpoch(end.epoch())
+                                .setEndOffset(end.endOffset()));
+            });
+            data.topics().add(ends);
+        });
+        return new OffsetsForLeaderEpochResponse(data);
+    }
+
+    private static EpochEndOffset endOf(Log log, int epoch) {
+        return new EpochEndOffset()
+                .setEpoch(log.entries.stream().mapToInt(Entry::epoch).filter(e -> e <= epoch).max().orElse(epoch))
+                .setEndOffset(log.entries.stream()
+                        .filter(e -> e.epoch() > epoch)
+                        .mapToLong(Entry::offset)
+                        .findFirst()
+                        .orElse(log.end()));
+    }
+
     private TopicPartition find(Where where) {
         for (TopicPartition tp : logs.keySet()) {
             boolean isIt = where.id().equals(Uuid.ZERO_UUID) ? tp.topic().equals(where.topic())
@@ -346,20 +387,8 @@ final class FakeBrokers implements KafkaClient {
         if (asked.lastEpoch() > log.epoch) {
             return failed(tp.partition(), Errors.OFFSET_OUT_OF_RANGE);
         }
-        if (asked.lastEpoch() >= 0) {
-            long end = log.entries.stream()
-                    .filter(e -> e.epoch() > asked.lastEpoch())
-                    .mapToLong(Entry::offset)
-                    .findFirst()
-                    .orElse(log.end());
-            int epoch = log.entries.stream()
-                    .mapToInt(Entry::epoch)
-                    .filter(e -> e <= asked.lastEpoch())
-                    .max()
-                    .orElse(asked.lastEpoch());
-            if (end < asked.offset()) {
-                return answer.setDivergingEpoch(new EpochEndOffset().setEpoch(epoch).setEndOffset(end));
-            }
+        if (comparesEpochs && asked.lastEpoch() >= 0 && endOf(log, asked.lastEpoch()).endOffset() < asked.offset()) {
+            return answer.setDivergingEpoch(endOf(log, asked.lastEpoch()));
         }
         if (asked.offset() < log.start || asked.offset() > log.end()) {
             return failed(tp.partition(), Errors.OFFSET_OUT_OF_RANGE);

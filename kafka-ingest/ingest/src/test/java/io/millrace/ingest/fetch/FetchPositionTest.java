@@ -8,11 +8,17 @@ import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Positions that are not in the log any more: cut short, retained no longer, or of a topic that was created again. */
 final class FetchPositionTest extends FetcherFixture {
-    @Test
-    void aLogThatWasCutShortIsNamedWithBothOffsets() {
+    /** Some brokers have no Fetch 12 or ignore its epoch, and some lack OffsetsForLeaderEpoch. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "false, true", "true, false"})
+    void aLogThatWasCutShortIsNamedWithBothOffsets(boolean comparesEpochs, boolean knowsEpochEnds) {
+        brokers.comparesEpochs = comparesEpochs;
+        brokers.knowsEpochEnds = knowsEpochEnds;
         brokers.lead(A, 1, 1);
         brokers.produce(A, "0", "1", "2", "3");
         follow(A);
