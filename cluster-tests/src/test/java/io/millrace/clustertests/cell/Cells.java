@@ -22,6 +22,7 @@ final class Cells {
         all.addAll(KafkaCells.all());
         all.addAll(OperationCells.all());
         all.addAll(DamageCells.all());
+        all.addAll(ShortAnswerCells.all());
         all.addAll(DataCells.all());
         all.addAll(PoisonCells.all());
         all.addAll(QuorumCells.all());
