@@ -22,12 +22,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Run by {@code cluster-tests/merges}. System properties: {@code merges.inserts}, {@code merges.blocks}, {@code merges.rate}. */
+@Tag("slow")
 @EnabledIfSystemProperty(named = "merges.inserts", matches = "\\d+", disabledReason = "cluster-tests/merges runs it")
 @Timeout(6 * 3_600)
 class SmallInsertsIT {

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node that ingests is watched with the files of {@code deploy/monitoring}. */
+@Tag("slow")
 @EnabledIfSystemProperty(named = "monitoring.prometheus", matches = "true", disabledReason = "cluster-tests/monitoring runs it")
 @Timeout(300)
 class MonitoringIT {

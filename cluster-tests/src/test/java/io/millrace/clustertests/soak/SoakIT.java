@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * System properties: {@code soak.minutes} (without it nothing is run), {@code soak.seed}, {@code soak.nodes}, {@code soak.rate}, {@code soak.calm} (minutes from
  * one calm to the next), {@code soak.only} (the cells to draw from), {@code soak.record}.
  */
+@Tag("slow")
 @EnabledIfSystemProperty(named = "soak.minutes", matches = "[1-9]\\d*")
 class SoakIT {
     private static final int MINUTES = Integer.getInteger("soak.minutes", 60);

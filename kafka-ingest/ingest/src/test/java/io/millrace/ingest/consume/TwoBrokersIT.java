@@ -25,16 +25,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Brokers that fail, are cut off or restart while a table reads. Two cases run in every build, and the others with
- * {@code -Dkafka.failover=true}.
+ * the profile {@code slow}.
  */
 final class TwoBrokersIT extends BrokerFixture {
-    private static final String FAILOVER = "kafka.failover";
-    private static final String SLOW = "needs a cluster of its own";
     private static final Map<String, String> QUICK = Map.of("metadata_max_age_ms", "500", "heartbeat_interval_ms",
             "500");
     private static final AtomicInteger BROKER_IDS = new AtomicInteger(1);
@@ -67,7 +65,7 @@ final class TwoBrokersIT extends BrokerFixture {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = FAILOVER, matches = "true", disabledReason = SLOW)
+    @Tag("slow")
     void tablesLeaveAReplacedLeaderThatWasTheirCoordinatorToo() throws Exception {
         startAnew();
         readFromAReplacedLeader(true);
@@ -132,7 +130,7 @@ final class TwoBrokersIT extends BrokerFixture {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = FAILOVER, matches = "true", disabledReason = SLOW)
+    @Tag("slow")
     void aTableSurvivesTheLossOfItsCoordinatorAndLeader() throws Exception {
         startAnew();
         int id = BROKER_IDS.incrementAndGet();
@@ -163,7 +161,7 @@ final class TwoBrokersIT extends BrokerFixture {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = FAILOVER, matches = "true", disabledReason = SLOW)
+    @Tag("slow")
     void aRollingRestartOfThreeBrokersStoresEveryMessageOnce() throws Exception {
         startAnew();
         int b = BROKER_IDS.incrementAndGet();
