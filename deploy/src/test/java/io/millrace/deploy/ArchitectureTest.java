@@ -56,7 +56,7 @@ final class ArchitectureTest {
     }
 
     private static final List<MavenModule> MODULES = List.of(
-            new MavenModule("coordination", "", "failure failpoint meter thread", "time tls codec", "znode",
+            new MavenModule("coordination", "", "failure failpoint meter thread", "time tls codec", "znode egress",
                     "rescue", "ephemeral fence table",
                     "keyvalue lease ledger member", "log", "replica ddl shard", "commit order", "zookeeper embedded"),
             new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",

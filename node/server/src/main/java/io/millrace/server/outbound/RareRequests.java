@@ -1,6 +1,6 @@
 package io.millrace.server.outbound;
 
-import io.millrace.coordination.tls.TlsException;
+import io.millrace.coordination.egress.ProxyRules;
 import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.coordination.tls.TlsSettings;
 import java.io.IOException;
@@ -67,10 +67,13 @@ public final class RareRequests {
     private static HttpResponse<String> send(HttpClient.Builder builder, HttpRequest request, Duration connect,
             Duration whole)
             throws IOException, InterruptedException {
-        HttpClient client = builder.version(HttpClient.Version.HTTP_1_1).connectTimeout(connect).build();
+        HttpClient client = builder.version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(connect)
+                .proxy(ProxyRules.OF_PROCESS)
+                .build();
         try {
             return client
-                    .sendAsync(request,
+                    .sendAsync(ProxyRules.OF_PROCESS.withLogin(request),
                             HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MAX_ANSWER_BYTES))
                     .get(whole.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
