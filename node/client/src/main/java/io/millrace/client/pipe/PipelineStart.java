@@ -56,13 +56,23 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
             } catch (ClientFailure e) {
                 throw created.isEmpty() ? e
                         : new ClientFailure(
-                                e.getMessage() + "\nThe pipeline is incomplete. To remove its tables, run: DROP TABLE "
-                                        + String.join(", ", created.reversed()),
+                                e.getMessage()
+                                        + "\nThe pipeline is incomplete. To finish it, mend the cause and run the other statements above."
+                                        + " To begin again, also with another --group or --table, remove its tables first: "
+                                        + removal(created),
                                 e);
             }
             created.add(ProposalScript.printable(SqlText.name(nameOf(statement))));
             progress.println("Created " + created.getLast());
+            node.takeNotices().forEach(notice -> progress.println("Notice: " + TextTable.oneLine(notice)));
         }
+    }
+
+    /** A lake is created first, and can be dropped only when its view is gone. */
+    private String removal(List<String> created) {
+        boolean isLakeApart = proposal.findStatement("lake").isPresent() && created.size() > 1;
+        return "DROP TABLE " + String.join(", ", created.subList(isLakeApart ? 1 : 0, created.size()).reversed())
+                + (isLakeApart ? "; DROP TABLE " + created.getFirst() : "");
     }
 
     private static QualifiedName nameOf(ProposalScript.Row statement) {
