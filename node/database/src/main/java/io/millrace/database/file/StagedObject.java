@@ -56,8 +56,8 @@ public final class StagedObject implements AutoCloseable {
     }
 
     /** About what it has in memory: the piece that is not sent yet. */
-    public long heldBytes() {
-        return buffer.array().length + Math.min(2 * sizeBytes, Math.max(S3Limits.USUAL.pieceBytes(), sizeBytes / 400));
+    public long heldBytes(S3Limits ofStore) {
+        return buffer.array().length + Math.min(2 * sizeBytes, ofStore.nextPieceBytes(0, sizeBytes));
     }
 
     /** Closing it leaves this open. Once this is closed, it drops what it gets. */

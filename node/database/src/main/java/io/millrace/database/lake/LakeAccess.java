@@ -1,7 +1,9 @@
 package io.millrace.database.lake;
 
+import io.millrace.coordination.egress.Egress;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.s3.S3Address;
+import io.millrace.storage.s3.S3Encryption;
 import io.millrace.storage.s3.S3Login;
 import io.millrace.values.error.UserException;
 import java.net.URI;
@@ -18,8 +20,18 @@ public interface LakeAccess {
     /**
      * @param vendedKeys what the catalog has given out for the table
      * @param region     what the catalog has named
+     * @param encryption what the catalog asks for
      */
-    ObjectStore openBucket(S3Address folder, Optional<S3Login.Keys> vendedKeys, Optional<String> region);
+    ObjectStore openBucket(S3Address folder, Optional<S3Login.Keys> vendedKeys, Optional<String> region,
+            S3Encryption encryption);
+
+    /** Whether the table has keys of its own for this folder. Then a catalog is not asked for any. */
+    boolean hasKeysFor(S3Address folder);
+
+    /** The way to a catalog. */
+    Egress egress();
+
+    CatalogToken token();
 
     /** Called before each request to a catalog or a token server. */
     void checkUrl(URI url);

@@ -2,6 +2,7 @@ package io.millrace.database.lake;
 
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Schema;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,11 @@ public interface LakeTable extends AutoCloseable {
     String uuid();
 
     Optional<LakeProgress> readProgress(String writerId);
+
+    LakeSources readSources();
+
+    /** Replaces the {@linkplain LakeSources#groups groups} of these topics. */
+    void recordSources(Map<String, String> groups);
 
     /** Adds those of the columns that the table lacks, as optional ones. */
     void addColumns(Schema columns);

@@ -10,6 +10,7 @@
  *
  * <pre>
  * property millrace.progress.{writer id}   commits=N attempt=ID index=I mark=M; also in the snapshot's summary, which counts without it
+ * property millrace.group.{topic}          the consumer group that was last connected to the table for this topic or pattern
  * data/{W}/begun/{attempt}.avro            an empty marker: this attempt may have left files
  * data/{W}/{attempt}/{n}.parquet           data files
  * metadata/...{attempt}....avro            manifests and their lists; each try has an id of its own

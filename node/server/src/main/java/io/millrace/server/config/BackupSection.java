@@ -3,6 +3,7 @@ package io.millrace.server.config;
 import io.millrace.api.configfile.ConfigNode;
 import io.millrace.database.backup.place.BackupConfig;
 import io.millrace.database.table.definition.S3Endpoint;
+import io.millrace.storage.s3.S3Options;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,16 +31,22 @@ record BackupSection(BackupConfig config, Set<String> keysInForce) {
 
         Map<String, BackupConfig.Disk> disks = new HashMap<>();
         for (String name : section.texts("allowed_disk")) {
-            disks.put(name, disk(name, DiskSection.allIn(root).get(name), data));
-            Stream.of(DiskSection.TYPE_KEYS, DiskSection.S3_KEYS, List.of("path"))
-                    .flatMap(List::stream)
+            DiskSection disk = DiskSection.allIn(root).get(name);
+            disks.put(name, disk(name, disk, data));
+            Stream.of(DiskSection.TYPE_KEYS.stream(), Stream.ofNullable(disk).flatMap(DiskSection::bucketKeys),
+                    Stream.of("path"))
+                    .flatMap(keys -> keys)
                     .forEach(key -> inForce.add(DiskSection.KEY + name + "." + key));
         }
+        DiskSection s3 = DiskSection.of(child(root, "s3"), root);
+        S3Options options = s3.options(S3Options.USUAL);
+        s3.optionKeys().filter(key -> s3.node().child(key).isPresent()).forEach(key -> inForce.add("s3." + key));
         List<S3Endpoint> buckets = new ArrayList<>();
-        for (ConfigNode endpoint : child(root, "s3").children()) {
-            if (DiskSection.of(endpoint, root).bucket() instanceof BackupConfig.S3Disk usable) {
+        for (ConfigNode endpoint : s3.node().children()) {
+            DiskSection named = DiskSection.of(endpoint, root);
+            if (named.bucket(options) instanceof BackupConfig.S3Disk usable) {
                 buckets.add(usable.at());
-                DiskSection.S3_KEYS.forEach(key -> inForce.add("s3." + endpoint.name() + "." + key));
+                named.bucketKeys().forEach(key -> inForce.add("s3." + endpoint.name() + "." + key));
             }
         }
         List<Path> paths = section.texts("allowed_path")
@@ -47,7 +54,7 @@ record BackupSection(BackupConfig config, Set<String> keysInForce) {
                 .map(text -> data.resolve(text).normalize())
                 .toList();
         return new BackupSection(
-                new BackupConfig(paths.isEmpty() ? List.of(data.resolve("backups")) : paths, disks, buckets,
+                new BackupConfig(paths.isEmpty() ? List.of(data.resolve("backups")) : paths, disks, buckets, options,
                         AllowedHostsSection.parse(root), section.texts("secret_key").stream().findFirst(),
                         data,
                         StorageSection.keepFreeBytes(root)),
@@ -66,7 +73,7 @@ record BackupSection(BackupConfig config, Set<String> keysInForce) {
                     .value("path").<BackupConfig
                             .Disk> map(path -> new BackupConfig.LocalDisk(data.resolve(path).normalize()))
                     .orElse(new BackupConfig.UnusableDisk("it has no path"));
-            case "s3", "s3_plain", "s3_plain_rewritable" -> disk.bucket();
+            case "s3", "s3_plain", "s3_plain_rewritable" -> disk.bucket(S3Options.USUAL);
             default -> new BackupConfig.UnusableDisk("its type is '" + disk.type() + "', but must be local or s3");
         };
     }

@@ -7,7 +7,6 @@ import io.millrace.storage.cold.CacheSpace;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.cold.ColdDisks;
 import io.millrace.storage.s3.S3Limits;
-import io.millrace.storage.s3.S3Store;
 import io.millrace.storage.tier.StoragePolicies;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +39,7 @@ public record ColdSection(Map<String, S3Endpoint> buckets, Map<String, CacheSpac
     public ColdDisks openDisks(Meters meters) {
         return new ColdDisks(buckets.keySet().stream().sorted().map(name -> {
             S3Endpoint at = Objects.requireNonNull(buckets.get(name));
-            return ColdDisk.open(name, new S3Store(at.address(), at.login(), at.region(), S3Limits.OF_A_DISK),
+            return ColdDisk.open(name, at.open(S3Limits.OF_A_DISK),
                     Optional.ofNullable(caches.get(name)), meters);
         }).toList());
     }

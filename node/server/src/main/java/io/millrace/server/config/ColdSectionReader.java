@@ -6,6 +6,7 @@ import io.millrace.database.backup.place.BackupConfig;
 import io.millrace.database.table.definition.S3Endpoint;
 import io.millrace.sql.settings.SettingType;
 import io.millrace.storage.cold.CacheSpace;
+import io.millrace.storage.s3.S3Options;
 import io.millrace.storage.sweep.Sweeps;
 import io.millrace.storage.tier.PolicyDisk;
 import io.millrace.storage.tier.PolicyVolume;
@@ -88,22 +89,17 @@ final class ColdSectionReader {
         if (name.equals(PolicyDisk.DEFAULT.name()) || disk.type().equals("local")) {
             disks.put(name, new PolicyDisk(name, Optional.empty()));
         } else if (Set.of("s3", "s3_plain_rewritable").contains(disk.type()) && !isPlain) {
-            BackupConfig.Disk bucket = disk.bucket();
+            BackupConfig.Disk bucket = disk.bucket(S3Options.USUAL);
             if (bucket instanceof BackupConfig.UnusableDisk(String why)) {
                 throw new ConfigException(why);
             }
-            // To ignore such a key would store rows with less protection than was asked for.
-            disk.node()
-                    .children()
-                    .stream()
-                    .filter(key -> key.name().startsWith("server_side_encryption"))
-                    .findFirst()
-                    .ifPresent(key -> {
-                        throw new ConfigException(key.name() + " is not supported; set the encryption of the bucket");
-                    });
-            buckets.put(name, ((BackupConfig.S3Disk) bucket).at());
+            S3Endpoint at = ((BackupConfig.S3Disk) bucket).at();
+            at.options().encryption().refusal().ifPresent(why -> {
+                throw new ConfigException(why);
+            });
+            buckets.put(name, at);
             disks.put(name, new PolicyDisk(name, Optional.of(name)));
-            Stream.concat(DiskSection.TYPE_KEYS.stream(), DiskSection.S3_KEYS.stream())
+            Stream.concat(DiskSection.TYPE_KEYS.stream(), disk.bucketKeys())
                     .forEach(key -> keysRead.add(DiskSection.KEY + name + "." + key));
         }
     }

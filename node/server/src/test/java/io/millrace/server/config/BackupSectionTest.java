@@ -8,16 +8,23 @@ import io.millrace.database.backup.format.BackupLink;
 import io.millrace.database.backup.place.BackupConfig;
 import io.millrace.database.backup.place.BackupPlace;
 import io.millrace.database.backup.place.BackupPlaces;
+import io.millrace.database.table.definition.S3Endpoint;
+import io.millrace.database.table.definition.S3Endpoints;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.s3.S3Address;
+import io.millrace.storage.s3.S3Encryption;
+import io.millrace.storage.s3.S3UriStyle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** From the configuration to the place that a statement gets. No request is sent. */
 final class BackupSectionTest {
@@ -140,5 +147,46 @@ final class BackupSectionTest {
         assertThat(ConfigKeys.withoutEffect(
                 root("backups.allowed_path=x", "backups.allow_concurrent_backups=1", "s3.own.endpoint=?")))
                 .containsExactly("backups.allow_concurrent_backups", "s3");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            server_side_encryption=AES256                      | {=AES256}
+            header=X-Amz-Server-Side-Encryption: AES256        | {=AES256}
+            server_side_encryption_kms_key_id=k                | {=aws:kms, -aws-kms-key-id=k}
+            server_side_encryption_kms_key_id=                 | {=aws:kms}
+            server_side_encryption_kms_bucket_key_enabled=1    | {=aws:kms, -bucket-key-enabled=true}
+            server_side_encryption=rot13                       | server_side_encryption 'rot13'
+            server_side_encryption_customer_key_base64=hush    | server_side_encryption_customer_key_base64 is not supported
+            header=x-amz-server-side-encryption-customer-key:hush | x-amz-server-side-encryption-customer-key is not supported
+            """)
+    void encryptionIsFollowedOrRefusedWhereverItIsAskedFor(String key, String expected) {
+        String disk = "storage_configuration.disks.b.";
+        String url = "http://127.0.0.1:1/b";
+        BackupSection section = BackupSection
+                .parse(root("s3." + key, "s3.own.endpoint=" + url, disk + "type=s3", disk + "endpoint=" + url,
+                        disk + key, "backups.allowed_disk=b"));
+        S3Endpoints s3 = section.config().s3();
+        for (S3Endpoint at : List.of(((BackupConfig.S3Disk) section.config().disks().get("b")).at(),
+                s3.resolve(S3Address.parse(url), List.of()),
+                s3.resolve(S3Address.parse(url + "2"), List.of("k", "s")))) {
+            S3Encryption encryption = at.options().encryption();
+            assertThat(encryption.refusal()
+                    .orElse(new TreeMap<>(encryption.headers()).toString().replace(S3Encryption.HEADER, "")))
+                    .contains(expected)
+                    .doesNotContain("hush");
+        }
+    }
+
+    @Test
+    void theStyleOfAnEndpointOrAStatementSaysWhereTheBucketIs() {
+        BackupPlaces places = places("s3.a.endpoint=http://minio.s3.invalid/b/own", "s3.a.uri_style=path",
+                "s3.b.endpoint=http://lake.store.invalid", "s3.b.uri_style=virtual_hosted");
+        assertThat(places.resolve("S3", List.of("http://minio.s3.invalid/b/own/1")).path()).isEqualTo("own/1");
+        assertThat(places.resolve("S3", List.of("http://lake.store.invalid/1")).path()).isEqualTo("1");
+        BackupPlace asked = places.resolve("S3", List.of("http://other.store.invalid/2", "k", "s"),
+                S3UriStyle.VIRTUAL_HOSTED);
+        assertThat(places.find(asked.text(), asked)).isEqualTo(asked);
+        assertThat(asked.path()).isEqualTo("2");
     }
 }

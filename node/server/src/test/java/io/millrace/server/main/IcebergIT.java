@@ -2,13 +2,21 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.http.NoticeHeader;
 import io.millrace.database.lake.iceberg.SmallCatalog;
 import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.storage.s3.S3Address;
+import io.millrace.storage.s3.S3Limits;
+import io.millrace.storage.s3.S3Login;
+import io.millrace.storage.s3.S3Store;
 import io.millrace.storage.s3.SeaweedFs;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
@@ -75,7 +83,8 @@ final class IcebergIT {
                 "SELECT state, problem LIKE '%outbox is full%' FROM system.kafka_pipelines WHERE table = 'local_queue'",
                 "blocked\t1");
         assertThat(node.ask("INSERT INTO local (id) VALUES (5)")).contains("Code: 252", "iceberg_outbox_max_bytes");
-        assertThat(node.ask("DROP TABLE local")).contains("A view still writes");
+        assertThat(node.ask("DROP TABLE local")).contains("A view still writes",
+                "First run DETACH TABLE default.local_queue");
 
         Files.move(away, dir.resolve("files/local"));
         node.run("ALTER TABLE local RESET SETTING iceberg_outbox_max_blocks");
@@ -100,11 +109,36 @@ final class IcebergIT {
             assertThat(node.ask(outbox("bucket", "unsent_rows, last_commit_rows"))).isEqualTo("0\t2");
             assertThat(node.ask("SHOW CREATE TABLE bucket")).contains("[HIDDEN]").doesNotContain(SeaweedFs.SECRET);
             aCatalogTakesRowsAndNoLoginGoesElsewhere(s3);
+            theSettingsOfS3HaveTheirEffectOrAreRefused(s3);
         }
+    }
+
+    private static void theSettingsOfS3HaveTheirEffectOrAreRefused(SeaweedFs s3) throws Exception {
+        String insert = "INSERT INTO FUNCTION s3(house, filename = 'big', format = RowBinary) SELECT number FROM numbers(700000)";
+        assertThat(node.ask("s3_strict_upload_part_size=1", insert)).contains("s3_strict_upload_part_size is 1");
+        assertThat(node.ask("s3_uri_style=virtual_hosted", insert)).contains("must begin with the bucket");
+        assertThat(node.ask("s3_uri_style=path&s3_strict_upload_part_size=5242880&s3_check_objects_after_upload=1",
+                insert)).isEmpty();
+        try (S3Store house = new S3Store(S3Address.parse(s3.url("house")),
+                new S3Login.Keys(SeaweedFs.KEY, SeaweedFs.SECRET, ""),
+                Optional.empty(), S3Limits.USUAL)) {
+            assertThat(house.find("big").orElseThrow().version()).as("the tag of two pieces").endsWith("-2");
+        }
+        assertThat(node.ask("s3_uri_style=virtual_hosted", "CREATE TABLE styled (id Int64) ENGINE = IcebergS3(house)"))
+                .contains("s3_uri_style is not supported for Iceberg");
+        assertThat(node.ask("s3_allow_server_credentials_in_user_queries=1",
+                "SELECT * FROM s3('" + s3.url("house/big") + "')"))
+                .contains("s3_allow_server_credentials_in_user_queries = 1 is not supported");
+        node.run("CREATE NAMED COLLECTION keyed AS url = '" + s3.url("house")
+                + "', server_side_encryption_kms_key_id = 'k'");
+        assertThat(node.ask(insert.replace("house", "keyed")))
+                .contains("server_side_encryption_kms_key_id is not supported in a named collection");
     }
 
     private static void aCatalogTakesRowsAndNoLoginGoesElsewhere(SeaweedFs s3) throws Exception {
         try (SmallCatalog catalog = new SmallCatalog("s3://backups/house")) {
+            catalog.refusesVending = true;
+            catalog.tableConfig = Map.of("s3.access-key-id", "reader", "s3.secret-access-key", "of no use");
             node.run("""
                     CREATE NAMED COLLECTION house AS url = '%s', access_key_id = '%s', secret_access_key = '%s', storage_catalog_type = 'rest',
                         storage_catalog_url = '%s', storage_catalog_credential = 'id:%s'"""
@@ -113,6 +147,10 @@ final class IcebergIT {
                     "RENAME TABLE listed TO renamed", "INSERT INTO renamed VALUES (2)");
             assertThat(node.ask("SELECT sum(id) FROM s3(house, filename = 'default/listed/data/**.parquet')"))
                     .isEqualTo("3");
+
+            assertThat(catalog.tokenCount).as("for CREATE, and for all commits").hasValue(2);
+            catalog.refusesVending = false;
+            catalog.tableConfig = Map.of();
 
             String create = "CREATE TABLE lent (id Int64) ENGINE = IcebergS3(%s) SETTINGS iceberg_table_name = 'a.b.c' %s";
             String elsewhere = "house, url = '" + s3.url("other") + "'";
@@ -145,5 +183,62 @@ final class IcebergIT {
                 "SYSTEM FLUSH OUTBOX d.lake");
         assertThat(node.ask("SELECT id, s FROM file('restored/data/**/*.parquet') ORDER BY id"))
                 .isEqualTo("1\t\\N\n2\tx");
+    }
+
+    private static List<String> noticesOf(String statement) throws Exception {
+        HttpResponse<String> answer = node.send("", statement);
+        assertThat(answer.body()).isEmpty();
+        return answer.headers().allValues(NoticeHeader.NAME).stream().map(NoticeHeader::decode).toList();
+    }
+
+    @Test
+    void aLakeIsMadeAgainWithoutAHoleAndAViewThatGoesAloneGivesANotice() throws Exception {
+        pipe("holed", "IcebergLocal('holed')", "");
+        node.run("CREATE MATERIALIZED VIEW holed_copy ENGINE = MergeTree ORDER BY id AS SELECT * FROM holed_queue");
+        send("holed", "{\"id\": 1}");
+        node.await(outbox("holed", "unsent_rows"), "1");
+
+        assertThat(node.ask("DROP TABLE holed")).contains("DETACH TABLE default.holed_queue", "keep the view");
+        node.run("DETACH TABLE holed_queue");
+        send("holed", "{\"id\": 2}");
+        node.run("DROP TABLE holed");
+        assertThat(noticesOf("CREATE TABLE holed (id Int64) ENGINE = IcebergLocal('holed')")).isEmpty();
+        node.run("ATTACH TABLE holed_queue");
+        node.await(outbox("holed", "unsent_rows"), "1");
+        node.run("SYSTEM FLUSH OUTBOX holed");
+        assertThat(node.ask("SELECT id FROM file('holed/data/**/*.parquet') ORDER BY id")).isEqualTo("1\n2");
+
+        assertThat(noticesOf("DETACH TABLE holed_view")).singleElement()
+                .asString()
+                .contains("default.holed_queue goes on reading");
+        node.run("ATTACH TABLE holed_view");
+        node.run("DETACH TABLE holed_copy");
+        assertThat(noticesOf("DETACH TABLE holed_view")).as("the reading stops").isEmpty();
+        node.run("ATTACH TABLE holed_view", "ATTACH TABLE holed_copy");
+        assertThat(noticesOf("DROP VIEW holed_view")).singleElement()
+                .asString()
+                .contains("no longer reach the Iceberg table default.holed");
+    }
+
+    @Test
+    void anotherGroupDoesNotAppendATopicAgainUnlessItIsAllowed() throws Exception {
+        node.run("CREATE TABLE twice (id Int64) ENGINE = IcebergLocal('twice')", "INSERT INTO twice VALUES (0)");
+        broker.createTopic("twice", 1);
+        String queue = "CREATE OR REPLACE TABLE twice_queue (id Int64) ENGINE = Kafka('" + broker.bootstrap()
+                + "', '%s', '%s', 'JSONEachRow')";
+        String view = "CREATE MATERIALIZED VIEW twice_view TO twice AS SELECT * FROM twice_queue";
+        node.run(queue.formatted("twice", "first"));
+        assertThat(noticesOf(view)).singleElement().asString().contains("has rows already");
+        node.run("DROP VIEW twice_view");
+        assertThat(noticesOf(view)).isEmpty();
+
+        assertThat(node.ask(queue.formatted("twice", "second"))).contains("Code: 36", "group 'first'",
+                "iceberg_allow_repeated_rows");
+        node.run("DROP VIEW twice_view", queue.formatted("^tw.*", "second"));
+        assertThat(node.ask(view)).contains("group 'first'");
+        node.run(queue.formatted("twice", "second"));
+        assertThat(node.ask("iceberg_allow_repeated_rows=1", view)).isEmpty();
+        node.run("DROP VIEW twice_view", view, "DROP VIEW twice_view", queue.formatted("twice", "third"),
+                view + " SETTINGS iceberg_allow_repeated_rows = 1");
     }
 }

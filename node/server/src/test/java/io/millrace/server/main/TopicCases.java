@@ -17,6 +17,8 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -123,6 +125,25 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
         assertThat(ask("SYSTEM FLUSH OUTBOX laked_lake")).isEmpty();
         await("SELECT * FROM file('lake/$/laked/data/**/*.parquet', Parquet, 'id Int64, big String, city Nullable(String)')"
                 + " ORDER BY id", "1\t5\t\\N\n2\t6\tOslo");
+        aSecondPipelineIsRefusedWithAdviceThatWorks();
+    }
+
+    private void aSecondPipelineIsRefusedWithAdviceThatWorks() throws Exception {
+        for (String name : ask(
+                "SELECT name FROM system.tables WHERE database = currentDatabase() ORDER BY engine LIKE 'Iceberg%'")
+                .lines()
+                .toList()) {
+            assertThat(ask("DROP TABLE " + name + " SYNC")).isEmpty();
+        }
+        List<String> again = List.of(broker.bootstrap(), "laked", "--create", "--wait", "0", "--lake", "lake/",
+                "--beside-table",
+                "--structure", "id Int64, big Int128");
+        Matcher refusal = Pattern.compile("(?s).*consumer group '([^']+)'.*remove its tables first: (.*)")
+                .matcher(pipe(1, again.toArray(String[]::new)));
+        assertThat(refusal.matches()).isTrue();
+        node.run(refusal.group(2).strip().split("; ", -1));
+        assertThat(pipe(Stream.concat(again.stream(), Stream.of("--group", refusal.group(1))).toArray(String[]::new)))
+                .contains("Created " + database + ".laked_lake\n");
     }
 
     void aCompactedTopicBecomesItsLatestValues() throws Exception {
@@ -261,11 +282,15 @@ record TopicCases(TestNode node, EmbeddedBroker broker, String database) {
     }
 
     private String pipe(String... arguments) {
+        return pipe(0, arguments);
+    }
+
+    private String pipe(int expectedStatus, String... arguments) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream both = new PrintStream(text, true, StandardCharsets.UTF_8);
         int status = PipeCommand.run(Stream.concat(Stream.of("--port", String.valueOf(node.httpPort()), "-d", database),
                 Stream.of(arguments)).toArray(String[]::new), both, both);
-        assertThat(status).as(text.toString(StandardCharsets.UTF_8)).isZero();
+        assertThat(status).as(text.toString(StandardCharsets.UTF_8)).isEqualTo(expectedStatus);
         return text.toString(StandardCharsets.UTF_8);
     }
 

@@ -388,6 +388,14 @@ public final class QuerySettings {
             false, "A missing file has no rows, instead of being an error.");
     public static final SettingKey<Boolean> ENGINE_FILE_SKIP_EMPTY_FILES = bool("engine_file_skip_empty_files", false,
             "An empty Parquet, ORC or Arrow file has no rows, instead of being an error.");
+    public static final SettingKey<String> S3_URI_STYLE = word("s3_uri_style", "auto", "S3UriStyle",
+            "Where the URL of s3() or of a backup has its bucket: path, virtual_hosted, or auto to tell by the host.");
+    public static final SettingKey<Long> S3_STRICT_UPLOAD_PART_SIZE = unsigned("s3_strict_upload_part_size", 0,
+            "Bytes of each piece but the last that an INSERT into s3() uploads; 0 lets them grow in a very large object.");
+    public static final SettingKey<Boolean> S3_CHECK_OBJECTS_AFTER_UPLOAD = bool("s3_check_objects_after_upload", false,
+            "An INSERT into s3() looks up each object that it has written, and compares its size.");
+    public static final SettingKey<Boolean> S3_VALIDATE_ETAG_ON_READ = bool("s3_validate_etag_on_read", true,
+            "An object that changes while s3() reads it fails the query. With 0, the rows may mix its versions.");
     public static final SettingKey<Boolean> S3_TRUNCATE_ON_INSERT = bool("s3_truncate_on_insert", false,
             "An INSERT into s3() replaces an object that exists.");
     public static final SettingKey<Boolean> S3_CREATE_NEW_FILE_ON_INSERT = bool("s3_create_new_file_on_insert", false,
@@ -560,6 +568,8 @@ public final class QuerySettings {
             "A table of more bytes cannot be dropped or truncated. 0 is no limit.");
     public static final SettingKey<Boolean> ICEBERG_DISCARD_UNSENT_ROWS = bool("iceberg_discard_unsent_rows", false,
             "1: DROP does not wait until an Iceberg table has sent its rows. Those that are not in the lake are lost.");
+    public static final SettingKey<Boolean> ICEBERG_ALLOW_REPEATED_ROWS = bool("iceberg_allow_repeated_rows", false,
+            "1: a Kafka table may be connected to an Iceberg table that has rows of its topic from another consumer group.");
     public static final SettingKey<Long> MUTATIONS_SYNC = unsigned("mutations_sync", 0,
             "Which replicas a mutation waits for: 0 none, 1 this one, 2 all, 3 the live ones. MATERIALIZE"
                     + " TTL always waits for this one.");

@@ -1,22 +1,33 @@
 package io.millrace.storage.s3;
 
+import io.millrace.coordination.egress.Egress;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.apache.hc.client5.http.auth.AuthScope;
+import org.apache.hc.client5.http.impl.auth.CredentialsProviderBuilder;
+import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkPlugin;
@@ -25,12 +36,14 @@ import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
 /** The client of one bucket, and its failures in our words. For any thread. */
 final class Bucket implements AutoCloseable {
@@ -40,9 +53,12 @@ final class Bucket implements AutoCloseable {
     private final S3Address address;
     private final S3Client client;
     private final RetryStrategy retriesWithoutConflicts;
+    private final S3Options options;
+    private volatile boolean refusesConditions;
 
-    Bucket(S3Address address, S3Login login, Optional<String> region, S3Limits limits) {
+    Bucket(S3Address address, S3Login login, Optional<String> region, S3Options options, S3Limits limits) {
         this.address = address.withFolder("");
+        this.options = options;
         this.retriesWithoutConflicts = retries(limits, Set.of(DAMAGED));
         S3ClientBuilder builder = S3Client.builder()
                 .credentialsProvider(credentials(login))
@@ -56,12 +72,37 @@ final class Bucket implements AutoCloseable {
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .addPlugin(LegacyMd5Plugin.create())
-                .httpClientBuilder(Apache5HttpClient.builder().socketTimeout(limits.silence()))
+                .httpClientBuilder(http(address, options.egress()).socketTimeout(limits.silence()))
                 // A socket's timeout does not end a write that nobody takes.
                 .overrideConfiguration(all -> all.retryStrategy(retries(limits, Set.of(CONFLICT, DAMAGED)))
+                        .headers(options.isRequesterPays() ? Map.of("x-amz-request-payer", List.of("requester"))
+                                : Map.of())
                         .apiCallAttemptTimeout(limits.silence().multipliedBy(10)));
         this.client = (address.isInAnyRegion() ? builder.crossRegionAccessEnabled(true)
                 : builder.endpointOverride(address.endpoint())).build();
+    }
+
+    /** The client's own choice of a proxy misses HTTPS_PROXY, and the subdomains in NO_PROXY. */
+    private static Apache5HttpClient.Builder http(S3Address address, Egress egress) {
+        Apache5HttpClient.Builder http = Apache5HttpClient.builder()
+                .proxyConfiguration(ProxyConfiguration.builder()
+                        .useSystemPropertyValues(false)
+                        .useEnvironmentVariableValues(false)
+                        .build())
+                .httpRoutePlanner(new SystemDefaultRoutePlanner(egress.proxies()));
+        URI url = URI.create(address.endpoint().getScheme() + "://" + address.host());
+        if (egress.proxies().select(url).getFirst().address() instanceof InetSocketAddress proxy) {
+            egress.proxies()
+                    .loginFor(url)
+                    .map(login -> login.split(":", 2))
+                    .ifPresent(login -> http.credentialsProvider(
+                            CredentialsProviderBuilder.create()
+                                    .add(new AuthScope(proxy.getHostString(), proxy.getPort()), login[0],
+                                            login[1].toCharArray())
+                                    .build()));
+        }
+        egress.trust().ifPresent(trust -> http.tlsTrustManagersProvider(() -> trust));
+        return http;
     }
 
     private static AwsCredentialsProvider credentials(S3Login login) {
@@ -101,8 +142,76 @@ final class Bucket implements AutoCloseable {
                 config.overrideConfiguration().toBuilder().retryStrategy(retriesWithoutConflicts).build());
     }
 
+    boolean comparesTags() {
+        return options.comparesTags();
+    }
+
     String name() {
         return address.bucket();
+    }
+
+    /** Adds the headers of encryption to a request that begins an object. */
+    void encrypt(AwsRequestOverrideConfiguration.Builder request) {
+        options.encryption().refusal().ifPresent(why -> {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Cannot write to " + address.url() + ": " + why);
+        });
+        options.encryption().headers().forEach(request::putHeader);
+    }
+
+    /** Writes an object with one request. False if it must be new, and the key exists. */
+    boolean put(String key, byte[] bytes, int length, Map<String, String> metadata, boolean mustBeNew) {
+        return callUnless(412, "write", key, s3 -> conditionally(key, mustBeNew, ifNoneMatch -> s3.putObject(
+                to -> to.bucket(name())
+                        .key(key)
+                        .contentMD5(md5(bytes, length))
+                        .metadata(metadata)
+                        .ifNoneMatch(ifNoneMatch)
+                        .overrideConfiguration(this::encrypt),
+                body(bytes, length)))).isPresent();
+    }
+
+    /**
+     * Sends the request that makes an object visible. At a store that refuses the condition, a look-up takes its place, and also gives 412.
+     *
+     * @param request takes the value of {@code If-None-Match}
+     */
+    <T> T conditionally(String key, boolean mustBeNew, Function<@Nullable String, T> request) {
+        if (!mustBeNew) {
+            return request.apply(null);
+        }
+        if (!refusesConditions) {
+            try {
+                return request.apply("*");
+            } catch (AwsServiceException e) {
+                if (e.statusCode() != 501 && !code(e).equals("NotImplemented")) {
+                    throw e;
+                }
+                if (options.needsConditions()) {
+                    throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                            "Cannot write " + address.url() + "/" + key + ": " + reason(e)
+                                    + ". An Iceberg table needs a store with If-None-Match, or a REST catalog",
+                            e);
+                }
+            }
+        }
+        if (head(key).isPresent()) {
+            throw AwsServiceException.builder().statusCode(412).build();
+        }
+        T answer = request.apply(null);
+        refusesConditions = true;
+        return answer;
+    }
+
+    Optional<HeadObjectResponse> head(String key) {
+        return callUnless(404, "read", key, s3 -> s3.headObject(of -> of.bucket(name()).key(key)));
+    }
+
+    /** After a write, if the options ask for it. */
+    void checkUpload(String key, long sizeBytes) {
+        if (options.checksUploads() && head(key).filter(found -> found.contentLength() == sizeBytes).isEmpty()) {
+            throw failure("write", key,
+                    new IOException("S3 has confirmed its " + sizeBytes + " bytes, but does not show them"));
+        }
     }
 
     /** @param action a verb, for the message of a failure */
@@ -135,10 +244,12 @@ final class Bucket implements AutoCloseable {
                 "Cannot " + action + " " + address.url() + "/" + key + ": " + reason, cause);
     }
 
-    private static String reason(AwsServiceException answer) {
+    private String reason(AwsServiceException answer) {
         String text = answer.awsErrorDetails() == null ? null : answer.awsErrorDetails().errorMessage();
         String advice = switch (answer.statusCode()) {
-            case 401, 403 -> ". Check the keys, and that they may list the bucket and get, put and delete its objects";
+            case 401, 403 -> ". Check the keys, and that they may list the bucket and get, put and delete its objects"
+                    + (options.isRequesterPays() ? ""
+                            : ". If the requester pays for it, set requester_pays for its endpoint or disk");
             case 301, 307 -> ". Name the bucket's region in the URL";
             default -> code(answer).equals("NoSuchBucket") ? ". Create the bucket first" : "";
         };

@@ -73,7 +73,8 @@ final class ObjectDownload extends InputStream {
         try (InputStream range = open(bucket, key, offset, lengthBytes, tries)
                 .orElseGet(InputStream::nullInputStream)) {
             byte[] bytes = new byte[lengthBytes];
-            if (!(range instanceof ObjectDownload download && version(download.tag).equals(object.version()))
+            if (!(range instanceof ObjectDownload download
+                    && (!bucket.comparesTags() || version(download.tag).equals(object.version())))
                     || range.readNBytes(bytes, 0, lengthBytes) < lengthBytes) {
                 throw changed(bucket, key);
             }

@@ -23,14 +23,32 @@ import java.util.regex.Pattern;
 public record S3Address(URI endpoint, String bucket, boolean isVirtualHosted, String folder) {
     /** The label "bucket" belongs to the name of Amazon's interface endpoints. */
     private static final Pattern PRIVATE_LINK = Pattern.compile("(?:(.+)\\.)?(bucket\\.vpce-[a-z0-9.-]+)");
-    private static final Pattern BUCKET_IN_HOST = Pattern.compile("(.+)\\.((?:s3|cos|obs|oss|eos)[.-][a-z0-9.-]+)");
+    private static final Pattern BUCKET_IN_HOST = Pattern
+            .compile("(.+)\\.((?:s3|s3express|cos|obs|oss|eos)[.-][a-z0-9.-]+"
+                    + "|storage\\.googleapis\\.com|[a-z]+[0-9]+\\.digitaloceanspaces\\.com"
+                    + "|(?!(?:eu|fedramp)\\.)[^.]+(?:\\.eu|\\.fedramp)?\\.r2\\.cloudflarestorage\\.com)");
+    /** Its second label is a namespace, which may be called s3. */
+    private static final Pattern KUBERNETES_SERVICE = Pattern.compile(".+\\.svc(?:\\.[^.]+\\.local)?\\.?");
+    /** For a label that is no name of a bucket, Amazon's client would send its requests to the rest of the host. */
+    private static final Pattern BUCKET_IN_FIRST_LABEL = Pattern
+            .compile("([a-z0-9][a-z0-9-]{1,61}[a-z0-9])\\.(.*[a-z].*)");
     private static final Pattern AMAZON_REGION = Pattern
-            .compile("(?:.*\\.)?s3[a-z.-]*?[.-]([a-z]{2}(?:-[a-z]+)+-[0-9]+)\\.(?:vpce\\.)?amazonaws\\.com(?:\\.cn)?");
+            .compile(
+                    "(?:.*\\.)?s3[a-z0-9.-]*?[.-]([a-z]{2}(?:-[a-z]+)+-[0-9]+)\\.(?:vpce\\.)?amazonaws\\.com(?:\\.cn)?");
     private static final Pattern NOT_PLAIN = Pattern.compile("[^\\p{L}\\p{N} /_.~!$&'()*+,;=:@-]");
     private static final String AMAZON = "s3.amazonaws.com";
 
     /** Reads {@code https://bucket.s3.region.amazonaws.com/folder}, {@code http://host:port/bucket/folder} or {@code s3://bucket/folder}. */
     public static S3Address parse(String url) {
+        return parse(url, S3UriStyle.AUTO);
+    }
+
+    /** Reads the {@link #url} of a whole bucket, which shows its style. */
+    public static S3Address parseBucket(String url) {
+        return parse(url, url.matches("[^/]*//[^/]*") ? S3UriStyle.VIRTUAL_HOSTED : S3UriStyle.PATH);
+    }
+
+    public static S3Address parse(String url, S3UriStyle style) {
         URI uri;
         try {
             uri = new URI(url.replace(" ", "%20"));
@@ -51,11 +69,19 @@ public record S3Address(URI endpoint, String bucket, boolean isVirtualHosted, St
             ObjectStore.checked(path);
         }
         if (scheme.equals("s3")) {
-            return new S3Address(URI.create("https://" + AMAZON), host, true, path);
+            return new S3Address(URI.create("https://" + AMAZON), host, style != S3UriStyle.PATH, path);
         }
-        Matcher virtual = (PRIVATE_LINK.matcher(host).matches() ? PRIVATE_LINK : BUCKET_IN_HOST).matcher(host);
-        if (virtual.matches() && virtual.group(1) != null) {
-            return new S3Address(URI.create(scheme + "://" + virtual.group(2) + port), virtual.group(1), true, path);
+        Optional<Matcher> virtual = switch (style) {
+            case AUTO -> bucketIn(host);
+            case PATH -> Optional.empty();
+            case VIRTUAL_HOSTED -> Optional.of(bucketIn(host)
+                    .or(() -> Optional.of(BUCKET_IN_FIRST_LABEL.matcher(host)).filter(Matcher::matches))
+                    .orElseThrow(
+                            () -> refused(url, "in the style virtual_hosted, its host must begin with the bucket")));
+        };
+        if (virtual.isPresent()) {
+            return new S3Address(URI.create(scheme + "://" + virtual.get().group(2) + port), virtual.get().group(1),
+                    true, path);
         }
         if (path.isEmpty()) {
             throw refused(url, "it names no bucket");
@@ -63,6 +89,28 @@ public record S3Address(URI endpoint, String bucket, boolean isVirtualHosted, St
         String[] steps = path.split("/", 2);
         return new S3Address(URI.create(scheme + "://" + host + port), steps[0], false,
                 steps.length > 1 ? steps[1] : "");
+    }
+
+    private static Optional<Matcher> bucketIn(String host) {
+        return Optional.of((PRIVATE_LINK.matcher(host).matches() ? PRIVATE_LINK : BUCKET_IN_HOST).matcher(host))
+                .filter(found -> found.matches() && found.group(1) != null
+                        && !KUBERNETES_SERVICE.matcher(host).matches());
+    }
+
+    public S3UriStyle style() {
+        return isVirtualHosted ? S3UriStyle.VIRTUAL_HOSTED : S3UriStyle.PATH;
+    }
+
+    /** The style of this address for a URL with the same host and port, and AUTO for any other. */
+    public S3UriStyle styleOf(String url) {
+        String start = endpoint.getScheme() + "://" + (isVirtualHosted ? bucket + "." : "") + endpoint.getAuthority()
+                + "/";
+        return (url + "/").regionMatches(true, 0, start, 0, start.length()) ? style() : S3UriStyle.AUTO;
+    }
+
+    /** Whether this is the folder of that URL, or lies below it. */
+    public boolean isBelow(String url) {
+        return parse(url, styleOf(url)).contains(this);
     }
 
     /** The URL is shown without what could be a password or a signature. */
@@ -90,7 +138,7 @@ public record S3Address(URI endpoint, String bucket, boolean isVirtualHosted, St
         return new S3Address(endpoint, bucket, isVirtualHosted, other.isEmpty() ? "" : ObjectStore.checked(other));
     }
 
-    /** A URL that {@link #parse} reads as this address. */
+    /** A URL that {@link #parse} reads as this address, in its {@link #style}. */
     public String url() {
         String start = isVirtualHosted ? endpoint.getScheme() + "://" + bucket + "." + endpoint.getAuthority()
                 : endpoint + "/" + bucket;
@@ -104,6 +152,10 @@ public record S3Address(URI endpoint, String bucket, boolean isVirtualHosted, St
         return Optional.of(AMAZON_REGION.matcher(endpoint.getHost()))
                 .filter(Matcher::matches)
                 .map(found -> found.group(1));
+    }
+
+    boolean isAtAmazon() {
+        return endpoint.getHost().matches(".+\\.amazonaws\\.com(\\.cn)?");
     }
 
     /** Whether the client has to ask Amazon where the bucket is. */

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -28,12 +29,16 @@ public final class S3Store implements ObjectStore {
     private final S3Limits limits;
     private final Bucket bucket;
 
-    /** @param region for a host that names none */
     public S3Store(S3Address address, S3Login login, Optional<String> region, S3Limits limits) {
+        this(address, login, region, S3Options.USUAL, limits);
+    }
+
+    /** @param region for a host that names none */
+    public S3Store(S3Address address, S3Login login, Optional<String> region, S3Options options, S3Limits limits) {
         this.address = address;
         this.prefix = address.folder().isEmpty() ? "" : address.folder() + "/";
         this.limits = limits;
-        this.bucket = new Bucket(address, login, region, limits);
+        this.bucket = new Bucket(address, login, region, options, limits);
     }
 
     @Override
@@ -53,7 +58,10 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public void put(String key, byte[] bytes) {
-        bucket.call("write", whole(key), s3 -> put(s3, key, bytes, null));
+        if (!put(key, bytes, false)) {
+            throw bucket.failure("write", whole(key),
+                    new IOException("S3 answers 412 to a request without a condition"));
+        }
     }
 
     @Override
@@ -62,17 +70,16 @@ public final class S3Store implements ObjectStore {
         if (find(key).isPresent()) {
             return false;
         }
-        return bucket.callUnless(412, "write", whole(key), s3 -> put(s3, key, bytes, "*")).isPresent()
+        return put(key, bytes, true)
                 || get(key).filter(found -> Arrays.equals(found, bytes)).isPresent();
     }
 
-    private Object put(S3Client s3, String key, byte[] bytes, @Nullable String ifNoneMatch) {
-        return s3.putObject(
-                to -> to.bucket(bucket.name())
-                        .key(whole(key))
-                        .contentMD5(Bucket.md5(bytes, bytes.length))
-                        .ifNoneMatch(ifNoneMatch),
-                Bucket.body(bytes, bytes.length));
+    private boolean put(String key, byte[] bytes, boolean mustBeNew) {
+        boolean isWritten = bucket.put(whole(key), bytes, bytes.length, Map.of(), mustBeNew);
+        if (isWritten) {
+            bucket.checkUpload(whole(key), bytes.length);
+        }
+        return isWritten;
     }
 
     /** What S3 has acknowledged is durable. */
@@ -81,9 +88,7 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public Optional<StoredObject> find(String key) {
-        return bucket
-                .callUnless(404, "read", whole(key),
-                        s3 -> s3.headObject(of -> of.bucket(bucket.name()).key(whole(key))))
+        return bucket.head(whole(key))
                 .map(head -> new StoredObject(key, head.contentLength(), head.lastModified().toEpochMilli(),
                         ObjectDownload.version(head.eTag())));
     }
@@ -205,9 +210,15 @@ public final class S3Store implements ObjectStore {
 
     private List<MultipartUpload> uploads(String folder) {
         String start = prefix + ObjectStore.checkedFolder(folder);
+        List<MultipartUpload> found = uploads(start, start);
+        // MinIO takes a prefix for a whole key, but lists all uploads of a bucket.
+        return found.isEmpty() && !start.isEmpty() && !address.isAtAmazon() ? uploads("", start) : found;
+    }
+
+    private List<MultipartUpload> uploads(String asked, String start) {
         // Keys that may not list uploads leave them to the bucket's lifecycle rule.
         return bucket.callUnless(403, "list the uploads of", start,
-                s3 -> s3.listMultipartUploadsPaginator(of -> of.bucket(bucket.name()).prefix(start))
+                s3 -> s3.listMultipartUploadsPaginator(of -> of.bucket(bucket.name()).prefix(asked))
                         .uploads()
                         .stream()
                         .filter(each -> each.key().startsWith(start))

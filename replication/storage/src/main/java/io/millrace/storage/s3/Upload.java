@@ -29,7 +29,7 @@ final class Upload implements ObjectWriter {
     private final String key;
     private final S3Limits limits;
     private final long expectedBytes;
-    private final @Nullable String ifNoneMatch;
+    private final boolean mustBeNew;
     /** Tells its own object from another's, and from an earlier one. */
     private final Map<String, String> mark = Map.of("millrace-writer", UUID.randomUUID().toString());
     private final List<CompletedPart> pieces = new ArrayList<>();
@@ -44,7 +44,7 @@ final class Upload implements ObjectWriter {
         this.key = key;
         this.limits = limits;
         this.expectedBytes = expectedBytes;
-        this.ifNoneMatch = mustBeNew ? "*" : null;
+        this.mustBeNew = mustBeNew;
         this.piece = new byte[Math.clamp(expectedBytes, 1, limits.nextPieceBytes(expectedBytes, 0))];
     }
 
@@ -69,7 +69,10 @@ final class Upload implements ObjectWriter {
         if (uploadId == null) {
             uploadId = bucket
                     .call("write", key,
-                            s3 -> s3.createMultipartUpload(to -> to.bucket(bucket.name()).key(key).metadata(mark)))
+                            s3 -> s3.createMultipartUpload(to -> to.bucket(bucket.name())
+                                    .key(key)
+                                    .metadata(mark)
+                                    .overrideConfiguration(bucket::encrypt)))
                     .uploadId();
         }
         int number = pieces.size() + 1;
@@ -87,33 +90,27 @@ final class Upload implements ObjectWriter {
 
     @Override
     public void commit() {
-        if (uploadId == null) {
-            boolean isAccepted = bucket.callUnless(412, "write", key, s3 -> s3.putObject(
-                    to -> to.bucket(bucket.name())
-                            .key(key)
-                            .contentMD5(Bucket.md5(piece, filled))
-                            .metadata(mark)
-                            .ifNoneMatch(ifNoneMatch),
-                    Bucket.body(piece, filled))).isPresent();
-            if (!isAccepted) {
-                requireThere(TAKEN);
-            }
-            return;
+        if (uploadId != null) {
+            sendPiece();
+            bucket.call("write", key, this::complete).ifPresent(this::requireThere);
+            uploadId = null;
+        } else if (!bucket.put(key, piece, filled, mark, mustBeNew)) {
+            requireThere(TAKEN);
         }
-        sendPiece();
-        bucket.call("write", key, this::complete).ifPresent(this::requireThere);
-        uploadId = null;
+        bucket.checkUpload(key, sentBytes + filled);
     }
 
     /** Empty if S3 confirms the object; else what its answer seems to say. */
     private Optional<String> complete(S3Client s3) {
         try {
-            String tag = s3.completeMultipartUpload(to -> to.bucket(bucket.name())
-                    .key(key)
-                    .uploadId(uploadId)
-                    .multipartUpload(all -> all.parts(pieces))
-                    .ifNoneMatch(ifNoneMatch)
-                    .overrideConfiguration(request -> request.addPlugin(bucket.withoutRetryOfConflicts()))).eTag();
+            String tag = bucket.conditionally(key, mustBeNew,
+                    ifNoneMatch -> s3.completeMultipartUpload(to -> to.bucket(bucket.name())
+                            .key(key)
+                            .uploadId(uploadId)
+                            .multipartUpload(all -> all.parts(pieces))
+                            .ifNoneMatch(ifNoneMatch)
+                            .overrideConfiguration(request -> request.addPlugin(bucket.withoutRetryOfConflicts()))))
+                    .eTag();
             // The status 200 is sent before the work is done, and the client takes an empty body for a success.
             return tag == null ? Optional.of("S3 has not confirmed the end of its upload") : Optional.empty();
         } catch (AwsServiceException e) {
@@ -129,7 +126,7 @@ final class Upload implements ObjectWriter {
 
     /** A request whose reply was lost finds no upload when it is repeated, or finds its own object in the way. */
     private void requireThere(String otherwise) {
-        if (bucket.callUnless(404, "read", key, s3 -> s3.headObject(of -> of.bucket(bucket.name()).key(key)))
+        if (bucket.head(key)
                 .filter(head -> head.metadata().values().containsAll(mark.values()))
                 .isEmpty()) {
             throw bucket.failure("write", key, new IOException(otherwise));

@@ -9,7 +9,8 @@
  * objects, until it is aborted.</li>
  * <li>{@code Content-MD5} is checked. It is sent in place of the client's newer checksums, which many other stores lack.</li>
  * <li>{@code If-None-Match: *} gives 412 if the key exists, and may give 409 during a race, after which the request is repeated.
- * A multipart upload may not outlive that, and then fails.</li>
+ * A multipart upload may not outlive that, and then fails. A store that answers 501 gets a look-up and a write
+ * without the condition, which cannot tell apart two writers of the same moment.</li>
  * <li>A 200 may have an error in its body, or an empty body. A completion counts only with its ETag, or if the object is then found
  * with the writer's mark in its metadata. A page of a listing must say that it is the last, or name the next.</li>
  * <li>503 (SlowDown), 500, timeouts and broken connections may pass. The client repeats them with growing pauses, so a request may be

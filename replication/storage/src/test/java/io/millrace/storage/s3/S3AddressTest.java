@@ -18,6 +18,16 @@ final class S3AddressTest {
         "https://b.s3.dualstack.us-east-2.amazonaws.com/x, b.s3.dualstack.us-east-2.amazonaws.com, b, x, us-east-2",
         "https://bucket.vpce-1.s3.us-east-2.vpce.amazonaws.com/b/x, bucket.vpce-1.s3.us-east-2.vpce.amazonaws.com, b, x, us-east-2",
         "https://b.bucket.vpce-1.s3.us-east-2.vpce.amazonaws.com/x, b.bucket.vpce-1.s3.us-east-2.vpce.amazonaws.com, b, x, us-east-2",
+        "https://my.b.storage.googleapis.com/x, my.b.storage.googleapis.com, my.b, x,",
+        "https://storage.googleapis.com/b/x, storage.googleapis.com, b, x,",
+        "https://b.0a1.r2.cloudflarestorage.com/x, b.0a1.r2.cloudflarestorage.com, b, x,",
+        "https://b.0a1.eu.r2.cloudflarestorage.com/x, b.0a1.eu.r2.cloudflarestorage.com, b, x,",
+        "https://0a1.eu.r2.cloudflarestorage.com/b/x, 0a1.eu.r2.cloudflarestorage.com, b, x,",
+        "https://b.nyc3.digitaloceanspaces.com/x, b.nyc3.digitaloceanspaces.com, b, x,",
+        "https://nyc3.digitaloceanspaces.com/b/x, nyc3.digitaloceanspaces.com, b, x,",
+        "https://b--x-s3.s3express-usw2-az1.us-west-2.amazonaws.com/x, b--x-s3.s3express-usw2-az1.us-west-2.amazonaws.com, b--x-s3, x, us-west-2",
+        "http://minio.s3.svc.cluster.local:9000/b/x, minio.s3.svc.cluster.local, b, x,",
+        "http://minio.s3-system.svc/b/x, minio.s3-system.svc, b, x,",
         "s3://b/x, b.s3.amazonaws.com, b, x,", "http://store:9000/b/a%20b c, store, b, a b c,"})
     void readsTheUsualForms(String url, String host, String bucket, String folder, String region) {
         S3Address address = S3Address.parse(url);
@@ -65,5 +75,24 @@ final class S3AddressTest {
             sent += piece;
         }
         assertThat(pieces).isLessThanOrEqualTo(10_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http://minio.s3.invalid/b/x, PATH, b, x", "http://lake.store.invalid:1/b/x, VIRTUAL_HOSTED, lake, b/x",
+        "https://my.b.s3.amazonaws.com/x, VIRTUAL_HOSTED, my.b, x", "s3://b/x, PATH, b, x"})
+    void aStyleOverridesTheHost(String url, S3UriStyle style, String bucket, String folder) {
+        S3Address address = S3Address.parse(url, style);
+        assertThat(address).extracting(S3Address::style, S3Address::bucket, S3Address::folder)
+                .containsExactly(style, bucket, folder);
+        assertThat(S3Address.parseBucket(address.withFolder("").url())).isEqualTo(address.withFolder(""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 40000000000", "100000000000, 110000000000"})
+    void piecesAreEqualAlsoBeyondTheExpectedSize(long expectedBytes, long sentBytes) {
+        assertThat(S3Limits.USUAL.nextPieceBytes(expectedBytes, sentBytes))
+                .isEqualTo(S3Limits.USUAL.nextPieceBytes(expectedBytes, 0));
+        assertThat(S3Limits.USUAL.withStrictPieces(6 << 20).nextPieceBytes(expectedBytes, 10 * sentBytes))
+                .isEqualTo(6 << 20);
     }
 }

@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.coordination.egress.Egress;
 import io.millrace.storage.object.ObjectWriter;
+import io.millrace.storage.object.StoredObject;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
@@ -17,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -31,8 +35,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class S3FaultsIT {
     private static final byte[] TEXT = "0123456789".getBytes(UTF_8);
 
+    private static final String COMPLETED = "<CompleteMultipartUploadResult><ETag>t</ETag></CompleteMultipartUploadResult>";
+
     private final Queue<HttpHandler> script = new ConcurrentLinkedQueue<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<Headers> headers = new CopyOnWriteArrayList<>();
     private HttpServer server;
     private S3Store store;
 
@@ -45,13 +52,40 @@ final class S3FaultsIT {
                         + Optional.ofNullable(exchange.getRequestHeaders().getFirst("Range"))
                                 .map(range -> " " + range)
                                 .orElse(""));
+                headers.add(exchange.getRequestHeaders());
                 script.remove().handle(exchange);
             }
         });
         server.start();
-        store = new S3Store(S3Address.parse("http://127.0.0.1:" + server.getAddress().getPort() + "/b/f"),
-                new S3Login.Keys("key", "secret", ""), Optional.empty(),
+        store = open(S3Options.USUAL);
+    }
+
+    private S3Store open(S3Options options) {
+        return new S3Store(S3Address.parse("http://127.0.0.1:" + server.getAddress().getPort() + "/b/f"),
+                new S3Login.Keys("key", "secret", ""), Optional.empty(), options,
                 new S3Limits(3, Duration.ofMillis(1), Duration.ofSeconds(30), 6, 1000));
+    }
+
+    private void use(S3Options options) {
+        store.close();
+        store = open(options);
+    }
+
+    private List<String> sent(String header) {
+        return headers.stream().map(each -> String.valueOf(each.getFirst(header))).toList();
+    }
+
+    private void answerPieces() {
+        answer(200, "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>");
+        answer(200, "");
+        answer(200, "");
+    }
+
+    private void upload(int length) {
+        try (ObjectWriter writer = store.createNew("a", length)) {
+            writer.write(ByteBuffer.wrap(TEXT, 0, length));
+            writer.commit();
+        }
     }
 
     @AfterEach
@@ -272,5 +306,89 @@ final class S3FaultsIT {
         });
         assertThatThrownBy(() -> store.get("a")).hasMessageContaining("307");
         assertThat(requests).containsExactly("GET /b/f/a");
+    }
+
+    @Test
+    void eachRequestThatBeginsAnObjectAsksForItsEncryptionAndAllPay() {
+        use(new S3Options(Egress.USUAL, S3Encryption.of(Map.of(S3Encryption.KMS_KEY_HEADER, "k")), true, false, true,
+                false));
+        answer(200, "");
+        answer(200, "");
+        answerPieces();
+        answer(200, COMPLETED);
+        store.put("a", TEXT);
+        upload(1);
+        upload(10);
+        assertThat(sent(S3Encryption.KMS_KEY_HEADER)).containsExactly("k", "k", "k", "null", "null", "null");
+        assertThat(sent("x-amz-request-payer")).containsOnly("requester");
+        assertThat(sent("Authorization").getFirst()).contains("x-amz-request-payer", S3Encryption.KMS_KEY_HEADER);
+    }
+
+    @Test
+    void anEncryptionThatIsNotSupportedStopsOnlyWrites() {
+        use(S3Options.USUAL.forLake(S3Encryption.unsupported("a customer's key")));
+        assertThatThrownBy(() -> store.put("a", TEXT)).hasMessageContaining("a customer's key is not supported");
+        assertThatThrownBy(() -> upload(10)).hasMessageContaining("a customer's key is not supported");
+        refuse(403, "AccessDenied");
+        assertThatThrownBy(() -> store.get("a")).hasMessageContaining("403").hasMessageContaining("requester_pays");
+    }
+
+    @Test
+    void aStoreThatRefusesConditionsGetsALookUpInstead() {
+        answerPieces();
+        refuse(501, "NotImplemented");
+        answer(404, "");
+        answer(200, COMPLETED);
+        upload(10);
+        answer(404, "");
+        answer(404, "");
+        answer(200, "");
+        assertThat(store.putIfAbsent("lock", TEXT)).isTrue();
+        assertThat(sent("If-None-Match")).containsOnlyOnce("*");
+
+        answer(200, "");
+        answer(200, "");
+        assertThatThrownBy(() -> upload(1)).hasMessageContaining("somebody else has written it");
+    }
+
+    @Test
+    void aLakeIsNotWrittenWithoutConditions() {
+        use(S3Options.USUAL.forLake(S3Encryption.DEFAULT));
+        answer(404, "");
+        refuse(501, "NotImplemented");
+        assertThatThrownBy(() -> store.putIfAbsent("v2", TEXT))
+                .hasMessageContaining("needs a store with If-None-Match");
+    }
+
+    @Test
+    void anUploadThatIsCheckedMustBeThere() {
+        use(S3Options.USUAL.checkingUploads());
+        answer(200, "");
+        answer(404, "");
+        assertThatThrownBy(() -> upload(1)).hasMessageContaining("does not show them");
+    }
+
+    @Test
+    void anotherTagFailsAReadUnlessTagsAreIgnored() {
+        StoredObject listed = new StoredObject("a", 10, 0, "older");
+        answerRange("0-1/10", "01");
+        assertThatThrownBy(() -> store.readUnchanged(listed, 0, 2)).hasMessageContaining("has changed");
+        use(S3Options.USUAL.ignoringTags());
+        answerRange("0-1/10", "01");
+        assertThat(store.readUnchanged(listed, 0, 2)).asString().isEqualTo("01");
+    }
+
+    @Test
+    void uploadsAreFoundAtAStoreThatListsThemOnlyForTheWholeBucket() {
+        for (int i = 0; i < 2; i++) {
+            script.add(exchange -> {
+                String page = "<ListMultipartUploadsResult>"
+                        + (exchange.getRequestURI().getQuery().contains("prefix=f") ? ""
+                                : "<Upload><Key>f/x/a</Key></Upload><Upload><Key>g/x/b</Key></Upload>")
+                        + "</ListMultipartUploadsResult>";
+                send(exchange, 200, page.length(), page);
+            });
+        }
+        assertThat(store.unfinished("x/")).containsExactly("x/a");
     }
 }

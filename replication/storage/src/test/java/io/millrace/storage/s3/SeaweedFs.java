@@ -90,6 +90,7 @@ public final class SeaweedFs implements AutoCloseable {
 
     private Bucket bucket() {
         return new Bucket(S3Address.parse(url("")), new S3Login.Keys(KEY, SECRET, ""), Optional.empty(),
+                S3Options.USUAL,
                 S3Limits.USUAL);
     }
 

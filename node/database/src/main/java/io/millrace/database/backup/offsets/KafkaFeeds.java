@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Which Kafka tables of one catalog feed which tables. Pure and immutable. */
 final class KafkaFeeds {
@@ -45,12 +46,18 @@ final class KafkaFeeds {
 
     /** These, and the views and tables that rows reach from them. */
     List<TableEntry> walk(List<TableEntry> first) {
+        return walk(first, _ -> true);
+    }
+
+    /** The same, with only those that let rows pass. */
+    List<TableEntry> walk(List<TableEntry> first, Predicate<TableEntry> passes) {
         Map<QualifiedName, TableEntry> found = new LinkedHashMap<>();
         Deque<TableEntry> open = new ArrayDeque<>(first);
         while (!open.isEmpty()) {
             TableEntry table = open.poll();
             // The views of a Kafka table see what is consumed, not what is written.
-            if (found.putIfAbsent(table.name(), table) == null && table.kind() != TableKind.KAFKA) {
+            if (passes.test(table) && found.putIfAbsent(table.name(), table) == null
+                    && table.kind() != TableKind.KAFKA) {
                 table.target().or(() -> TableArguments.destination(table)).flatMap(catalog::entry).ifPresent(open::add);
                 open.addAll(viewsOf(table.name()));
             }

@@ -42,8 +42,8 @@ public record BackupPlace(Engine engine, String root, String path, List<String> 
             return other;
         }
         S3Address wanted = BackupPlaces.address(other.root, other.path);
-        return keysBelow.map(url -> S3Address.parse(url).contains(wanted))
-                .orElseGet(() -> S3Address.parse(root).endpoint().equals(wanted.endpoint()))
+        return keysBelow.map(wanted::isBelow)
+                .orElseGet(() -> S3Address.parseBucket(root).endpoint().equals(wanted.endpoint()))
                         ? new BackupPlace(other.engine, other.root, other.path, credentials, keysBelow, other.isShared)
                         : other;
     }

@@ -9,6 +9,8 @@ import io.millrace.storage.object.DirectoryStore;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.s3.S3Address;
 import io.millrace.storage.s3.S3Login;
+import io.millrace.storage.s3.S3Options;
+import io.millrace.storage.s3.S3UriStyle;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
@@ -43,20 +45,27 @@ public final class BackupPlaces {
      * @throws UserException the place is malformed or not allowed
      */
     public BackupPlace resolve(String engine, List<String> arguments) {
-        return allowed(read(engine, arguments));
+        return resolve(engine, arguments, S3UriStyle.AUTO);
+    }
+
+    public BackupPlace resolve(String engine, List<String> arguments, S3UriStyle style) {
+        return allowed(read(engine, arguments, style));
     }
 
     /** The same. Without credentials of its own it gets those of the other place, if they are for it. */
     public BackupPlace resolve(String engine, List<String> arguments, BackupPlace credentialsOf) {
-        return allowed(credentialsOf.lendTo(read(engine, arguments)));
+        S3UriStyle style = credentialsOf.engine() == Engine.S3 && !arguments.isEmpty()
+                ? S3Address.parseBucket(credentialsOf.root()).styleOf(arguments.getFirst())
+                : S3UriStyle.AUTO;
+        return allowed(credentialsOf.lendTo(read(engine, arguments, style)));
     }
 
-    private BackupPlace read(String engine, List<String> arguments) {
+    private BackupPlace read(String engine, List<String> arguments, S3UriStyle style) {
         return switch (engine) {
             case "File" -> new BackupPlace(Engine.FILE, "", plain(counted(arguments, 1, 1, "File('path')").getFirst()),
                     List.of(), false);
             case "Disk" -> onDisk(counted(arguments, 2, 2, "Disk('name', 'path')"));
-            case "S3" -> inS3(counted(arguments, 1, 4, "S3('url') or S3('url', 'key', 'secret')"));
+            case "S3" -> inS3(counted(arguments, 1, 4, "S3('url') or S3('url', 'key', 'secret')"), style);
             default -> throw new UserException(ErrorCode.BACKUP_ENGINE_NOT_FOUND,
                     "There is no backup engine " + engine + ". Use File, Disk or S3");
         };
@@ -87,6 +96,10 @@ public final class BackupPlaces {
             case S3Disk(S3Endpoint at) -> at.open();
             case UnusableDisk(String why) -> throw unusable(place.root(), why);
         };
+    }
+
+    public boolean skipsUploadChecks(BackupPlace place) {
+        return target(place) instanceof S3Disk(S3Endpoint at) && !at.options().checksUploads();
     }
 
     /** Where a place that is not shared lies on this node. */
@@ -145,14 +158,14 @@ public final class BackupPlaces {
         return new BackupPlace(Engine.DISK, name, plain(arguments.get(1)), List.of(), disk(name) instanceof S3Disk);
     }
 
-    private static BackupPlace inS3(List<String> arguments) {
-        S3Address address = S3Address.parse(arguments.getFirst());
+    private BackupPlace inS3(List<String> arguments, S3UriStyle style) {
+        S3Address address = config.get().s3().address(arguments.getFirst(), style);
         return new BackupPlace(Engine.S3, address.withFolder("").url(), address.folder(),
                 arguments.subList(1, arguments.size()), true);
     }
 
     static S3Address address(String bucketUrl, String folder) {
-        return S3Address.parse(bucketUrl).withFolder(folder);
+        return S3Address.parseBucket(bucketUrl).withFolder(folder);
     }
 
     private static String plain(String path) {
@@ -176,11 +189,11 @@ public final class BackupPlaces {
             case S3 -> new S3Disk(config.get().s3().resolve(address(place.root(), place.path()), place.credentials()));
             case DISK -> switch (disk(place.root())) {
                 case LocalDisk(Path path) -> new LocalDisk(within(List.of(path), place, "the disk"));
-                case S3Disk(S3Endpoint(S3Address at, S3Login login, Optional<String> region)) ->
+                case S3Disk(S3Endpoint(S3Address at, S3Login login, Optional<String> region, S3Options options)) ->
                     new S3Disk(new S3Endpoint(
                             at.withFolder(at.folder() + (at.folder().isEmpty() || place.path().isEmpty() ? "" : "/")
                                     + place.path()),
-                            login, region));
+                            login, region, options));
                 case UnusableDisk(String why) -> throw unusable(place.root(), why);
             };
         };

@@ -4,6 +4,7 @@ import io.millrace.database.lake.LakeAccess;
 import io.millrace.database.lake.LakeAppend;
 import io.millrace.database.lake.LakeDescription;
 import io.millrace.database.lake.LakeProgress;
+import io.millrace.database.lake.LakeSources;
 import io.millrace.database.lake.LakeTable;
 import io.millrace.database.lake.data.PartitionedFiles;
 import io.millrace.database.lake.place.LakeFiles;
@@ -15,15 +16,20 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Schema;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.UpdateSchema;
 import org.apache.iceberg.types.Types;
 
 /** An open table. */
 final class IcebergTable implements LakeTable {
+    private static final String GROUP_PROPERTY = "millrace.group.";
+
     private final KnownTable table;
     private final LakeDescription description;
     private final LakeAccess access;
@@ -49,6 +55,34 @@ final class IcebergTable implements LakeTable {
     @Override
     public Optional<LakeProgress> readProgress(String writerId) {
         return reported(() -> WriterState.of(table.current(), writerId).progress());
+    }
+
+    @Override
+    public LakeSources readSources() {
+        return reported(() -> {
+            TableMetadata current = table.current();
+            boolean hasRows = Optional.ofNullable(current.currentSnapshot())
+                    .filter(snapshot -> snapshot.summary() == null
+                            || !"0".equals(snapshot.summary().get(SnapshotSummary.TOTAL_RECORDS_PROP)))
+                    .isPresent();
+            return new LakeSources(hasRows, current.properties()
+                    .entrySet()
+                    .stream()
+                    .filter(property -> property.getKey().startsWith(GROUP_PROPERTY))
+                    .collect(Collectors.toMap(property -> property.getKey().substring(GROUP_PROPERTY.length()),
+                            Map.Entry::getValue)));
+        });
+    }
+
+    @Override
+    public void recordSources(Map<String, String> groups) {
+        Map<String, String> properties = groups.entrySet()
+                .stream()
+                .collect(Collectors.toMap(group -> GROUP_PROPERTY + group.getKey(), Map.Entry::getValue));
+        reported(() -> table.change(current -> Optional.of(current)
+                .filter(_ -> current.properties().entrySet().containsAll(properties.entrySet())
+                        || table.versions()
+                                .commit(current, TableMetadata.buildFrom(current).setProperties(properties).build()))));
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,9 @@ import java.util.concurrent.TimeoutException;
 final class CatalogRequests implements AutoCloseable {
     private static final int MAX_ANSWER_BYTES = 64 << 20;
     private static final int SHOWN_CHARS = 500;
+    private static final String DELEGATION = "X-Iceberg-Access-Delegation";
+    /** Also for a token server that names no lifetime. */
+    private static final long LONGEST_TOKEN_SECONDS = 86_400;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     record Answer(int status, String body) {
@@ -48,7 +52,8 @@ final class CatalogRequests implements AutoCloseable {
         this.place = place;
         this.access = access;
         this.token = place.login() instanceof CatalogLogin.Bearer(String given) ? checked(given) : "";
-        this.http = HttpClient.newBuilder()
+        this.http = access.egress()
+                .newClient()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(place.timeout())
                 .build();
@@ -75,6 +80,11 @@ final class CatalogRequests implements AutoCloseable {
         return call(HttpRequest.newBuilder(url), false);
     }
 
+    /** Asks for keys to the table's files too. */
+    Answer getWithKeys(URI url) {
+        return call(HttpRequest.newBuilder(url).header(DELEGATION, "vended-credentials"), false);
+    }
+
     /** @throws UnknownOutcomeException the request may have arrived, but no answer has */
     Answer post(URI url, String json) {
         return call(HttpRequest.newBuilder(url)
@@ -83,18 +93,25 @@ final class CatalogRequests implements AutoCloseable {
     }
 
     private Answer call(HttpRequest.Builder request, boolean isChange) {
-        request.header("Accept", "application/json").header("X-Iceberg-Access-Delegation", "vended-credentials");
         if (place.login() instanceof CatalogLogin.Client client) {
+            token = access.token().find(place.url(), client).orElse("");
             if (!token.isEmpty()) {
-                Answer answer = send(request.setHeader("Authorization", "Bearer " + token).build(), isChange);
-                if (answer.status() != 401 && answer.status() != 403 && answer.status() != 419) {
+                Answer answer = send(signed(request), isChange);
+                // Some gateways answer 403 to an old token, and some catalogs to every request for keys.
+                boolean isStale = answer.status() == 401 || answer.status() == 419
+                        || (answer.status() == 403 && request.build().headers().firstValue(DELEGATION).isEmpty());
+                if (!isStale) {
                     return answer;
                 }
             }
             token = newToken(client);
         }
-        return send((token.isEmpty() ? request : request.setHeader("Authorization", "Bearer " + token)).build(),
-                isChange);
+        return send(signed(request), isChange);
+    }
+
+    private HttpRequest signed(HttpRequest.Builder request) {
+        request.setHeader("Accept", "application/json");
+        return (token.isEmpty() ? request : request.setHeader("Authorization", "Bearer " + token)).build();
     }
 
     private String newToken(CatalogLogin.Client client) {
@@ -108,12 +125,18 @@ final class CatalogRequests implements AutoCloseable {
                         .POST(HttpRequest.BodyPublishers.ofString(form))
                         .build(),
                 false);
-        return checked(json(answer, "get a token").path("access_token").asText());
+        JsonNode granted = json(answer, "get a token");
+        String fresh = checked(granted.path("access_token").asText());
+        access.token()
+                .keep(place.url(), client, fresh, Duration.ofSeconds(
+                        Math.clamp(granted.path("expires_in").asLong(LONGEST_TOKEN_SECONDS), 0,
+                                LONGEST_TOKEN_SECONDS)));
+        return fresh;
     }
 
     private Answer send(HttpRequest request, boolean isChange) {
         access.checkUrl(request.uri());
-        CompletableFuture<HttpResponse<String>> sent = http.sendAsync(request,
+        CompletableFuture<HttpResponse<String>> sent = http.sendAsync(access.egress().proxies().withLogin(request),
                 HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MAX_ANSWER_BYTES));
         String why;
         boolean mayHaveArrived = true;

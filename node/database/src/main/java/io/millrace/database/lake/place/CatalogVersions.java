@@ -8,11 +8,13 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.database.lake.LakeAccess;
 import io.millrace.database.lake.LakePlace;
 import io.millrace.storage.s3.S3Address;
+import io.millrace.storage.s3.S3Encryption;
 import io.millrace.storage.s3.S3Login;
 import io.millrace.values.error.UserException;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Versions in a REST catalog. It takes a commit only if the table's id, and its newest snapshot or schema, are still the base's. */
 final class CatalogVersions implements TableVersions {
+    private static final int BAD_REQUEST = 400;
+    private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
     /** Some catalogs encode their prefix, and others do not. */
@@ -45,12 +49,18 @@ final class CatalogVersions implements TableVersions {
 
     private record Loaded(String location, BucketAccess buckets) {}
 
+    /** Whether the catalog is asked for keys. The first answer, which has the table's location, decides it. */
+    private enum Vending {
+        UNDECIDED, ON, OFF
+    }
+
     private final LakePlace.InCatalog place;
     private final LakeAccess access;
     private final CatalogRequests requests;
     private @Nullable Config config;
     private @Nullable Loaded loaded;
     private @Nullable LakeFiles files;
+    private Vending vending = Vending.UNDECIDED;
 
     CatalogVersions(LakePlace.InCatalog place, LakeAccess access) {
         this.place = place;
@@ -104,7 +114,27 @@ final class CatalogVersions implements TableVersions {
 
     @Override
     public Optional<TableMetadata> current() {
-        CatalogRequests.Answer answer = requests.get(tableUrl());
+        Optional<TableMetadata> table = load(
+                vending == Vending.ON ? requests.getWithKeys(tableUrl()) : requests.get(tableUrl()));
+        if (table.isEmpty() || vending != Vending.UNDECIDED) {
+            return table;
+        }
+        LakeLocation folder = LakeLocation.parse(table.get().location());
+        if (!folder.bucket().isEmpty()
+                && !access.hasKeysFor(Objects.requireNonNull(loaded).buckets().addressOf(folder))) {
+            CatalogRequests.Answer answer = requests.getWithKeys(tableUrl());
+            // Polaris refuses the request if it has no keys to give out. Then those of the node may do.
+            if (answer.status() != BAD_REQUEST && answer.status() != FORBIDDEN) {
+                table = load(answer);
+                vending = Vending.ON;
+                return table;
+            }
+        }
+        vending = Vending.OFF;
+        return table;
+    }
+
+    private Optional<TableMetadata> load(CatalogRequests.Answer answer) {
         if (answer.status() == NOT_FOUND) {
             return Optional.empty();
         }
@@ -132,7 +162,21 @@ final class CatalogVersions implements TableVersions {
         return new BucketAccess(
                 place.storage().map(S3Address::endpoint).or(() -> property.apply("s3.endpoint").map(URI::create)),
                 place.storage().filter(S3Address::isVirtualHosted).isPresent(), keys,
-                property.apply("client.region").or(() -> property.apply("s3.region")));
+                property.apply("client.region").or(() -> property.apply("s3.region")),
+                encryption(property.apply("s3.sse.type").orElse("none"), property.apply("s3.sse.key")));
+    }
+
+    private static S3Encryption encryption(String type, Optional<String> key) {
+        Function<String, S3Encryption> withKms = kind -> S3Encryption.of(key
+                .map(id -> Map.of(S3Encryption.HEADER, kind, S3Encryption.KMS_KEY_HEADER, id))
+                .orElse(Map.of(S3Encryption.HEADER, kind)));
+        return switch (type.toLowerCase(Locale.ROOT)) {
+            case "none" -> S3Encryption.DEFAULT;
+            case "s3" -> S3Encryption.of(Map.of(S3Encryption.HEADER, "AES256"));
+            case "kms" -> withKms.apply(S3Encryption.KMS);
+            case "dsse-kms" -> withKms.apply(S3Encryption.KMS + ":dsse");
+            default -> S3Encryption.unsupported("The catalog's s3.sse.type '" + type + "'");
+        };
     }
 
     @Override

@@ -38,7 +38,8 @@ public final class LakeFiles implements FileIO {
     private ObjectStore open(LakeLocation folder) {
         return folder.bucket().isEmpty()
                 ? access.openDirectory(Path.of("/" + folder.path()))
-                : access.openBucket(buckets.addressOf(folder), buckets.vendedKeys(), buckets.region());
+                : access.openBucket(buckets.addressOf(folder), buckets.vendedKeys(), buckets.region(),
+                        buckets.encryption());
     }
 
     boolean isAt(String other) {

@@ -4,6 +4,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.database.lake.LakeAccess;
 import io.millrace.database.lake.LakePlace;
 import io.millrace.storage.s3.S3Address;
+import io.millrace.storage.s3.S3Encryption;
 import io.millrace.values.error.UserException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,7 +21,7 @@ public interface TableVersions extends AutoCloseable {
             case LakePlace.InBucket(S3Address folder) -> new DirectoryVersions(
                     new LakeFiles(access, "s3://" + folder.bucket() + "/" + folder.folder(), new BucketAccess(
                             Optional.of(folder.endpoint()), folder.isVirtualHosted(), Optional.empty(),
-                            Optional.empty())));
+                            Optional.empty(), S3Encryption.DEFAULT)));
             case LakePlace.InCatalog catalog -> new CatalogVersions(catalog, access);
         };
     }

@@ -6,6 +6,7 @@ import io.millrace.database.system.TextRows;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.s3.S3Place;
 import io.millrace.sql.access.Need;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.BackupClause;
 import io.millrace.sql.syntax.Expression;
@@ -37,6 +38,11 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
         BackupPlace place = requireName(place(clause.place(), access, context));
         Optional<BackupPlace> base = Optional.ofNullable(clause.base())
                 .map(written -> requireName(base(written, place, context)));
+        if (access == Privilege.WRITE && context.settings().get(QuerySettings.S3_CHECK_OBJECTS_AFTER_UPLOAD)
+                && places.skipsUploadChecks(place)) {
+            context.notice("The query setting s3_check_objects_after_upload has no effect on backups."
+                    + " Set it for the disk or the endpoint, in the configuration");
+        }
         return new Named(place, base);
     }
 
@@ -47,7 +53,8 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
 
     /** The keys of a collection are not the user's, and open only what lies below its URL. */
     private BackupPlace place(BackupClause.Place written, Privilege access, QueryContext context) {
-        BackupPlace place = places.resolve(written.engine(), arguments(written, access, context));
+        BackupPlace place = places.resolve(written.engine(), arguments(written, access, context),
+                S3Place.styleIn(context.settings()));
         return collectionOf(written)
                 .map(name -> ofCollection(name, List.of(""), access, context).getFirst())
                 .filter(url -> !isWholeEndpoint(url, place))
@@ -57,7 +64,7 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
 
     /** Whether the collection's URL leaves the bucket to the path. */
     private static boolean isWholeEndpoint(String url, BackupPlace below) {
-        return url.matches("(?i)https?://[^/]+/*") && !S3Address.parse(below.root()).isVirtualHosted();
+        return url.matches("(?i)https?://[^/]+/*") && !S3Address.parseBucket(below.root()).isVirtualHosted();
     }
 
     private BackupPlace base(BackupClause.Place written, BackupPlace backup, QueryContext context) {
@@ -95,7 +102,8 @@ public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
         List<String> texts = texts(arguments, context);
         if (written.engine().equals("S3") && !texts.isEmpty()) {
             tables.s3()
-                    .check(new S3Place(texts.getFirst(), texts.subList(1, texts.size())), access, context.principal());
+                    .check(new S3Place(texts.getFirst(), texts.subList(1, texts.size())).inStyleOf(context.settings()),
+                            access, context.principal());
         }
         return texts;
     }

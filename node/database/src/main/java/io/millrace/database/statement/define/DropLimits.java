@@ -7,6 +7,7 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.outbox.Outbox;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.settings.SettingValues;
@@ -21,12 +22,12 @@ import java.util.stream.Stream;
 /** The size limits of one statement for what it drops. Sizes are those of this node's shard. */
 public record DropLimits(LiveTables tables, SettingValues settings) {
     /** Checks the tables that a statement drops or replaces. */
-    void check(DdlStatement statement, Catalog catalog, String database) {
+    void check(DdlStatement statement, Catalog catalog, String database, Principal author) {
         for (TableEntry table : dropped(statement, catalog, database).toList()) {
             if (table.kind() != TableKind.ICEBERG) {
                 checkTable(table);
             } else if (!settings.get(QuerySettings.ICEBERG_DISCARD_UNSENT_ROWS)) {
-                new LakeStatements(tables).requireSent(table, catalog);
+                new LakeStatements(tables).requireSent(table, catalog, author);
             }
         }
     }

@@ -1,12 +1,14 @@
 package io.millrace.database.statement.define;
 
 import io.millrace.coordination.shard.Shard;
+import io.millrace.database.backup.offsets.LakeFeed;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.EngineName;
 import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
+import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ShardRemains;
@@ -17,17 +19,22 @@ import io.millrace.database.table.iceberg.IcebergAddress;
 import io.millrace.database.table.iceberg.IcebergDefinition;
 import io.millrace.database.table.iceberg.IcebergSetting;
 import io.millrace.database.table.outbox.Outbox;
+import io.millrace.database.table.s3.S3Place;
+import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Setting;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the node that got a statement does for Iceberg tables before it logs it. No other part of DDL waits for a lake. Any thread. */
+/** What the node that got a statement does for Iceberg tables before it logs it. Only this and {@link FeedChanges} wait for a lake. Any thread. */
 record LakeStatements(LiveTables tables) {
     /** Writes the name that the table has in a REST catalog into its definition, so that a RENAME or a copy keeps it. */
     DdlStatement named(DdlStatement statement, String database) {
@@ -50,14 +57,14 @@ record LakeStatements(LiveTables tables) {
     }
 
     /** Makes new tables in their lakes, and tries new credentials. ATTACH, UNDROP and other ALTERs work while a lake is away. */
-    void reach(Catalog before, CatalogStep step) {
+    void reach(Catalog before, CatalogStep step, SettingValues settings) {
         for (CatalogStep.Effect effect : step.effects()) {
             if (effect instanceof CatalogStep.Effect.Appeared(TableEntry table) && before.earlier(table).isEmpty()) {
-                checked(table, step, true).ifPresent(IcebergEngine::createInLake);
+                checked(table, step, true).ifPresent(lake -> lake.createInLake(S3Place.styleIn(settings)));
             } else if (effect instanceof CatalogStep.Effect.Altered(TableEntry old, TableEntry table)
                     && table.kind() == TableKind.ICEBERG && new IcebergDefinition(table).hasOtherLoginThan(old)) {
                 new IcebergDefinition(table).requirePlaceOf(old); // before a secret goes anywhere
-                checked(table, step, false).ifPresent(IcebergEngine::checkLogin);
+                checked(table, step, false).ifPresent(lake -> lake.openLake().close());
             }
         }
     }
@@ -71,11 +78,11 @@ record LakeStatements(LiveTables tables) {
     }
 
     /** Before a DROP. Rows that came after the last commit would be lost, so nothing may write to the table any more. */
-    void requireSent(TableEntry table, Catalog catalog) {
+    void requireSent(TableEntry table, Catalog catalog, Principal author) {
         String discard = ". To drop it with its unsent rows, add SETTINGS " + QuerySettings.ICEBERG_DISCARD_UNSENT_ROWS
                 + " = 1";
         Optional<TableEntry> writer = catalog.tables()
-                .filter(each -> !each.isDetached() && each.target()
+                .filter(each -> !each.isDetached() && !readsDetachedQueue(each, catalog) && each.target()
                         .or(() -> TableArguments.destination(each))
                         .equals(Optional.of(table.name())))
                 .findFirst();
@@ -84,8 +91,8 @@ record LakeStatements(LiveTables tables) {
             String kind = writer.get().target().isPresent() ? "view" : writer.get().engineName() + " table";
             throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED,
                     "Nothing was dropped. A " + kind + " still writes to Iceberg table " + table.name()
-                            + ", and its last rows would not reach the lake. Drop or detach the " + kind + " first"
-                            + discard);
+                            + ", and its last rows would not reach the lake. "
+                            + safeOrder(table, writer.get(), kind, catalog, author) + discard);
         }
         Optional<Outbox> outbox = tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf);
         outbox.ifPresent(Outbox::requireSent);
@@ -101,6 +108,32 @@ record LakeStatements(LiveTables tables) {
                     + " runs, and it may have unsent rows of Iceberg table " + table.name() + ". Start one first"
                     + discard);
         });
+    }
+
+    private static Optional<TableEntry> queueOf(TableEntry view, Catalog catalog) {
+        return ViewSources.of(view).flatMap(catalog::entry).filter(source -> source.kind() == TableKind.KAFKA);
+    }
+
+    /** Such a view gets no rows. It has to stay, because it could be made again only when the Kafka table reads for its other views. */
+    private static boolean readsDetachedQueue(TableEntry view, Catalog catalog) {
+        return queueOf(view, catalog).filter(TableEntry::isDetached).isPresent();
+    }
+
+    /** A Kafka table that reads on for its other views would leave a hole in the lake. */
+    private String safeOrder(TableEntry lake, TableEntry writer, String kind, Catalog catalog, Principal author) {
+        String detach = LakeFeed.allIn(catalog, tables.services())
+                .stream()
+                .filter(feed -> feed.endsIn(lake) && feed.isComplete() && !feed.queue().isDetached())
+                .map(LakeFeed::queue)
+                .map(queue -> author.maySee(queue.database(), queue.name().name())
+                        ? "run DETACH TABLE " + SqlText.name(queue.name())
+                        : "detach its Kafka table")
+                .distinct()
+                .collect(Collectors.joining(" and "));
+        return detach.isEmpty() ? "Drop or detach the " + kind + " first"
+                : "First " + detach + ", which stops the reading in the whole cluster. Then "
+                        + (queueOf(writer, catalog).isPresent() ? "keep" : "drop or detach") + " the " + kind
+                        + ", and repeat this statement. A new lake misses no rows if all is back before you ATTACH the Kafka table";
     }
 
     /** The shards that run are asked, and send their own rows. */

@@ -93,7 +93,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
     /** Refuses an ALTER, or the loss of a table, as {@link #run} would on this node, and changes nothing. */
     public void check(DdlStatement statement, QueryContext context) {
         String database = context.currentDatabase();
-        new DropLimits(tables, context.settings()).check(statement, catalog.catalog(), database);
+        new DropLimits(tables, context.settings()).check(statement, catalog.catalog(), database, context.principal());
         if (statement instanceof DdlStatement.AlterTable) {
             discreetly(statement, context,
                     () -> ddl.check(new NestedColumns(catalog.catalog(), database, context.settings())
@@ -115,7 +115,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         // IF NOT EXISTS leaves a table that is there alone, with its rows.
         boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
                 && catalog.catalog().entry(create.name().inDatabase(database)).isPresent();
-        new DropLimits(tables, settings).check(statement, catalog.catalog(), database);
+        new DropLimits(tables, settings).check(statement, catalog.catalog(), database, context.principal());
         if (!isThere && !settings.get(QuerySettings.ALLOW_NAMED_COLLECTION_OVERRIDE_BY_DEFAULT)) {
             CollectionArguments.requireOverridable(statement, tables.collections());
         }
@@ -125,13 +125,19 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         if (isThere && inferred.isNeeded(statement)) {
             return; // its data may be gone, and nothing would change
         }
+        FeedChanges feeds = new FeedChanges(statement, tables, context);
         DdlGuard guard = guard(context).and((before, step) -> {
             StatementNeeds.recheck(statement, step, new Asking(context, before, tables::collections));
-            new LakeStatements(tables).reach(before, step);
+            new LakeStatements(tables).reach(before, step, settings);
+            feeds.check(before, step);
         });
-        UnaryOperator<DdlStatement> run = each -> ddl.execute(
-                nested.flatten(inferred.complete(TableArguments.qualify(each, database))), database, timeout,
-                query -> columns(query, context), guard);
+        UnaryOperator<DdlStatement> run = each -> {
+            DdlStatement done = ddl.execute(nested.flatten(inferred.complete(TableArguments.qualify(each, database))),
+                    database, timeout,
+                    query -> columns(query, context), guard);
+            feeds.finish();
+            return done;
+        };
         Optional<TableReplacement> replacement = TableReplacement.of(statement, catalog.catalog(), database);
         if (replacement.isPresent()) {
             replacement.get()

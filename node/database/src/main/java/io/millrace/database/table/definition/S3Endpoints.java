@@ -2,23 +2,36 @@ package io.millrace.database.table.definition;
 
 import io.millrace.storage.s3.S3Address;
 import io.millrace.storage.s3.S3Login;
+import io.millrace.storage.s3.S3Options;
+import io.millrace.storage.s3.S3UriStyle;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What the configuration says about the addresses in S3 that statements may name. Pure.
  *
  * @param named        the section {@code s3}: the only places where the node's own credentials are used
  * @param allowedHosts {@code remote_url_allow_hosts}; if it is empty, every host is allowed
+ * @param options      for addresses outside the named ones
  */
-public record S3Endpoints(List<S3Endpoint> named, AllowedHosts allowedHosts) {
-    public static final S3Endpoints NONE = new S3Endpoints(List.of(), AllowedHosts.NONE);
+public record S3Endpoints(List<S3Endpoint> named, AllowedHosts allowedHosts, S3Options options) {
+    public static final S3Endpoints NONE = new S3Endpoints(List.of(), AllowedHosts.NONE, S3Options.USUAL);
 
     public S3Endpoints {
         named = List.copyOf(named);
+    }
+
+    /** @param asked with AUTO, a host that an endpoint has is read in that endpoint's style */
+    public S3Address address(String url, S3UriStyle asked) {
+        return S3Address.parse(url,
+                Stream.concat(Stream.of(asked), named.stream().map(each -> each.address().styleOf(url)))
+                        .filter(style -> style != S3UriStyle.AUTO)
+                        .findFirst()
+                        .orElse(S3UriStyle.AUTO));
     }
 
     /** Whether the configuration names this address, or its host. */
@@ -50,8 +63,10 @@ public record S3Endpoints(List<S3Endpoint> named, AllowedHosts allowedHosts) {
                         .orElseThrow(() -> new UserException(ErrorCode.ACCESS_DENIED,
                                 "The node does not use its own credentials for " + address.url()
                                         + ". Write 'key', 'secret' after the URL, or 'NOSIGN' for a public bucket, or name"
-                                        + " the bucket as an endpoint in the section s3 of the configuration"));
-        return new S3Endpoint(address, login, configured.flatMap(S3Endpoint::region));
+                                        + " the bucket as an endpoint in the section s3 of the configuration."
+                                        + " s3_allow_server_credentials_in_user_queries = 1 is not supported"));
+        return new S3Endpoint(address, login, configured.flatMap(S3Endpoint::region),
+                configured.map(S3Endpoint::options).orElse(options));
     }
 
     private Optional<S3Endpoint> around(S3Address address) {

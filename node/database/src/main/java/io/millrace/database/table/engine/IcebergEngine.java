@@ -3,6 +3,7 @@ package io.millrace.database.table.engine;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.lake.LakeTable;
 import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.TableServices;
@@ -16,6 +17,7 @@ import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.s3.S3UriStyle;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -25,7 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Appends to an Iceberg table, through its outbox. Nothing but {@link #createInLake} and {@link #checkLogin} waits for the lake. */
+/** Appends to an Iceberg table, through its outbox. Nothing but {@link #createInLake} and {@link #openLake} waits for the lake. */
 public final class IcebergEngine implements OutboxEngine {
     private final TableEntry entry;
     private final TableServices services;
@@ -58,13 +60,15 @@ public final class IcebergEngine implements OutboxEngine {
     }
 
     /** Makes the table in the lake, or checks that the one there fits and can be written. */
-    public void createInLake() {
-        trial().create();
+    public void createInLake(S3UriStyle asked) {
+        IcebergDestination lake = trial();
+        lake.requireStyle(asked);
+        lake.create();
     }
 
-    /** Reads the table in the lake with the credentials of this definition. */
-    public void checkLogin() {
-        trial().open().close();
+    /** Reads the table in the lake with the credentials of this definition. The caller closes it. */
+    public LakeTable openLake() {
+        return trial().open();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.object.ObjectStore;
+import io.millrace.storage.s3.S3Limits;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.NullableColumn;
@@ -39,6 +40,7 @@ final class ObjectOutput implements InsertOutput {
     private final Schema schema;
     private final SettingValues settings;
     private final Allowance memory;
+    private final S3Limits limits;
     private final ObjectStore store;
     /** By the value of their partition. */
     private final Map<String, Open> open = new LinkedHashMap<>();
@@ -68,7 +70,13 @@ final class ObjectOutput implements InsertOutput {
         this.encoding = encoding;
         this.schema = schema;
         this.settings = context.settings();
+        this.limits = limitsOf(settings);
         this.memory = context.allowance().forTask();
+    }
+
+    /** Those that the store must have. */
+    static S3Limits limitsOf(SettingValues settings) {
+        return S3Limits.USUAL.withStrictPieces(settings.get(QuerySettings.S3_STRICT_UPLOAD_PART_SIZE));
     }
 
     @Override
@@ -106,7 +114,7 @@ final class ObjectOutput implements InsertOutput {
     }
 
     private void count(Open target) {
-        long bytes = target.staged.heldBytes() + target.rows.heldBytes();
+        long bytes = target.staged.heldBytes(limits) + target.rows.heldBytes();
         memory.hold(bytes - target.heldBytes);
         target.heldBytes = bytes;
     }

@@ -4,6 +4,7 @@ import io.millrace.database.file.FileSet;
 import io.millrace.database.file.ObjectFiles;
 import io.millrace.database.file.ObjectSearch;
 import io.millrace.database.file.PathGlob;
+import io.millrace.database.table.definition.S3Endpoint;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.s3.S3Access;
 import io.millrace.database.table.s3.S3Path;
@@ -21,6 +22,7 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.object.StoredObject;
+import io.millrace.storage.s3.S3Options;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
@@ -50,7 +52,7 @@ public record S3Function(ServerDefaults server, S3Access access) {
 
     /** See {@link FileTables#open(S3Call, SettingValues, QueryContext)}. */
     public TableSource open(S3Call call, SettingValues settings, QueryContext context) {
-        Checked checked = check(call, Privilege.READ, context);
+        Checked checked = check(call, Privilege.READ, settings, context);
         S3Path path = checked.path();
         if (path.rest().contains(ObjectOutput.PARTITION_ID)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
@@ -65,7 +67,7 @@ public record S3Function(ServerDefaults server, S3Access access) {
     /** @param selected the columns of the INSERT's query; empty if it has data instead */
     public FileFunction.Target target(S3Call call, Optional<Expression> partitionBy,
             Supplier<Optional<Schema>> selected, QueryContext context) {
-        Checked checked = check(call, Privilege.WRITE, context);
+        Checked checked = check(call, Privilege.WRITE, context.settings(), context);
         S3Path path = checked.path();
         if (partitionBy.isPresent() != path.rest().contains(ObjectOutput.PARTITION_ID)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
@@ -80,19 +82,27 @@ public record S3Function(ServerDefaults server, S3Access access) {
         TableDefinition definition = definition(found.columns());
         Optional<CompiledExpressions> partitions = partitionBy.map(value -> CompiledExpressions.compile(List.of(value),
                 List.of(new NullableType(StringType.STRING)), found.columns(), () -> context));
-        return new FileFunction.Target(definition, () -> new ObjectOutput(access.open(path.folder()), path.rest(),
-                partitions, found.encoding(), found.columns(), context));
+        return new FileFunction.Target(definition,
+                () -> new ObjectOutput(openToWrite(path, context.settings()), path.rest(),
+                        partitions, found.encoding(), found.columns(), context));
     }
 
-    private Checked check(S3Call call, Privilege privilege, QueryContext context) {
+    private ObjectStore openToWrite(S3Path path, SettingValues settings) {
+        S3Endpoint folder = access.endpoint(path.folder());
+        return (settings.get(QuerySettings.S3_CHECK_OBJECTS_AFTER_UPLOAD) ? folder.with(S3Options::checkingUploads)
+                : folder)
+                .open(ObjectOutput.limitsOf(settings));
+    }
+
+    private Checked check(S3Call call, Privilege privilege, SettingValues settings, QueryContext context) {
         Map<String, String> keys = call.collection()
                 .map(name -> access.keysOf(name, call.keys(), privilege, context))
                 .orElse(call.keys());
-        S3Place place = S3Place.of(keys);
+        S3Place place = S3Place.of(keys).inStyleOf(settings);
         if (call.collection().isEmpty()) {
             access.check(place, privilege, context.principal());
         }
-        S3Path path = S3Path.of(place);
+        S3Path path = S3Path.of(place, access);
         access.requireAllowed(path.folder());
         return new Checked(path, call.asFiles(path.text(), keys));
     }
@@ -121,7 +131,9 @@ public record S3Function(ServerDefaults server, S3Access access) {
 
     /** @param refusesEmpty whether an object without bytes is an error */
     private FileSet list(S3Path path, boolean refusesEmpty, int enough, SettingValues settings, QueryContext context) {
-        ObjectStore store = access.open(path.folder());
+        S3Endpoint folder = access.endpoint(path.folder());
+        ObjectStore store = (settings.get(QuerySettings.S3_VALIDATE_ETAG_ON_READ) ? folder
+                : folder.with(S3Options::ignoringTags)).open();
         try {
             List<StoredObject> objects = keysOf(path)
                     .map(keys -> keys.stream()

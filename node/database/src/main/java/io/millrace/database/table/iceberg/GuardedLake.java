@@ -1,6 +1,8 @@
 package io.millrace.database.table.iceberg;
 
+import io.millrace.coordination.egress.Egress;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.lake.CatalogToken;
 import io.millrace.database.lake.LakeAccess;
 import io.millrace.database.table.definition.AllowedHosts;
 import io.millrace.database.table.definition.ServerDefaults;
@@ -9,7 +11,9 @@ import io.millrace.database.table.s3.S3Place;
 import io.millrace.storage.object.DirectoryStore;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.s3.S3Address;
+import io.millrace.storage.s3.S3Encryption;
 import io.millrace.storage.s3.S3Login;
+import io.millrace.storage.s3.S3UriStyle;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.net.URI;
@@ -21,9 +25,14 @@ import java.util.Optional;
  * Lets one table reach only what its engine stands for, whoever names the place: the definition, a catalog or the table's metadata. Any
  * thread.
  */
-record GuardedLake(TableEntry table, IcebergAddress address, ServerDefaults server, S3Access s3) implements LakeAccess {
+record GuardedLake(TableEntry table, IcebergAddress address, ServerDefaults server, S3Access s3,
+        CatalogToken token) implements LakeAccess {
     Path directory(String written) {
         return server.files().user().folder(written);
+    }
+
+    S3Address addressOf(String url) {
+        return s3.endpoints().get().address(url, S3UriStyle.AUTO);
     }
 
     @Override
@@ -37,20 +46,35 @@ record GuardedLake(TableEntry table, IcebergAddress address, ServerDefaults serv
     }
 
     @Override
-    public ObjectStore openBucket(S3Address folder, Optional<S3Login.Keys> vendedKeys, Optional<String> region) {
+    public ObjectStore openBucket(S3Address folder, Optional<S3Login.Keys> vendedKeys, Optional<String> region,
+            S3Encryption encryption) {
         if (address.isLocal()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "The Iceberg table is in " + folder.url() + ", which only the engine IcebergS3 may write to");
         }
         S3Place own = address.bucket();
-        if (vendedKeys.isEmpty() && !own.credentials().isEmpty() && !address.hasCredentialsFor(folder)) {
+        if (vendedKeys.isEmpty() && !own.credentials().isEmpty()
+                && !address.hasCredentialsFor(folder, this::addressOf)) {
             throw new UserException(ErrorCode.ACCESS_DENIED, "The Iceberg table is in " + folder.url()
                     + ", but the table's credentials are for another URL. Give the engine a URL above that folder");
         }
-        return s3.open(new S3Place(folder.url(),
-                vendedKeys.map(keys -> List.of(keys.accessKeyId(), keys.secretKey(), keys.sessionToken()))
-                        .orElse(own.credentials()),
-                own.region().or(() -> region)));
+        List<String> credentials = vendedKeys.filter(_ -> !hasKeysFor(folder))
+                .map(keys -> List.of(keys.accessKeyId(), keys.secretKey(), keys.sessionToken()))
+                .orElse(own.credentials());
+        return s3.endpoint(new S3Place(folder.url(), credentials, own.region().or(() -> region), folder.style()))
+                .with(options -> options.forLake(encryption))
+                .open();
+    }
+
+    @Override
+    public boolean hasKeysFor(S3Address folder) {
+        return !address.isLocal() && address.bucket().credentials().size() > 1
+                && address.hasCredentialsFor(folder, this::addressOf);
+    }
+
+    @Override
+    public Egress egress() {
+        return s3.endpoints().get().options().egress();
     }
 
     /** As for S3, all hosts are allowed while the configuration names none. */

@@ -199,16 +199,19 @@ public final class IcebergAddress {
      * Only for IcebergS3. Whether its credentials may be used for a folder that a catalog or the table's metadata has named: the table's
      * own ones on the same server, and those of a collection below that one's URL.
      */
-    boolean hasCredentialsFor(S3Address folder) {
+    boolean hasCredentialsFor(S3Address folder, Function<String, S3Address> addresses) {
         return collection.filter(_ -> !own.containsKey(KEY))
                 .flatMap(shared -> shared.text("url"))
                 .filter(_ -> keys.containsKey(KEY))
-                .map(url -> S3Address.parse(url).contains(folder))
-                .orElseGet(() -> S3Address.parse(bucket().url()).endpoint().equals(folder.endpoint()));
+                .map(url -> addresses.apply(url).contains(folder))
+                .orElseGet(() -> addresses.apply(bucket().url()).endpoint().equals(folder.endpoint()));
     }
 
-    /** @param directories finds the directory of a path */
-    LakePlace place(Function<String, Path> directories) {
+    /**
+     * @param directories finds the directory of a path
+     * @param addresses   reads a URL of S3
+     */
+    LakePlace place(Function<String, Path> directories, Function<String, S3Address> addresses) {
         requireSupported();
         if (isLocal()) {
             Path directory = directories.apply(keys.getOrDefault("path", ""));
@@ -218,7 +221,7 @@ public final class IcebergAddress {
         if (url.matches("(?s).*[*{].*")) {
             throw bad("The URL must name the table's folder, without wildcards or macros");
         }
-        S3Address folder = S3Address.parse(url);
+        S3Address folder = addresses.apply(url);
         String endpoint = IcebergSetting.OBJECT_STORAGE_ENDPOINT.in(keys);
         if (!endpoint.isEmpty() && !(endpoint + "/").startsWith(folder.endpoint() + "/") && !url.startsWith(endpoint)) {
             throw bad(

@@ -1,6 +1,7 @@
 package io.millrace.database.table.iceberg;
 
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.lake.CatalogToken;
 import io.millrace.database.lake.LakeAppend;
 import io.millrace.database.lake.LakeDescription;
 import io.millrace.database.lake.LakeTable;
@@ -18,6 +19,7 @@ import io.millrace.database.table.outbox.OutboxRules;
 import io.millrace.database.table.outbox.OutboxSender;
 import io.millrace.database.table.s3.S3Access;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.s3.S3UriStyle;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -34,6 +36,8 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
     private final TableLayout layout;
     private final OutboxRules rules;
     private final AtomicReference<Optional<OutboxStatus.LakeCommit>> lastCommit;
+    private final CatalogToken token;
+    private final UpkeepThread upkeep;
     private volatile @Nullable LakeDescription ofRows;
 
     /** @param previous of the table's earlier definition */
@@ -45,16 +49,20 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
         this.rules = definition.rules();
         this.lastCommit = previous.map(before -> before.lastCommit)
                 .orElseGet(() -> new AtomicReference<>(Optional.empty()));
+        this.token = previous.map(before -> before.token)
+                .orElseGet(() -> new CatalogToken(services.storage().ticker()));
+        this.upkeep = previous.map(before -> before.upkeep)
+                .orElseGet(() -> new UpkeepThread(services.storage().context().threads()));
     }
 
     private GuardedLake access() {
         KafkaSetup setup = services.kafka().setup();
         return new GuardedLake(entry, new IcebergAddress(entry.storage(), setup.collections()), services.server(),
-                new S3Access(services.server().s3(), setup::collections));
+                new S3Access(services.server().s3(), setup::collections), token);
     }
 
     private LakeDescription description(GuardedLake access) {
-        return definition.description(access.address().place(access::directory));
+        return definition.description(access.address().place(access::directory, access::addressOf));
     }
 
     /** Refuses a definition that no lake could follow. Contacts none. */
@@ -65,6 +73,16 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
         if (isNew) {
             new IcebergPartitioning(entry).requireUtc(services.server().zone());
             requireOneDirectory(access);
+        }
+    }
+
+    /** A query's settings are not stored with the table, so its sender could not follow this one. */
+    public void requireStyle(S3UriStyle asked) {
+        GuardedLake access = access();
+        if (asked != S3UriStyle.AUTO && !access.address().isLocal()
+                && access.addressOf(access.address().bucket().url()).style() != asked) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "s3_uri_style is not supported for Iceberg tables."
+                    + " Set uri_style for an endpoint with this host, in the section s3 of the configuration");
         }
     }
 
@@ -150,7 +168,7 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
     @Override
     public OutboxSender newSender(OutboxQueue queue, String senderId) {
         StorageServices storage = services.storage();
-        return new LakeSender(queue, senderId, this, storage.ticker(), storage.context().failpoints());
+        return new LakeSender(queue, senderId, this, upkeep, storage.ticker(), storage.context().failpoints());
     }
 
     @Override

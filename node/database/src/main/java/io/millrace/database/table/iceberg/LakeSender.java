@@ -12,7 +12,6 @@ import io.millrace.database.table.outbox.OutboxQueue;
 import io.millrace.database.table.outbox.OutboxQueue.Parcel;
 import io.millrace.database.table.outbox.OutboxSender;
 import io.millrace.storage.part.TableLayout;
-import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The steps of sending to a lake. It connects anew for each commit, so it always has the present credentials and allowed hosts, and holds
- * nothing in between.
+ * no connection in between.
  */
 final class LakeSender implements OutboxSender {
     private static final Logger LOG = LoggerFactory.getLogger(LakeSender.class);
@@ -47,18 +46,20 @@ final class LakeSender implements OutboxSender {
     private final OutboxQueue queue;
     private final String id;
     private final Target target;
+    private final UpkeepThread upkeep;
     private final Ticker ticker;
     private final Failpoints failpoints;
     private @Nullable LakeTable lake;
-    private Deadline upkeep;
+    private Deadline nextUpkeep;
 
-    LakeSender(OutboxQueue queue, String id, Target target, Ticker ticker, Failpoints failpoints) {
+    LakeSender(OutboxQueue queue, String id, Target target, UpkeepThread upkeep, Ticker ticker, Failpoints failpoints) {
         this.queue = queue;
         this.id = id;
         this.target = target;
         this.ticker = ticker;
         this.failpoints = failpoints;
-        this.upkeep = Deadline.after(ticker, Duration.ZERO);
+        this.upkeep = upkeep;
+        this.nextUpkeep = Deadline.after(ticker, Duration.ZERO);
     }
 
     @Override
@@ -66,7 +67,7 @@ final class LakeSender implements OutboxSender {
         try {
             return queue.first(1).stream().anyMatch(Parcel::isHere) && advance();
         } catch (RuntimeException | Error e) {
-            close();
+            disconnect();
             throw e;
         }
     }
@@ -84,12 +85,12 @@ final class LakeSender implements OutboxSender {
             queue.dropUpTo(known.get().index());
             failpoints.reach(IcebergFailpoints.AFTER_DROP);
             keepUp(open);
-            close();
+            disconnect();
             return true;
         }
         List<Parcel> batch = readable(queue.batch(COMMIT_PARCELS, COMMIT_BYTES));
         if (batch.isEmpty()) {
-            close();
+            disconnect();
             return false;
         }
         open.addColumns(target.layout().schema());
@@ -142,20 +143,21 @@ final class LakeSender implements OutboxSender {
         return new RetriableException("another node has committed rows of this outbox meanwhile");
     }
 
-    /** A failure must not hold up the rows. */
+    /** Hands the connection to the upkeep, if that is due. It is safe beside any commit, so the next one need not wait for it. */
     private void keepUp(LakeTable open) {
-        if (upkeep.isPassed()) {
-            upkeep = Deadline.after(ticker, UPKEEP_INTERVAL);
-            try {
-                open.keepUp(id);
-            } catch (UserException e) {
-                LOG.warn("Old snapshots and files of {} stay for now: {}", target.table(), e.getMessage());
-            }
+        if (nextUpkeep.isPassed() && upkeep.start(target.table(), open, id)) {
+            lake = null;
+            nextUpkeep = Deadline.after(ticker, UPKEEP_INTERVAL);
         }
     }
 
     @Override
     public void close() {
+        upkeep.stop();
+        disconnect();
+    }
+
+    private void disconnect() {
         LakeTable open = lake;
         lake = null;
         if (open != null) {

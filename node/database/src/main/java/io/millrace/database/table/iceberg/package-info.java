@@ -26,7 +26,8 @@
  * whatever stale senders and late requests do. No reply to a commit is believed: only step 1 leads to step 4, so no row is lost.
  *
  * <h2>After a crash</h2>
- * Any failure leads to step 1. Files without a commit are in no snapshot, and the upkeep after a later step 4 deletes them.
+ * Any failure leads to step 1. Files without a commit are in no snapshot, and the upkeep after a later step 4 deletes them. It runs on a
+ * thread of its own, and leaves alone every attempt that may still commit.
  */
 @NullMarked
 package io.millrace.database.table.iceberg;

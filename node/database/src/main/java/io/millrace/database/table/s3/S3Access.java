@@ -10,7 +10,6 @@ import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.s3.S3Address;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -20,8 +19,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The way from an address and credentials that a user gives to an {@link ObjectStore}. {@link #check} or {@link #keysOf} asks what the
- * user may do, and {@link #open} what the configuration allows at that moment. Any thread.
+ * The way from an address and credentials that a user gives to an {@link S3Endpoint}. {@link #check} or {@link #keysOf} asks what the
+ * user may do, and {@link #endpoint} what the configuration allows at that moment. Any thread.
  */
 public record S3Access(Supplier<S3Endpoints> endpoints, Supplier<Map<String, NamedCollection>> collections) {
     /**
@@ -33,7 +32,7 @@ public record S3Access(Supplier<S3Endpoints> endpoints, Supplier<Map<String, Nam
     public S3Place check(S3Place place, Privilege access, Principal principal) {
         principal.require(Need.source(access, Privilege.S3));
         // As with brokers and registries, only a user who may write chooses the hosts that the node connects to.
-        if (principal.isReadOnly() && !endpoints.get().isConfigured(S3Address.parse(place.fixedUrl()))) {
+        if (principal.isReadOnly() && !endpoints.get().isConfigured(address(place.at(place.fixedUrl())))) {
             throw new UserException(ErrorCode.READONLY, "A read-only user, and so a request by HTTP GET, can reach S3"
                     + " only through a named collection, an endpoint of the section s3, or a host of remote_url_allow_hosts");
         }
@@ -59,7 +58,7 @@ public record S3Access(Supplier<S3Endpoints> endpoints, Supplier<Map<String, Nam
 
         Map<String, String> keys = keysOf(collection, overrides);
         if (leaves(collection, keys)) {
-            check(S3Place.of(keys), access, context.principal());
+            check(S3Place.of(keys).inStyleOf(context.settings()), access, context.principal());
         }
         return keys;
     }
@@ -93,23 +92,23 @@ public record S3Access(Supplier<S3Endpoints> endpoints, Supplier<Map<String, Nam
         return !url.equals(ownUrl) && !(ownUrl.matches("\\w+://[^/].*") && url.startsWith(S3Place.asFolder(ownUrl)));
     }
 
-    /**
-     * The objects below the place's URL, which has no wildcards. Sends nothing yet, and follows no redirect to another host. The caller
-     * closes it.
-     *
-     * @throws UserException the URL is malformed; see also {@link S3Endpoints#resolve}
-     */
-    public ObjectStore open(S3Place place) {
-        return endpoint(place).open();
-    }
-
-    /** Throws what {@link #open} would. */
+    /** Throws what {@link #endpoint} would. */
     public void requireAllowed(S3Place place) {
         var _ = endpoint(place);
     }
 
-    private S3Endpoint endpoint(S3Place place) {
-        S3Endpoint allowed = endpoints.get().resolve(S3Address.parse(place.url()), place.credentials());
-        return new S3Endpoint(allowed.address(), allowed.login(), place.region().or(allowed::region));
+    public S3Address address(S3Place place) {
+        return endpoints.get().address(place.url(), place.style());
+    }
+
+    /**
+     * The objects below the place's URL, which has no wildcards. Its store follows no redirect to another host.
+     *
+     * @throws UserException the URL is malformed; see also {@link S3Endpoints#resolve}
+     */
+    public S3Endpoint endpoint(S3Place place) {
+        S3Endpoint allowed = endpoints.get().resolve(address(place), place.credentials());
+        return new S3Endpoint(allowed.address(), allowed.login(), place.region().or(allowed::region),
+                allowed.options());
     }
 }

@@ -20,7 +20,7 @@ public record S3Path(S3Place folder, String shown, String rest, boolean hasWildc
             .compile("(?i)[?&](?:X-Amz-[\\w-]++|versionId|Signature|AWSAccessKeyId)=");
 
     /** @throws UserException BAD_ARGUMENTS (36) */
-    public static S3Path of(S3Place place) {
+    public static S3Path of(S3Place place, S3Access access) {
         String url = place.url();
         if (QUERY.matcher(url).find()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
@@ -34,7 +34,7 @@ public record S3Path(S3Place folder, String shown, String rest, boolean hasWildc
                     "A URL of S3 is https://bucket.s3.region.amazonaws.com/key,"
                             + " http://host:port/bucket/key or s3://bucket/key, with wildcards only in the key");
         }
-        S3Address address = S3Address.parse(folder);
+        S3Address address = access.address(place.at(folder));
         String rest = decoded(url.substring(folder.length()));
         if (rest.isEmpty() || rest.endsWith("/")) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,

@@ -1,5 +1,8 @@
 package io.millrace.database.table.s3;
 
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.storage.s3.S3UriStyle;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
@@ -14,7 +17,7 @@ import java.util.regex.Pattern;
  * @param credentials none, {@code NOSIGN}, or a key, a secret and perhaps a token; never the node's own
  * @param region      for a host that names none
  */
-public record S3Place(String url, List<String> credentials, Optional<String> region) {
+public record S3Place(String url, List<String> credentials, Optional<String> region, S3UriStyle style) {
     /** The keys of a named collection that say who logs in. */
     static final List<String> CREDENTIALS = List.of("access_key_id", "secret_access_key", "session_token");
     static final String NO_SIGN = "no_sign_request";
@@ -28,11 +31,15 @@ public record S3Place(String url, List<String> credentials, Optional<String> reg
     }
 
     public S3Place(String url, List<String> credentials) {
-        this(url, credentials, Optional.empty());
+        this(url, credentials, Optional.empty(), S3UriStyle.AUTO);
     }
 
-    /** Of what {@link S3Access#keysOf} gives. Keys that do not say where or who are passed over. */
+    /** Of what {@link S3Access#keysOf} gives. Keys that do not say where or who are passed over, but not those of encryption. */
     public static S3Place of(Map<String, String> keys) {
+        keys.keySet().stream().filter(key -> key.startsWith("server_side_encryption")).findFirst().ifPresent(key -> {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, key + " is not supported in a named collection."
+                    + " Set the encryption for an endpoint in the section s3 of the configuration");
+        });
         String url = keys.getOrDefault("url", "");
         String name = keys.getOrDefault("filename", "");
         List<String> credentials = CREDENTIALS.stream().map(key -> keys.getOrDefault(key, "")).toList();
@@ -40,7 +47,16 @@ public record S3Place(String url, List<String> credentials, Optional<String> reg
                 isUnsigned(keys) ? List.of("NOSIGN")
                         : credentials.stream().allMatch(String::isEmpty) ? List.of()
                                 : credentials.subList(0, credentials.getLast().isEmpty() ? 2 : 3),
-                Optional.ofNullable(keys.get("region")).filter(text -> !text.isEmpty()));
+                Optional.ofNullable(keys.get("region")).filter(text -> !text.isEmpty()), S3UriStyle.AUTO);
+    }
+
+    /** What {@code s3_uri_style} says. */
+    public static S3UriStyle styleIn(SettingValues settings) {
+        return S3UriStyle.of(QuerySettings.S3_URI_STYLE.toString(), settings.get(QuerySettings.S3_URI_STYLE));
+    }
+
+    public S3Place inStyleOf(SettingValues settings) {
+        return new S3Place(url, credentials, region, styleIn(settings));
     }
 
     static boolean isUnsigned(Map<String, String> keys) {
@@ -53,7 +69,7 @@ public record S3Place(String url, List<String> credentials, Optional<String> reg
 
     /** The same credentials for a URL that the caller has derived from this one. */
     public S3Place at(String other) {
-        return new S3Place(other, credentials, region);
+        return new S3Place(other, credentials, region, style);
     }
 
     /** The URL up to the first name that has a wildcard or a placeholder. */

@@ -48,6 +48,7 @@ import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.memory.MemoryCalls;
 import io.millrace.storage.memory.MemoryObjects;
 import io.millrace.storage.part.FileHash;
+import io.millrace.storage.s3.S3Options;
 import io.millrace.storage.transfer.ServedFile;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -115,7 +116,8 @@ final class BackupScene implements Cuts, UncutState, AutoCloseable {
         catalog = Catalogs.after(
                 Catalogs.after("CREATE TABLE t (x UInt8) ENGINE = MergeTree PARTITION BY x ORDER BY x"), statements);
         places = new BackupPlaces(
-                () -> new BackupConfig(List.of(dir), Map.of(), List.of(), AllowedHosts.NONE, secretKey, dir, 0));
+                () -> new BackupConfig(List.of(dir), Map.of(), List.of(), S3Options.USUAL, AllowedHosts.NONE, secretKey,
+                        dir, 0));
         BackupSites sites = isOnDisk ? new BackupSites(places)
                 : new BackupSites(places, place -> bucket.at(place.path().isEmpty() ? "" : place.path() + "/"));
         for (String name : NODES) {

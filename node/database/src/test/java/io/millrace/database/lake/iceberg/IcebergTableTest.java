@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A table without a catalog, beside zombies, crashes and other engines. */
 final class IcebergTableTest {
@@ -329,5 +331,28 @@ final class IcebergTableTest {
                 foreign -> foreign.updateSpec().addField("part", Expressions.bucket("id", 2)).commit());
         assertThatThrownBy(() -> table.addColumns(schema("id Int64", "part String")))
                 .hasMessageContaining("has a partition field part");
+    }
+
+    /** Upkeep has a thread and a connection of its own, so it may run at any step of a commit. */
+    @ParameterizedTest
+    @ValueSource(strings = {".parquet", ".avro", ".metadata.json", "version-hint.text"})
+    void upkeepLeavesTheFilesOfACommitUnderWay(String ending, @TempDir Path scratch) {
+        TestLake own = new TestLake(scratch);
+        try (LakeTable sender = IcebergTables.create(TestLake.description(TestLake.BUCKET, TestLake.IDS), own);
+                LakeTable upkeep = own.open(TestLake.BUCKET, Duration.ofDays(2))) {
+            TestLake.append(sender, "w", 1);
+            TestLake.append(sender, "w", 2);
+            AtomicInteger runCount = new AtomicInteger();
+            try (LakeAppend append = TestLake.begin(sender, "w", 3)) {
+                own.bucket.beforeEach((_, key) -> {
+                    if (key.endsWith(ending) && runCount.getAndIncrement() == 0) {
+                        upkeep.keepUp("w");
+                    }
+                });
+                assertThat(append.commit(new LakeProgress(3, "m"))).isInstanceOf(LakeAppend.Committed.class);
+            }
+            assertThat(runCount).hasPositiveValue();
+        }
+        assertThat(own.ids(TestLake.BUCKET)).containsExactly(1L, 2L, 3L);
     }
 }

@@ -11,8 +11,10 @@ import io.millrace.database.lake.CatalogLogin;
 import io.millrace.database.lake.LakeAppend;
 import io.millrace.database.lake.LakePlace;
 import io.millrace.database.lake.LakeProgress;
+import io.millrace.database.lake.LakeSources;
 import io.millrace.database.lake.LakeTable;
 import io.millrace.storage.s3.S3Address;
+import io.millrace.storage.s3.S3Encryption;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,5 +121,63 @@ final class RestCatalogIT {
             append(hosted, "w", 1);
         }
         assertThat(lake.opened).last().asString().startsWith("https://lake.oss-north.invalid/house/a/");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void asksForKeysOnlyWithoutItsOwnAndTakesARefusal(boolean hasKeys, int askedCount) {
+        lake.hasKeys = hasKeys;
+        catalog.refusesVending = true;
+        catalog.vendingCount.set(0);
+        LakePlace other = catalog.place(new CatalogLogin.Bearer(catalog.token), "other");
+        try (LakeTable made = IcebergTables.create(description(other, IDS), lake)) {
+            append(made, "w", 1);
+        }
+        assertThat(catalog.vendingCount).hasValue(askedCount);
+    }
+
+    /** The library sends them so today. A newer one may not. */
+    @Test
+    void expiresSnapshotsAtACatalogThatTakesOneInEachUpdate() {
+        catalog.removesSingleSnapshots = true;
+        List.of(1, 2, 3).forEach(id -> append(table, "w", id));
+        try (LakeTable later = lake.open(place, Duration.ofHours(2))) {
+            later.keepUp("w");
+        }
+        lake.asAnotherEngine(place, foreign -> assertThat(foreign.snapshots()).hasSize(1));
+    }
+
+    @Test
+    void keepsItsTokenUntilShortlyBeforeItExpiresOrTheLoginChanges() {
+        lake.ticker.advance(Duration.ofMinutes(58));
+        lake.open(place, Duration.ZERO).close();
+        assertThat(catalog.tokenCount).hasValue(1);
+        lake.ticker.advance(Duration.ofSeconds(61));
+        lake.open(place, Duration.ZERO).close();
+        assertThat(catalog.tokenCount).hasValue(2);
+        assertThatThrownBy(() -> lake.open(
+                catalog.place(new CatalogLogin.Client("id", "other", "", Optional.empty()), "a", "b c"), Duration.ZERO))
+                .hasMessageContaining("get a token");
+    }
+
+    @Test
+    void encryptsAsTheCatalogSays() {
+        catalog.tableConfig = Map.of("s3.sse.type", "kms", "s3.sse.key", "k");
+        append(table, "w", 1);
+        assertThat(lake.lastEncryption.headers())
+                .isEqualTo(Map.of(S3Encryption.HEADER, "aws:kms", S3Encryption.KMS_KEY_HEADER, "k"));
+        catalog.tableConfig = Map.of("s3.sse.type", "custom", "s3.sse.key", "hush");
+        append(table, "w", 2);
+        assertThat(lake.lastEncryption.refusal().orElseThrow()).contains("s3.sse.type 'custom'").doesNotContain("hush");
+    }
+
+    @Test
+    void keepsItsSourcesThroughACommitUnderWay() {
+        try (LakeAppend append = begin(table, "w", 1); LakeTable other = lake.open(place, Duration.ZERO)) {
+            assertThat(other.readSources()).isEqualTo(new LakeSources(false, Map.of()));
+            catalog.beforeCommit = () -> other.recordSources(Map.of("a.b", "g"));
+            assertThat(append.commit(NEXT)).isInstanceOf(LakeAppend.Committed.class);
+        }
+        assertThat(table.readSources()).isEqualTo(new LakeSources(true, Map.of("a.b", "g")));
     }
 }

@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.MetadataUpdate;
 import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.AlreadyExistsException;
@@ -49,6 +51,12 @@ public final class SmallCatalog implements AutoCloseable {
     /** In place of the answer to the next commit, which is done all the same. */
     volatile int nextCommitStatus;
     volatile boolean isRefusing;
+    /** As Polaris without STS. */
+    public volatile boolean refusesVending;
+    /** As servers before Iceberg 1.9. */
+    volatile boolean removesSingleSnapshots;
+    public final AtomicInteger tokenCount = new AtomicInteger();
+    final AtomicInteger vendingCount = new AtomicInteger();
 
     private final ObjectMapper json = new ObjectMapper()
             .setVisibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
@@ -85,12 +93,17 @@ public final class SmallCatalog implements AutoCloseable {
         String login = exchange.getRequestHeaders().getFirst("Authorization");
         try {
             if (path.equals("/v1/oauth/tokens")) {
+                tokenCount.incrementAndGet();
                 boolean isRight = URLDecoder.decode(body, StandardCharsets.UTF_8)
                         .contains("client_secret=" + SECRET + "&");
                 answer(exchange, isRight ? 200 : 401,
-                        isRight ? Map.of("access_token", token) : error("wrong: " + body));
+                        isRight ? Map.of("access_token", token, "expires_in", 3600) : error("wrong: " + body));
             } else if (!("Bearer " + token).equals(login)) {
                 answer(exchange, 401, error("wrong: " + login));
+            } else if (exchange.getRequestHeaders().containsKey("X-Iceberg-Access-Delegation")
+                    && vendingCount.incrementAndGet() > 0
+                    && refusesVending) {
+                answer(exchange, 400, error("no credentials are available"));
             } else if (path.equals("/v1/config")) {
                 answer(exchange, 200, Map.of("defaults", Map.of(), "overrides", overrides));
             } else {
@@ -122,6 +135,12 @@ public final class SmallCatalog implements AutoCloseable {
                                     .current())
                     .addAllConfig(tableConfig)
                     .build());
+        } else if (removesSingleSnapshots && UpdateTableRequestParser.fromJson(body)
+                .updates()
+                .stream()
+                .anyMatch(each -> each instanceof MetadataUpdate.RemoveSnapshots removal
+                        && removal.snapshotIds().size() > 1)) {
+            answer(exchange, 400, error("one at a time"));
         } else if (isRefusing) {
             answer(exchange, 403, error("read only"));
         } else {

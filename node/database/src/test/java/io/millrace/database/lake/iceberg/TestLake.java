@@ -2,6 +2,9 @@ package io.millrace.database.lake.iceberg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordination.egress.Egress;
+import io.millrace.coordination.memory.ManualTicker;
+import io.millrace.database.lake.CatalogToken;
 import io.millrace.database.lake.LakeAccess;
 import io.millrace.database.lake.LakeAppend;
 import io.millrace.database.lake.LakeDescription;
@@ -14,6 +17,7 @@ import io.millrace.storage.memory.MemoryObjects;
 import io.millrace.storage.object.DirectoryStore;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.s3.S3Address;
+import io.millrace.storage.s3.S3Encryption;
 import io.millrace.storage.s3.S3Login;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.column.ColumnBuilder;
@@ -61,6 +65,11 @@ final class TestLake implements LakeAccess {
     volatile boolean ignoresConditions;
     /** The names in all listings of whole folders. */
     final AtomicInteger listedCount = new AtomicInteger();
+    volatile boolean hasKeys;
+    volatile S3Encryption lastEncryption = S3Encryption.DEFAULT;
+
+    final ManualTicker ticker = new ManualTicker();
+    private final CatalogToken token = new CatalogToken(ticker);
     private final Path scratch;
 
     TestLake(Path scratch) {
@@ -73,7 +82,9 @@ final class TestLake implements LakeAccess {
     }
 
     @Override
-    public ObjectStore openBucket(S3Address folder, Optional<S3Login.Keys> vendedKeys, Optional<String> region) {
+    public ObjectStore openBucket(S3Address folder, Optional<S3Login.Keys> vendedKeys, Optional<String> region,
+            S3Encryption encryption) {
+        lastEncryption = encryption;
         opened.add(
                 folder.url() + " " + vendedKeys.map(S3Login.Keys::accessKeyId).orElse("-") + " " + region.orElse("-"));
         ObjectStore store = bucket.at(folder.folder() + "/");
@@ -96,6 +107,21 @@ final class TestLake implements LakeAccess {
                     }
                     return result;
                 });
+    }
+
+    @Override
+    public boolean hasKeysFor(S3Address folder) {
+        return hasKeys;
+    }
+
+    @Override
+    public Egress egress() {
+        return Egress.USUAL;
+    }
+
+    @Override
+    public CatalogToken token() {
+        return token;
     }
 
     @Override

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.lake.LakeAppend;
 import io.millrace.database.lake.LakeProgress;
+import io.millrace.database.lake.LakeSources;
 import io.millrace.database.lake.LakeTable;
 import io.millrace.database.table.outbox.OutboxQueue;
 import io.millrace.database.table.outbox.OutboxQueue.Parcel;
@@ -22,11 +24,15 @@ import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -64,7 +70,10 @@ final class LakeSenderTest {
         private int schemaVersion;
         private int lakeWidth = 1;
         private int commitCount;
-        private int openCount;
+        private final AtomicInteger openCount = new AtomicInteger();
+        private Runnable upkeep = () -> {
+            throw new UserException(ErrorCode.S3_ERROR, "no listing is allowed");
+        };
         /** The rows of the lake that readers find. No commit changes it, as each may fail to write its hint. */
         private int publishedCount;
         private boolean hasDroppedUnpublished;
@@ -127,7 +136,8 @@ final class LakeSenderTest {
         }
 
         private final class Replica implements OutboxQueue, LakeSender.Target {
-            private final LakeSender sender = new LakeSender(this, "id", this, Ticker.SYSTEM, Model.this::reach);
+            private final LakeSender sender = new LakeSender(this, "id", this, new UpkeepThread(Threads.PLATFORM),
+                    Ticker.SYSTEM, Model.this::reach);
             private List<Parcel> seen = List.of();
             private int knownVersion;
             private boolean isWorking;
@@ -203,7 +213,7 @@ final class LakeSenderTest {
             @Override
             public LakeTable open() {
                 reach("open");
-                openCount++;
+                openCount.incrementAndGet();
                 return new Table();
             }
 
@@ -245,12 +255,22 @@ final class LakeSenderTest {
 
             @Override
             public void keepUp(String writerId) {
-                throw new UserException(ErrorCode.S3_ERROR, "no listing is allowed");
+                upkeep.run();
+            }
+
+            @Override
+            public LakeSources readSources() {
+                throw new AssertionError("not for a sender");
+            }
+
+            @Override
+            public void recordSources(Map<String, String> groups) {
+                throw new AssertionError("not for a sender");
             }
 
             @Override
             public void close() {
-                openCount--;
+                openCount.decrementAndGet();
             }
         }
 
@@ -313,7 +333,7 @@ final class LakeSenderTest {
             Model model = new Model(seed, Flaw.NONE);
             assertThat(model.deliversOnce()).as("seed %d: %s", seed, model.lake).isTrue();
             model.replicas.forEach(replica -> replica.sender.close());
-            assertThat(model.openCount).as("open tables, seed %d", seed).isZero();
+            assertThat(model.openCount.get()).as("open tables, seed %d", seed).isZero();
             crashes.addAll(model.crashes);
         }
         assertThat(crashes).containsAll(DeclaredFailpoints.in(IcebergFailpoints.class));
@@ -340,5 +360,26 @@ final class LakeSenderTest {
         IntStream.range(0, 36_000).forEach(_ -> model.insert());
         assertThat(model.drains()).isTrue();
         assertThat(model.commitCount).isOne();
+    }
+
+    @Test
+    void commitsGoOnDuringTheUpkeepWhichEndsWithTheSender() {
+        Model model = new Model(0, Flaw.NONE);
+        AtomicInteger interruptedCount = new AtomicInteger();
+        model.upkeep = () -> {
+            try {
+                assertThat(new CountDownLatch(1).await(30, TimeUnit.SECONDS)).as("nobody has stopped it").isTrue();
+            } catch (InterruptedException _) {
+                interruptedCount.incrementAndGet();
+            }
+        };
+        for (int i = 0; i < 3; i++) {
+            model.insert();
+            assertThat(model.drains()).isTrue();
+        }
+        assertThat(model.openCount).as("the table of the upkeep").hasValue(1);
+        model.replicas.getFirst().sender.close();
+        assertThat(interruptedCount).hasValue(1);
+        assertThat(model.openCount).hasValue(0);
     }
 }
