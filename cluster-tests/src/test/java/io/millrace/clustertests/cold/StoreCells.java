@@ -33,7 +33,7 @@ final class StoreCells {
                         rig -> away(rig, List.of(rig.nodes().getLast()), Fate.RESET)),
                 new SeriesCell<>("A2", "S3 refuses a fifth of the requests with 503 SlowDown",
                         rig -> troubled(rig, share(rig, 0.2), Fate.THROTTLE)),
-                new SeriesCell<>("A3.slow", "each reply of S3 comes 300 ms late",
+                new SeriesCell<>("A3.slow", "each reply of S3 comes a second late",
                         rig -> troubled(rig, _ -> true, Fate.DELAY)),
                 new SeriesCell<>("A3.lost", "S3 applies all requests, and a fifth of the replies are lost",
                         rig -> troubled(rig, share(rig, 0.2), Fate.LOSE_REPLY)),

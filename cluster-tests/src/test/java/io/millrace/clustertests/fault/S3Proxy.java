@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  * request and has a virtual thread. Commands come from the test's thread.
  */
 public final class S3Proxy implements AutoCloseable {
-    private static final Duration DELAY = Duration.ofMillis(300);
+    private static final Duration DELAY = Duration.ofSeconds(1);
     private static final String SLOW_DOWN_BODY = "<Error><Code>SlowDown</Code><Message>Too many requests</Message></Error>";
     private static final byte[] SLOW_DOWN = ("HTTP/1.1 503 Slow Down\r\nConnection: close\r\nContent-Length: "
             + SLOW_DOWN_BODY.length() + "\r\n\r\n" + SLOW_DOWN_BODY).getBytes(ISO_8859_1);
@@ -42,7 +42,7 @@ public final class S3Proxy implements AutoCloseable {
         LOSE_REPLY,
         /** It is refused with 503 SlowDown. */
         THROTTLE,
-        /** S3 applies it, and the reply comes 300 ms late. */
+        /** S3 applies it, and the reply comes a second late. */
         DELAY,
         /** It waits until the proxy is healed. Then S3 applies it, also if the client has left. */
         HOLD
