@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Runs by {@code cluster-tests/upgrade}, which builds the older release: {@code millrace.distribution} is that one, with which the cluster
- * begins, {@code upgrade.to} this one. With {@code upgrade.retired} the older one is below format level 6.
+ * begins, {@code upgrade.to} this one. With {@code upgrade.retired} the older one is below format level 7.
  */
 @EnabledIfSystemProperty(named = "upgrade.to", matches = ".+")
 class UpgradeIT {
@@ -38,8 +38,11 @@ class UpgradeIT {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(5);
     private static final boolean IS_RETIRED = Boolean.getBoolean("upgrade.retired");
-    /** What the previous release lacks. The Kafka table has no view, so it connects to nothing. */
-    private static final List<String> NEW_FEATURES = List.of(
+    /** What waits for the last node. */
+    private static final List<String> LEVEL_8 = List.of("BACKUP TABLE changed TO File('upgrade')",
+            "CREATE VIEW partial AS SELECT a FROM changed SETTINGS skip_unavailable_parts = 1");
+    /** What works beside the previous release, and not beside older ones. The Kafka tables have no view, so they connect to nothing. */
+    private static final List<String> LEVEL_7 = List.of(
             "CREATE TABLE msk (a UInt8) ENGINE = Kafka('127.0.0.1:1', 't', 'g', 'CSV') SETTINGS kafka_sasl_mechanism = 'AWS_MSK_IAM'",
             "CREATE TABLE coalescing (a UInt8, b Nullable(UInt8)) ENGINE = CoalescingMergeTree ORDER BY a",
             "CREATE TABLE cloud (a UInt8) ENGINE = SharedMergeTree ORDER BY a",
@@ -54,7 +57,8 @@ class UpgradeIT {
             "CREATE TABLE filed (a UInt8) ENGINE = File(CSV)",
             "CREATE TABLE growing (a UInt8) ENGINE = Kafka('127.0.0.1:1', 't', 'h', 'JSONEachRow') SETTINGS kafka_new_fields = 'add'",
             "CREATE USER analyst IDENTIFIED BY 'secret'",
-            "CREATE VIEW defined DEFINER = default SQL SECURITY DEFINER AS SELECT sequence FROM stored");
+            "CREATE VIEW defined DEFINER = default SQL SECURITY DEFINER AS SELECT sequence FROM stored",
+            "GRANT SELECT ON default.changed TO analyst", "SYSTEM STOP MERGES ON CLUSTER default coalescing");
     /** So many that the upgraded node is the executor of some. */
     private static final int OLD_PARTITIONS = 12;
     /** Enough for a merge to be due at once. */
@@ -115,8 +119,8 @@ class UpgradeIT {
         }
     }
 
-    private void demandNewFeaturesRefused(String olderNode) {
-        for (String statement : NEW_FEATURES) {
+    private void demandLevel8Refused(String olderNode) {
+        for (String statement : LEVEL_8) {
             SqlException refusal = catchThrowableOfType(SqlException.class,
                     () -> run(cluster.nodes().getFirst(), statement));
             assertThat(refusal).as(statement).hasMessageContaining(olderNode);
@@ -125,9 +129,29 @@ class UpgradeIT {
         }
     }
 
-    private void useNewFeatures() throws Exception {
-        for (String statement : NEW_FEATURES) {
+    private void runOnFirst(List<String> statements) throws Exception {
+        for (String statement : statements) {
             run(cluster.nodes().getFirst(), statement);
+        }
+    }
+
+    /** Each node has applied {@link #LEVEL_7}, and can call the other. */
+    private void awaitLevel7() throws Exception {
+        awaitRows("SELECT table FROM system.grants WHERE user_name = 'analyst'", List.of(List.of("changed")));
+        awaitRows("SELECT name FROM system.projections WHERE table = 'stored'", List.of(List.of("counts")));
+        for (Node node : cluster.nodes()) {
+            assertThat(node.sql().rows("SYSTEM FLUSH LOGS ON CLUSTER default")).hasSize(2);
+            assertThat(node.sql().number("SELECT count() FROM clusterAllReplicas(default, system.one)")).isEqualTo(2);
+        }
+    }
+
+    /** Waits until this share of the messages is sent, and every node has stored it. */
+    private void awaitIngestion(RecordingProducer producer, ProducerRecordBook book, double share) throws Exception {
+        send(producer, book, share);
+        long sentCount = book.count();
+        for (Node node : cluster.nodes()) {
+            Await.until(node + " has the messages that were sent", DRAIN_TIMEOUT,
+                    () -> node.sql().number("SELECT count() FROM stored") >= sentCount);
         }
     }
 
@@ -193,23 +217,26 @@ class UpgradeIT {
     private void upgradeNodeByNode(RecordingProducer producer, ProducerRecordBook book) throws Exception {
         restart(0, newer, "is upgraded");
         makeTables("mixed");
-        demandNewFeaturesRefused("format level 6");
+        demandLevel8Refused("format level 7");
+        runOnFirst(LEVEL_7);
+        awaitLevel7();
         useFeatures();
         awaitFeatures();
-        send(producer, book, 0.3);
+        awaitOldPartsMerged();
+        awaitIngestion(producer, book, 0.35);
         restart(0, older, "is back at the older release");
         makeTables("back");
+        awaitLevel7();
         awaitFeatures();
         send(producer, book, 0.5);
         restart(0, newer, "is upgraded again");
         stop(1);
-        demandNewFeaturesRefused("(stopped, format level 6)");
+        demandLevel8Refused("(stopped, format level 7)");
         restart(1, newer, "is upgraded");
-        useNewFeatures();
     }
 
     private void upgradeWithAllStopped(RecordingProducer producer, ProducerRecordBook book) throws Exception {
-        demandRefusedStart(0, newer, "cannot run beside", "stop all nodes", "c662c2a9");
+        demandRefusedStart(0, newer, "cannot run beside", "stop all nodes", "18418345e");
         restart(0, older, "is back at the older release");
         makeTables("back");
         send(producer, book, 0.3);
@@ -218,7 +245,7 @@ class UpgradeIT {
         restart(0, newer, "is upgraded, and alone");
         useFeatures();
         Node first = cluster.nodes().getFirst();
-        useNewFeatures();
+        runOnFirst(LEVEL_7);
         long sentCount = book.count();
         Await.until(first + " ingests alone", DRAIN_TIMEOUT,
                 () -> first.sql().number("SELECT count() FROM stored") >= sentCount);
@@ -253,8 +280,9 @@ class UpgradeIT {
                 upgradeNodeByNode(producer, book);
             }
             makeTables("upgraded");
+            runOnFirst(LEVEL_8);
+            awaitLevel7();
             awaitFeatures();
-            // Now the paths of its JSON column are stored apart.
             run(cluster.nodes().getFirst(), "OPTIMIZE TABLE typed FINAL");
             IdenticalReplicas.check(cluster.nodes(), "default", "typed");
             awaitFeatures();

@@ -1,6 +1,5 @@
 package io.millrace.coordination.ddl;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.znode.Znodes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,7 +26,6 @@ public final class DdlSeed {
         znodes.put(SnapshotMark.PATH, new SnapshotMark(snapshot.index(), snapshot.index(), names).encode());
         String statement = LoggedStatement
                 .of(token, node, "SELECT 'ZooKeeper was rebuilt, see " + SnapshotMark.PATH + "'", Map.of())
-                .withFormatLevel(FormatLevel.CURRENT)
                 .encode();
         znodes.put(DdlLog.path(0), statement); // truncation counts on the first of all being there
         znodes.put(DdlLog.path(snapshot.index()), statement);

@@ -98,7 +98,7 @@ public final class Members {
         return znodes.read(CLUSTER_ID).map(znode -> CLOSED_FORMAT.decode(znode.text(), CLUSTER_ID).string("id"));
     }
 
-    /** The write after which no older release starts; empty if it is done, or there is no cluster yet. */
+    /** The write after which no release up to format level 6 starts; empty if it is done, or there is no cluster yet. */
     static Optional<ZnodeOp> closeToOlderReleases(Znodes znodes) {
         return znodes.read(CLUSTER_ID).flatMap(znode -> {
             String closed = CLOSED_FORMAT.encode(CLOSED_FORMAT.decode(znode.text(), CLUSTER_ID));

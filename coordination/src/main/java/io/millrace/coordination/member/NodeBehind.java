@@ -31,7 +31,7 @@ public record NodeBehind(String node, int formatLevel, Optional<String> release)
         return nodes.stream().map(NodeBehind::toString).collect(Collectors.joining(", "));
     }
 
-    /** For messages: {@code n2 (release 0.1.0, format level 6)}. */
+    /** For messages: {@code n2 (release 0.1.0, format level 7)}. */
     @Override
     public String toString() {
         return node + " (" + release.map(name -> "release " + name).orElse("stopped") + ", format level " + formatLevel

@@ -22,8 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RetiredLevels {
     private static final Logger LOG = LoggerFactory.getLogger(RetiredLevels.class);
-    private static final String WAYS = "Either stop all nodes, wait until their ZooKeeper sessions have ended, and start them all"
-            + " with this version; or upgrade all nodes to the release c662c2a9 first, and then to this version, node by node";
 
     private RetiredLevels() {}
 
@@ -45,37 +43,28 @@ public final class RetiredLevels {
         List<KnownWriter> retired = fences.stream()
                 .filter(known -> !upgraded.contains(known.installationId()))
                 .toList();
-        List<NodeInfo> others = Members.live(znodes)
+        List<NodeBehind> running = Members.live(znodes)
                 .stream()
                 .filter(node -> !node.installationId().equals(installationId))
+                .filter(node -> node.formatLevel() < FormatLevel.PREVIOUS)
+                .map(NodeBehind::running)
                 .toList();
-        List<NodeBehind> running = below(FormatLevel.PREVIOUS, others);
         if (!running.isEmpty()) {
-            throw new CorruptionException("this version cannot run beside " + NodeBehind.text(running) + ". " + WAYS);
+            throw new CorruptionException("this version cannot run beside " + NodeBehind.text(running)
+                    + ". Either stop all nodes, wait until their ZooKeeper sessions have ended, and start them all with this version;"
+                    + " or upgrade all nodes to the release 18418345e first, and then to this version, node by node");
         }
         Optional<ZnodeOp> closing = retired.isEmpty() ? Optional.empty() : Members.closeToOlderReleases(znodes);
         if (closing.isEmpty()) {
             return;
         }
         // step 2
-        String stopped = NodeBehind.text(retired.stream().map(NodeBehind::stopped).toList());
-        List<NodeBehind> previous = below(FormatLevel.CURRENT, others);
-        if (!previous.isEmpty()) {
-            throw new CorruptionException("this version must lock out " + stopped + ", and that would also lock out "
-                    + NodeBehind.text(previous) + ". " + WAYS
-                    + ". Remove a node that will not return with SYSTEM DROP REPLICA");
-        }
-        // step 3
         try {
             znodes.multi(Stream.concat(closing.stream(), retired.stream().map(KnownWriter::superseding)).toList());
         } catch (ZnodeConflictException | UnknownOutcomeException e) {
             throw new RetriableException("older releases may not be locked out yet", e);
         }
-        LOG.info("From now on no older release can start in this cluster. Start these nodes with this version: {}",
-                stopped);
-    }
-
-    private static List<NodeBehind> below(int formatLevel, List<NodeInfo> nodes) {
-        return nodes.stream().filter(node -> node.formatLevel() < formatLevel).map(NodeBehind::running).toList();
+        LOG.info("From now on no release before 18418345e can start in this cluster. Start these nodes with this version: {}",
+                NodeBehind.text(retired.stream().map(NodeBehind::stopped).toList()));
     }
 }

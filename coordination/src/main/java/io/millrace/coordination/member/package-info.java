@@ -3,7 +3,7 @@
  *
  * <h2>Layout</h2>
  * <pre>
- * /cluster/id      persistent   cluster/1: random id of the cluster; cluster/2: the same, and older releases are locked out
+ * /cluster/id      persistent   cluster/1: random id of the cluster; cluster/2: the same, and levels up to 6 are locked out
  * /nodes/&lt;node&gt;    ephemeral    node/1: addresses, release, format level, macros, installation and instance id
  * </pre>
  *
@@ -16,12 +16,11 @@
  * <ol>
  * <li>Read the fences, then the live nodes. If a node of a retired level is live, do not start. If no fence has such a level, or the
  * cluster's id is {@code cluster/2} already, go on with the start.</li>
- * <li>If a node of the previous release is live, do not start: step 3 would lock it out too.</li>
  * <li>One multi rewrites the cluster's id as {@code cluster/2}, and gives each fence of a retired level to another instance, expecting
- * the versions that were read.</li>
+ * the versions that were read. The previous release reads {@code cluster/2}, so its nodes go on.</li>
  * </ol>
- * An old process that raised its fence before 3 fails its next fenced write and ends, even if it was not listed. One that raises it after
- * 3 reads the cluster's id next, and ends there.
+ * An old process that raised its fence before 2 fails its next fenced write and ends, even if it was not listed. One that raises it after
+ * 2 reads the cluster's id next, and ends there.
  *
  * <h2>Guarantees</h2>
  * A live node is listed within one round of its start (the ephemeral package), a dead one until its session ends. A node

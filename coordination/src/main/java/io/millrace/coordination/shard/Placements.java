@@ -151,7 +151,7 @@ public final class Placements {
         }
     }
 
-    /** The operation that creates a placement, which then has version 0. This call creates the parent znode. Needs format level 7. */
+    /** The operation that creates a placement, which then has version 0. This call creates the parent znode. */
     public ZnodeOp create(UUID table, Placement placement) {
         znodes.ensurePath(ROOT);
         return new ZnodeOp.Create(path(table), placement.encode(), ZnodeOp.CreateMode.PERSISTENT);

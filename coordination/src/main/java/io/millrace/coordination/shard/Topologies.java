@@ -82,7 +82,7 @@ public final class Topologies {
 
     /**
      * The shards as their nodes have entered them, emptied ones too, for a node that does not know yet whether it may join. It may lack
-     * nodes of format level 6.
+     * stopped nodes of format level 6 or below.
      *
      * @throws RetriableException ZooKeeper cannot be asked
      */
@@ -272,21 +272,15 @@ public final class Topologies {
         return look;
     }
 
-    /** Nodes of format level 6 neither enter themselves nor delete the records of the nodes that they drop. */
+    /** The stored roster may have nodes that were dropped or renamed, and lacks those that last ran with format level 6 or below. */
     private ShardRoster putRight(ShardRoster stored, Map<String, NodeInfo> live) {
         Set<String> fenced = Set.copyOf(KnownWriter.names(znodes));
-        Map<String, Seat> running = new HashMap<>();
-        live.values()
-                .stream()
-                .filter(node -> node.formatLevel() < FormatLevel.CURRENT)
-                .forEach(node -> running.put(node.name(), new Seat(node.shard(), node.installationId())));
-        running.put(self.name(), new Seat(self.shard(), self.installationId()));
+        Map<String, Seat> running = Map.of(self.name(), new Seat(self.shard(), self.installationId()));
         // A data directory that runs under another name now is one node, not two.
-        Set<String> runningIds = ShardRoster.EMPTY.with(running).installationIds();
         ShardRoster known = stored.keeping((node, _) -> fenced.contains(node) || live.containsKey(node))
                 .with(running)
                 .keeping((node, seat) -> running.containsKey(node) || live.containsKey(node)
-                        || !runningIds.contains(seat.installationId()));
+                        || !seat.installationId().equals(self.installationId()));
         return known.with(searched(known, fenced, live));
     }
 
@@ -302,7 +296,7 @@ public final class Topologies {
         List<KnownWriter> stopped = KnownWriter.read(znodes, strangers)
                 .stream()
                 .filter(node -> !knownIds.contains(node.installationId()))
-                .filter(node -> node.formatLevel() < FormatLevel.CURRENT || node.fenceVersion() > 0) // else it is new
+                .filter(node -> node.formatLevel() < FormatLevel.PREVIOUS || node.fenceVersion() > 0) // else it is new
                 .toList();
         Map<String, String> shards = search.shardsOf(stopped);
         Map<String, Seat> found = new HashMap<>();

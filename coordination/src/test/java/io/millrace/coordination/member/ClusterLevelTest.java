@@ -88,17 +88,17 @@ final class ClusterLevelTest {
         Map<String, String> before = service.dump();
         assertThatThrownBy(() -> start("new", "other")).isInstanceOf(CorruptionException.class)
                 .hasMessageContainingAll(parts)
-                .hasMessageContainingAll("stop all nodes", "c662c2a9");
+                .hasMessageContainingAll("stop all nodes", "18418345e");
         assertThat(service.dump()).isEqualTo(before);
     }
 
     @Test
     void aNodeOfThePreviousReleaseCountsUntilItHasStartedWithThisOne() throws IOException {
-        MemoryZnodes previous = startOlder("n2", 6);
+        MemoryZnodes previous = startOlder("n2", 7);
         start("n1", "i1");
-        assertThat(level.behind()).singleElement().hasToString("n2 (release 0.1.0, format level 6)");
+        assertThat(level.behind()).singleElement().hasToString("n2 (release 0.1.0, format level 7)");
         previous.expire();
-        assertThat(level.behind()).singleElement().hasToString("n2 (stopped, format level 6)");
+        assertThat(level.behind()).singleElement().hasToString("n2 (stopped, format level 7)");
         start("n2", "inst");
         assertThat(level.behind()).isEmpty();
         assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster"));
@@ -106,28 +106,28 @@ final class ClusterLevelTest {
 
     @Test
     void aNodeThatWasRenamedIsNotTakenForAnotherThatIsStopped() throws IOException {
-        startOlder("old-name", 6).expire();
+        startOlder("old-name", 7).expire();
         start("new-name", "inst");
         assertThat(level.behind()).isEmpty();
     }
 
     @Test
     void theFenceUnderANodesFormerNameLocksNobodyOut() throws IOException {
-        startOlder("old-name", 5).expire();
-        startOlder("new-name", 6);
+        startOlder("old-name", 6).expire();
+        startOlder("new-name", 7);
         start("n2", "other");
         assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster"));
     }
 
     @Test
     void aNodeThatIsGoneForGoodIsForgottenWithItsFence() throws IOException {
-        startOlder("n2", 6).expire();
+        startOlder("n2", 7).expire();
         own.multi(List.of(new ZnodeOp.Delete("/writers/n2", Znodes.ANY_VERSION)));
         assertThat(level.behind()).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
     void aNodeOfARetiredLevelMustBeStoppedAndIsThenLockedOut(int formatLevel) throws IOException {
         MemoryZnodes old = startOlder("old", formatLevel);
         assertRefused("cannot run beside old (release 0.1.0, format level " + formatLevel + ")");
@@ -148,13 +148,16 @@ final class ClusterLevelTest {
     }
 
     @Test
-    void aRunningNodeOfThePreviousReleaseIsNotLockedOutWithARetiredOne() throws IOException {
-        startOlder("old", 5).expire();
+    void aRetiredNodeIsLockedOutBesideARunningNodeOfThePreviousRelease() throws IOException {
+        startOlder("old", 6).expire();
         MemoryZnodes previous = service.connect();
-        join(previous, "previous", "another", 6);
-        assertRefused("lock out old (stopped, format level 5)", "previous (release 0.1.0, format level 6)");
-        previous.expire();
+        WriterFence fence = WriterFence.open(previous, new ManualTicker(), "previous", "another", "run", Duration.ofSeconds(1));
+        join(previous, fence.node(), "another", 7);
         start("new", "other");
         assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster-closed"));
+        assertThat(KnownWriter.list(own)).filteredOn(known -> known.instanceId().equals("superseded"))
+                .extracting(KnownWriter::node)
+                .containsExactly("old");
+        assertThat(level.behind()).singleElement().hasToString("previous (release 0.1.0, format level 7)");
     }
 }

@@ -125,19 +125,18 @@ final class TopologiesTest {
     }
 
     @Test
-    void nodesThatEnterNothingAreFoundByMacrosAndReplicas() {
-        Node old = new Node("old", "02").listed(FormatLevel.PREVIOUS);
+    void stoppedNodesThatEnteredNothingAreFoundByTheirReplicas() {
         new Node("stopped", "03").stop();
         new Node("stopped", "03").stop();
         Node a = new Node("a", "01").listed(FormatLevel.CURRENT);
-        assertThat(a.sees()).isEqualTo("01:a 02:old");
+        assertThat(a.sees()).isEqualTo("01:a");
         replicas.put("stopped", "03");
         a.topologies.tablesChanged();
-        assertThat(a.sees()).isEqualTo("01:a 02:old 03:(stopped)");
+        assertThat(a.sees()).isEqualTo("01:a 03:(stopped)");
         a.topologies.enter();
         replicas.clear();
-        old.stop();
-        assertThat(a.sees()).as("what was found is written").isEqualTo("01:a 02:(old) 03:(stopped)");
+        a.topologies.tablesChanged();
+        assertThat(a.sees()).as("what was found is written").isEqualTo("01:a 03:(stopped)");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.millrace.ingest.pin;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.ShardState;
@@ -44,9 +43,8 @@ public record ShardRule(String own, List<Shard> shards, String pinnedBy, boolean
         return new MemberTerms(own, keepsHomes(), isClosed(), share);
     }
 
-    /** Not beside the previous release: it reads any topic partition, and its assignor would leave the others parked. */
     private boolean keepsHomes() {
-        return isPinned() && hasOtherShards() && !isMixed();
+        return isPinned() && hasOtherShards();
     }
 
     private boolean isClosed() {
@@ -150,12 +148,6 @@ public record ShardRule(String own, List<Shard> shards, String pinnedBy, boolean
         boolean isDue = isPinned()
                 && (!ledger.shard().isEmpty() || ledger.hasHadMessages() && keepsHomes());
         return isDue ? ledger.withShard(own) : ledger;
-    }
-
-    private boolean isMixed() {
-        return shards.stream()
-                .flatMap(shard -> shard.liveNodes().stream())
-                .anyMatch(node -> node.formatLevel() < FormatLevel.CURRENT);
     }
 
     /** The shards that should soon have members in the group. */

@@ -20,7 +20,6 @@
  * <li>After the views have run, the commit checks the rule again, and records the shard with the first message.
  * </ol>
  * A consumer that is not pinned reads anywhere, and leaves the ledger's shard as it is: a view may be away only for a moment.
- * While a node of the previous release is live, homes are not kept: a topic partition goes with whoever reads it.
  *
  * <h2>Guarantees</h2>
  * No block of a pinned table is committed outside its home. Steps 2 and 3 expect the version of the state that they have checked, so this

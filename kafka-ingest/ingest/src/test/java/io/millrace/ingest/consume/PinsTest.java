@@ -95,14 +95,11 @@ final class PinsTest {
     }
 
     @Test
-    void besideThePreviousReleaseNothingWaits() {
+    void homesAreKeptBesideThePreviousRelease() {
         Shard older = new Shard("02", 2, 1, ShardState.ACTIVE, List.of(new ShardNode("b",
                 Optional.of(SECOND.liveNodes().getFirst().withFormatLevel(FormatLevel.PREVIOUS)))));
         assertThat(reads(b, ShardRule.NONE)).isTrue();
-        assertThat(reads(a, pinned("01", FIRST, older))).isTrue();
-        assertThat(a.ledger(P0).shard()).isEmpty();
-
-        assertThat(reads(b, pinned("02", FIRST, SECOND))).as("after the upgrade").isFalse();
+        assertThat(reads(a, pinned("01", FIRST, older))).isFalse();
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.millrace.database.ddl;
 
 import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.LoggedStatement;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.database.access.EntityCodec;
@@ -22,7 +21,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * An {@link AccessChange} as an entry of the DDL log, of format level 7. Its statement has no password. Pure.
+ * An {@link AccessChange} as an entry of the DDL log. Its statement has no password. Pure.
  *
  * <pre>
  * access   JSON: version 1, author, database, seed, methods (with slow hashes), validUntil, and what the configuration says
@@ -47,8 +46,7 @@ final class AccessEntries {
                 .with("readsWithoutPolicy", outsiders.readsWithoutPolicy());
         change.logins().validUntil().ifPresent(end -> fields.with("validUntil", end.getEpochSecond()));
         return LoggedStatement
-                .of(token, node, SqlText.format(withoutSecrets(change.statement())), Map.of(ATTRIBUTE, fields.toJson()))
-                .withFormatLevel(FormatLevel.CURRENT);
+                .of(token, node, SqlText.format(withoutSecrets(change.statement())), Map.of(ATTRIBUTE, fields.toJson()));
     }
 
     /** An empty password stands where each method stood, so that the text is still a statement. */

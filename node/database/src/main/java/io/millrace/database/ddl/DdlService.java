@@ -26,7 +26,6 @@ import io.millrace.database.catalog.DroppedTable;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.namedcollection.NamedCollection;
-import io.millrace.sql.analysis.binding.ExpressionSubquery;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
@@ -122,9 +121,10 @@ public final class DdlService {
 
     /** The same for an access statement. */
     public void execute(AccessChange change, Duration timeout) {
-        requireLevelFor("Access control in SQL");
+        int formatLevel = requireLevel(change.statement());
         Deadline deadline = Deadline.after(ticker, timeout);
-        long index = append(AccessEntries.encode(change, UUID.randomUUID().toString(), node), deadline);
+        long index = append(AccessEntries.encode(change, UUID.randomUUID().toString(), node).withFormatLevel(formatLevel),
+                deadline);
         failpoints.reach(DdlFailpoints.AFTER_APPEND);
         await(index, deadline, timeout, "The statement is logged and every node will run it, but ");
     }
@@ -148,15 +148,11 @@ public final class DdlService {
         CatalogStep step = CatalogMachine.propose(catalog, complete);
         guard.check().accept(catalog, step);
         Optional<DdlStatement> strict = StrictDates.marked(complete, catalog, step.next(), host.collections());
-        if (strict.isPresent() && nodesBehind().isEmpty()) {
+        if (strict.isPresent()) {
             return executeOnce(strict.get(), database, timeout, columnsOf, guard);
         }
-        boolean isCorrelated = ExpressionSubquery.isCorrelatedIn(() -> host.check(catalog, step));
-        int formatLevel = isCorrelated ? requireLevelFor("a correlated subquery")
-                : SchemalessKafkaTables.lackedIn(step, host.collections())
-                        .or(() -> RetypedStates.lackedIn(step))
-                        .map(this::requireLevelFor)
-                        .orElseGet(() -> requireLevel(List.of(complete, alteredKeys(step))));
+        host.check(catalog, step);
+        int formatLevel = requireLevel(complete);
         StatementTerms terms = StatementTerms.of(catalog, complete, step, Instant.now());
         provideDeadLetters(step, timeout);
         // step 2
@@ -196,20 +192,9 @@ public final class DdlService {
         requireLevel(List.of(expressions, types));
     }
 
-    /** What a TTL needs depends on the keys of its table, which an ALTER does not name. */
-    private static List<DdlStatement.Key> alteredKeys(CatalogStep step) {
-        return step.effects()
-                .stream()
-                .flatMap(effect -> effect instanceof CatalogStep.Effect.Altered(_, TableEntry table)
-                        ? Stream.of(table.storage().orderBy(), table.storage().partitionBy())
-                        : Stream.empty())
-                .filter(Objects::nonNull)
-                .toList();
-    }
-
     /** Returns the format level that a syntax tree needs; all nodes have it. */
     private int requireLevel(Object tree) {
-        return PreviousRelease.C662C2A9.lacks(tree).map(this::requireLevelFor).orElse(FormatLevel.PREVIOUS);
+        return PreviousRelease.INSTANCE.lacks(tree).map(this::requireLevelFor).orElse(FormatLevel.PREVIOUS);
     }
 
     /** @throws UserException SUPPORT_IS_DISABLED (344) naming the nodes that are behind */

@@ -1,6 +1,5 @@
 package io.millrace.database.ddl;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.LoggedStatement;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.database.catalog.Catalog;
@@ -16,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A {@link StagingStep} as an entry of the DDL log, of format level 7. Its statement is only for people. Pure.
+ * A {@link StagingStep} as an entry of the DDL log. Its statement is only for people. Pure.
  *
  * <pre>
  * restore      the id of the staged restore
@@ -41,8 +40,7 @@ final class StagingEntries {
             case StagingStep.Discard _ -> Map.of("step", "discard/1");
         });
         attributes.put("restore", step.id().toString());
-        return LoggedStatement.of(token, node, "RESTORE " + step.id() + " " + attributes.get("step"), attributes)
-                .withFormatLevel(FormatLevel.CURRENT);
+        return LoggedStatement.of(token, node, "RESTORE " + step.id() + " " + attributes.get("step"), attributes);
     }
 
     /** Empty for an ordinary statement. */

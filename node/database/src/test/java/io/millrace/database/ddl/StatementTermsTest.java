@@ -14,15 +14,8 @@ import io.millrace.database.catalog.CatalogCodec;
 import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.Catalogs;
-import io.millrace.sql.access.Principal;
-import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.Query;
-import io.millrace.sql.syntax.Statement;
-import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.TableResolver;
-import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +23,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -63,42 +55,25 @@ final class StatementTermsTest {
 
     @Test
     void whatThePreviousReleaseLacksWaitsForItsLastNode() {
-        a.run("CREATE TABLE days (d Date) ORDER BY toMonday(d)");
-        String msk = "CREATE TABLE k (k UInt8) ENGINE = Kafka SETTINGS kafka_sasl_mechanism = 'AWS_MSK_IAM'";
+        String view = "CREATE VIEW v (k UInt8) AS SELECT 1 AS k SETTINGS skip_unavailable_parts = 1";
         a.znodes.multi(List.of(new ZnodeOp.Create("/nodes/old",
                 NodeInfo.of("old", "i", "run", "0.1.0", 0, Map.of(), Map.of())
                         .withFormatLevel(FormatLevel.PREVIOUS)
                         .encode(),
                 ZnodeOp.CreateMode.EPHEMERAL)));
-        assertThatThrownBy(() -> a.run(msk))
+        assertThatThrownBy(() -> a.run(view))
                 .isInstanceOfSatisfying(UserException.class, e -> assertThat(e.code().number()).isEqualTo(344))
                 .hasMessage(
-                        "kafka_sasl_mechanism = 'AWS_MSK_IAM' can be used as soon as all nodes of the cluster understand"
-                                + " it. These have to be upgraded first: old (release 0.1.0, format level 6)");
-        assertThatThrownBy(() -> a.run("ALTER TABLE days MODIFY TTL d GROUP BY toMonday(d) SET d = min(d)"))
-                .hasMessageStartingWith("SET of key column d in a TTL can be used as soon as");
+                        "the setting skip_unavailable_parts can be used as soon as all nodes of the cluster understand"
+                                + " it. These have to be upgraded first: old (release 0.1.0, format level 7)");
         Expression asMutation = SqlParser.parseExpression("k IN (SELECT k FROM system.not_invented_yet)");
         assertThatThrownBy(() -> a.service.requireLevelOf(List.of(asMutation), List.of()))
                 .hasMessageContaining("old (");
-        String correlated = "SELECT (SELECT number + 1) AS next FROM numbers(1)";
-        Query query = ((Statement.SelectStatement) SqlParser.parse(correlated).statement()).query();
-        a.tables.checking = () -> SelectExecutor.describe(query, QueryContext.builder(Principal.NODE).build(),
-                new TableResolver() {
-                    @Override
-                    public Optional<TableSource> table(String database, String name) {
-                        return Optional.empty();
-                    }
-
-                    @Override
-                    public boolean databaseExists(String database) {
-                        return true;
-                    }
-                });
-        assertThatThrownBy(() -> a.run("CREATE VIEW v (next UInt64) AS " + correlated))
-                .hasMessageStartingWith("a correlated subquery can be used as soon as");
-        a.tables.checking = () -> {};
+        assertThatThrownBy(() -> a.run("CREATE TABLE t (k Time) ENGINE = CoalescingMergeTree ORDER BY k"))
+                .hasMessageContaining("old did not report"); // it is only a znode
+        assertThat(lastLogged().formatLevel()).isEqualTo(FormatLevel.PREVIOUS);
         a.znodes.multi(List.of(new ZnodeOp.Delete("/nodes/old", Znodes.ANY_VERSION)));
-        a.run(msk);
+        a.run(view);
         assertThat(lastLogged().formatLevel()).isEqualTo(FormatLevel.CURRENT);
     }
 

@@ -3,18 +3,18 @@ package io.millrace.database.ddl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.coordination.codec.FormatLevel;
-import io.millrace.coordination.member.NodeInfo;
-import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.coordination.znode.Znodes;
+import io.millrace.coordination.ddl.LoggedStatement;
+import io.millrace.coordination.time.Deadline;
 import io.millrace.database.catalog.Catalogs;
 import io.millrace.sql.settings.Settings;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class StrictDatesTest {
-    private final Cluster.Node node = new Cluster().node("a").following();
+    private final Cluster cluster = new Cluster();
+    private final Cluster.Node node = cluster.node("a").following();
 
     private List<String> behaviorOf(String table) {
         return Catalogs.table(node.catalog(), table)
@@ -52,20 +52,14 @@ final class StrictDatesTest {
 
     @Test
     void aTableFromBeforeTheUpgradeStaysAsItIs() {
-        node.znodes.multi(List.of(new ZnodeOp.Create("/nodes/old",
-                NodeInfo.of("old", "i", "run", "0.1.0", 0, Map.of(), Map.of())
-                        .withFormatLevel(FormatLevel.PREVIOUS)
-                        .encode(),
-                ZnodeOp.CreateMode.EPHEMERAL)));
-        assertThatThrownBy(() -> node.run("CREATE TABLE t (d Date) ENGINE = Kafka"))
-                .hasMessageContaining("old did not report"); // it is only a znode
-        String strict = "ALTER TABLE t MODIFY SETTING date_time_overflow_behavior = 'throw'";
-        assertThatThrownBy(() -> node.run(strict)).hasMessageContaining("upgraded first");
-        node.znodes.multi(List.of(new ZnodeOp.Delete("/nodes/old", Znodes.ANY_VERSION)));
+        node.log.append(LoggedStatement.of("old", "b",
+                "CREATE TABLE default.t UUID '00000000-0000-0000-0000-000000000007' (d Date) ENGINE = Kafka", Map.of()),
+                Deadline.after(cluster, Duration.ofSeconds(1)));
+        node.caughtUp();
         node.run("CREATE TABLE IF NOT EXISTS t (d Date) ENGINE = Kafka");
         node.run("ALTER TABLE t ADD COLUMN later DateTime");
         assertThat(behaviorOf("t")).isEmpty();
-        node.run(strict);
+        node.run("ALTER TABLE t MODIFY SETTING date_time_overflow_behavior = 'throw'");
         assertThat(behaviorOf("t")).containsExactly("throw");
     }
 }

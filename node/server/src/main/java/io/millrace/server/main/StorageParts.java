@@ -1,8 +1,6 @@
 package io.millrace.server.main;
 
 import io.millrace.coordination.commit.Committer;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.RecentLevel;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.gauge.MergeMeters;
@@ -38,7 +36,6 @@ record StorageParts(ReplicaContext context, Replicas replicas, TransferPorts tra
                 TransferPorts.guard(start.inForce(), start.certificates()));
         Committer committer = new Committer(cluster.znodes, cluster.fence, ClusterParts.OPERATION_TIMEOUT,
                 start.failpoints());
-        start.store().useNewFormatsWhen(new RecentLevel(new ClusterLevel(cluster.znodes), Ticker.SYSTEM)::isCurrent);
         ReplicaContext context = new ReplicaContext(start.store(), cluster.znodes, cluster.fence, committer,
                 cluster.ephemerals, cluster.members, client, Ticker.SYSTEM, Threads.PLATFORM, InstantSource.system(),
                 TableStorage.randomPartIds(), start.failpoints(), start.end(), new ReplicaMeters(start.meters()));

@@ -137,7 +137,7 @@ final class Gathering implements AutoCloseable {
         }
     }
 
-    /** At its rescue door. A node that was of an earlier release when it was seen last may have been upgraded since. */
+    /** At its rescue door. */
     PeerCall call(NodeInfo callee) {
         List<String> keys = Stream
                 .concat(Stream.of(callee.installationId()),

@@ -263,7 +263,7 @@ record RebuildRefusals(RebuildNode node, RebuildRequest request, Gathering gathe
                 .filter(name -> gathering.member(name).isEmpty() && !request.leftOut().contains(name))
                 .toList();
         for (String name : missing) {
-            gathering.lastSeen(name).filter(seen -> seen.formatLevel() < FormatLevel.CURRENT).ifPresent(seen -> {
+            gathering.lastSeen(name).filter(seen -> seen.formatLevel() < FormatLevel.PREVIOUS).ifPresent(seen -> {
                 throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
                         "Node " + name + " runs release " + seen.release()
                                 + ", which cannot take part in a recovery. Stop it, and leave it out with --without "

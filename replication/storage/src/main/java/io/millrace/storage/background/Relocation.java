@@ -3,8 +3,6 @@ package io.millrace.storage.background;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.replica.TableReplica;
@@ -79,7 +77,7 @@ public final class Relocation {
                 return Outcome.NOT_NOW;
             }
             new MergePublisher(context, replica, PUBLISH_TIMEOUT, this::requireWanted).replace(token, List.of(source),
-                    copy, false, this::requireLevel, STOPS); // steps 2 to 4
+                    copy, false, () -> {}, STOPS); // steps 2 to 4
             return Outcome.MOVED;
         } catch (SourcesGoneException e) {
             claims.requireOpen();
@@ -96,7 +94,6 @@ public final class Relocation {
             if (held == null || source.schemaVersion() > layout.schemaVersion()) {
                 return Optional.empty();
             }
-            requireLevel();
             requireRoom(source);
             PartSpec spec = new PartSpec(context.replicas().partIds().get(), replica.tableId(), source.tablePartition(),
                     layout, source.level(), source.sourceRanges());
@@ -120,14 +117,6 @@ public final class Relocation {
     private void requireWanted() {
         claims.requireOpen();
         Allowance.checkCurrent();
-    }
-
-    private void requireLevel() {
-        List<NodeBehind> behind = disk.isEmpty() ? List.of() : new ClusterLevel(context.replicas().znodes()).behind();
-        if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    NodeBehind.refusal("Moving parts to disk " + disk.orElseThrow(), behind));
-        }
     }
 
     private void requireRoom(PartFact source) {

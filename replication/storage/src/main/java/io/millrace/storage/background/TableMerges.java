@@ -97,7 +97,7 @@ public final class TableMerges implements AutoCloseable {
      *
      * @param disk     a cold disk; empty for the local one
      * @param onCopied is told often about how many bytes of the part's file are copied; it may wait, or throw to cancel
-     * @throws UserException also S3_ERROR, NOT_ENOUGH_SPACE, and SUPPORT_IS_DISABLED while a node has an older format level
+     * @throws UserException also S3_ERROR and NOT_ENOUGH_SPACE
      */
     public Relocation.Outcome relocate(PartId part, Optional<String> disk, LongConsumer onCopied) {
         return new Relocation(context, replica, claims, runner, disk, onCopied).run(part);

@@ -1,15 +1,12 @@
 package io.millrace.storage.call;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -80,10 +77,6 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
 
     @Override
     public PeerCall open(NodeInfo callee, String service, Deadline deadline) {
-        if (callee.formatLevel() <= FormatLevel.PREVIOUS) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    NodeBehind.refusal("A call to another node", List.of(NodeBehind.running(callee))));
-        }
         CallRequest request = new CallRequest(node, service, ddlIndex.getAsLong(), deadline.remainingNs() / 1_000_000);
         CallEnd.Inbox inbox = new CallEnd.Inbox(threads.newBell());
         return new CallEnd(callee.name(), inbox,

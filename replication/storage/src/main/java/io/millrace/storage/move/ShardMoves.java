@@ -41,7 +41,7 @@ public final class ShardMoves {
     }
 
     /**
-     * Runs one move on the calling thread. Needs format level 7 on all nodes.
+     * Runs one move on the calling thread.
      *
      * @param progress is told the bytes that were sent, about as on disk, or 0. It may block to limit the rate, and throw to stop the
      *                 move. It is not called while the placement is frozen, and not told of new rows that come faster than it allows

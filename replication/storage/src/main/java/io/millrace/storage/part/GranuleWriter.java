@@ -32,11 +32,10 @@ public final class GranuleWriter {
 
     /**
      * @param usesTransforms whether the transforms of the columns' codecs may be written
-     * @param splitsJson     see {@link PartScratch#splitJson}
      * @param pieceMemory    see {@link PartScratch#holdPiecesIn}
      */
-    public GranuleWriter(PartSpec spec, boolean usesTransforms, boolean splitsJson, Allowance pieceMemory) {
-        scratch.splitJson(splitsJson);
+    public GranuleWriter(PartSpec spec, boolean usesTransforms, Allowance pieceMemory) {
+        scratch.splitJson(true);
         this.usesTransforms = usesTransforms;
         this.spec = spec;
         this.indexes = IndexChunks.of(spec.layout(), pieceMemory);

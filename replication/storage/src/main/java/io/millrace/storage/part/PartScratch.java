@@ -10,7 +10,7 @@ public final class PartScratch {
     private boolean splitsJson;
     private Allowance pieceMemory = Allowance.unlimited();
 
-    /** Whether the next parts may store the paths of JSON columns apart. That needs format level 7; at first they may not. */
+    /** Whether the next parts may store the paths of JSON columns apart. At first they may not, as in a projection. */
     public void splitJson(boolean isAllowed) {
         splitsJson = isAllowed;
     }

@@ -14,13 +14,11 @@ import io.millrace.storage.medium.PartBytes;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.RecordChange;
 import io.millrace.storage.part.PartManifest;
-import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.rocks.DatabaseOpening;
 import io.millrace.storage.rocks.RocksMedium;
 import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
-import io.millrace.values.type.dynamic.JsonType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -35,7 +33,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,7 +62,6 @@ public final class PartStore implements AutoCloseable {
     private final OperationGate gate = new OperationGate();
     private final Map<PartId, StoredPart> stored = new ConcurrentHashMap<>();
     private final Queue<Preparation.Scratch> scratches = new ConcurrentLinkedQueue<>();
-    private volatile BooleanSupplier isClusterCurrent = () -> false;
 
     private PartStore(Medium medium, Failpoints failpoints, InstantSource clock) {
         this.medium = medium;
@@ -132,17 +128,6 @@ public final class PartStore implements AutoCloseable {
     }
 
     // ---- parts on their way in ----
-
-    /** Until this is called, parts have no format that the previous release lacks. The test may wait for ZooKeeper. */
-    public void useNewFormatsWhen(BooleanSupplier allNodesReadThem) {
-        isClusterCurrent = allNodesReadThem;
-    }
-
-    /** Call it outside of the store. */
-    boolean splitsJson(PartSpec spec) {
-        return spec.layout().columns().stream().anyMatch(column -> column.type() instanceof JsonType)
-                && isClusterCurrent.getAsBoolean();
-    }
 
     /** For the projections of one part; close it. */
     Allowance newPieceMemory() {

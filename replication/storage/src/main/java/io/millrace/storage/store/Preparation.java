@@ -64,7 +64,7 @@ public final class Preparation implements AutoCloseable {
         if (destination.place().isPresent()) {
             throw new IllegalStateException("an insert never writes to a cold disk");
         }
-        scratch.part.splitJson(store.splitsJson(spec));
+        scratch.part.splitJson(true);
         store.reach(PrepareFailpoints.WRITE_BEFORE);
         store.enter();
         try {

@@ -38,7 +38,7 @@ public final class StreamedPart implements AutoCloseable {
         this.spec = spec;
         this.onWritten = onWritten;
         this.pieceMemory = store.newPieceMemory();
-        this.writer = new GranuleWriter(spec, spec.hasTransforms(), store.splitsJson(spec), pieceMemory);
+        this.writer = new GranuleWriter(spec, spec.hasTransforms(), pieceMemory);
         this.spool = new ChunkSpool(store, spec.partId());
     }
 

@@ -1,8 +1,10 @@
 package io.millrace.storage.sweep;
 
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ConfirmedRead;
@@ -68,6 +70,9 @@ record NeedsPoll(ReplicaContext context, PeerCalls calls) {
     }
 
     private NeedsAnswer ask(NodeInfo node, NeedsQuestion question) {
+        if (node.formatLevel() < FormatLevel.CURRENT) {
+            throw new RetriableException(NodeBehind.refusal("The sweep of S3", List.of(NodeBehind.running(node))));
+        }
         try (PeerCall call = calls.open(node, NodeNeeds.SERVICE, Deadline.after(context.ticker(), CONNECT_TIMEOUT))) {
             call.send(question.encode());
             NeedsAnswer answer = NeedsAnswer.decode(call.receive(Deadline.after(context.ticker(), ANSWER_TIMEOUT)));

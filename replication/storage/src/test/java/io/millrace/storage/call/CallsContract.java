@@ -180,9 +180,11 @@ public abstract class CallsContract {
     }
 
     @Test
-    void aNodeOfTheLastReleaseIsNotCalled() {
-        assertThatThrownBy(() -> a().open(info("b").withFormatLevel(FormatLevel.PREVIOUS), "echo", soon()))
-                .isInstanceOfSatisfying(UserException.class,
-                        e -> assertThat(e.code()).isEqualTo(ErrorCode.SUPPORT_IS_DISABLED));
+    void aNodeOfThePreviousReleaseIsCalled() {
+        b().serve("echo", CallsContract::echo);
+        try (PeerCall call = a().open(info("b").withFormatLevel(FormatLevel.PREVIOUS), "echo", soon())) {
+            call.send(new byte[] {7});
+            assertThat(call.receive(soon())).containsExactly(7);
+        }
     }
 }

@@ -193,28 +193,21 @@ class PartMergerTest {
     }
 
     @Test
-    void wholeAndSplitJsonMergeIntoTheFormThatAllNodesRead() {
+    void wholeAndSplitJsonMergeIntoSplitJson() {
         JsonType type = RandomObjects.type(random);
         Block rows = new Block(new Schema(List.of(new Field("k", NumberType.UINT64), new Field("j", type))),
                 List.of(new LongColumn(random.longs(9000).toArray(), 0, 9000),
                         RandomObjects.column(type, 1000, random).gather(random.ints(9000, 0, 1000).toArray(), 9000)),
                 9000);
         Recipe recipe = Recipe.of(rows);
-        VisiblePart whole = insert(recipe, rows.slice(0, 4000));
-        store.useNewFormatsWhen(() -> true);
-        VisiblePart split = insert(recipe, rows.slice(4000, 9000));
+        VisiblePart whole = insert(recipe, rows.slice(0, 3)); // too few rows to split
+        VisiblePart split = insert(recipe, rows.slice(3, 9000));
         StoredPart merged = merge(recipe, List.of(whole, split), () -> {}).orElseThrow();
-        store.useNewFormatsWhen(() -> false);
-        StoredPart held = new PartMerger(recipe, allowance, progress, () -> {})
-                .merge(store, "held", new PartId(8, 8), List.of(whole, split))
-                .orElseThrow();
 
-        assertThat(Stream.of(whole.stored(), split.stored(), merged, held).map(part -> part.startsSplit(1)))
-                .containsExactly(false, true, true, false);
-        for (StoredPart result : List.of(merged, held)) {
-            assertThat(result.fact().contentChecksum()).isEqualTo(ContentHash.of(sorted(recipe, rows)));
-            result.newReader().verify();
-        }
+        assertThat(Stream.of(whole.stored(), split.stored(), merged).map(part -> part.startsSplit(1)))
+                .containsExactly(false, true, true);
+        assertThat(merged.fact().contentChecksum()).isEqualTo(ContentHash.of(sorted(recipe, rows)));
+        merged.newReader().verify();
     }
 
     @Test

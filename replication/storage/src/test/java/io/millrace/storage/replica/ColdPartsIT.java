@@ -10,8 +10,6 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.member.Members;
-import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MultiFault;
 import io.millrace.storage.background.Relocation.Outcome;
 import io.millrace.storage.background.RelocationFailpoints;
@@ -435,11 +433,6 @@ final class ColdPartsIT {
         }));
         a.at(ColdFailpoints.UPLOAD_AFTER, () -> bucket.at("").delete(bucket.keys()));
         assertFails(ErrorCode.S3_ERROR, "does not exist", () -> a.move(part, "s3"));
-        a.context.members()
-                .register(NodeInfo.of("old", "installation-old", "run", "0.1.0", 0, Map.of(), Map.of())
-                        .withFormatLevel(6));
-        await(() -> Members.live(a.znodes).size() == 2);
-        assertFails(ErrorCode.SUPPORT_IS_DISABLED, "old (release 0.1.0", () -> a.move(part, "s3"));
 
         assertThat(a.shown()).containsExactly("all_0_0_0@default");
         awaitTidy(a);

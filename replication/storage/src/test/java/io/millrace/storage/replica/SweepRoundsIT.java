@@ -2,14 +2,18 @@ package io.millrace.storage.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.NodeRemoval;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.background.RelocationFailpoints;
 import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.memory.MemoryDisk;
@@ -105,6 +109,15 @@ final class SweepRoundsIT {
                         .filter(PartFact::isCold)
                         .map(part -> keyOf(part.partId()))
                         .collect(Collectors.toSet())));
+    }
+
+    @Test
+    void aNodeOfThePreviousReleaseHoldsTheSweepBack() {
+        String garbage = orphan();
+        NodeInfo previous = a.context.members().find("b").orElseThrow().withFormatLevel(FormatLevel.PREVIOUS);
+        a.znodes.multi(List.of(new ZnodeOp.SetData("/nodes/b", previous.encode(), Znodes.ANY_VERSION)));
+        assertThat(sweep("a", 2)).contains("have to be upgraded first: b (");
+        assertThat(objects()).containsExactly(garbage);
     }
 
     @Test

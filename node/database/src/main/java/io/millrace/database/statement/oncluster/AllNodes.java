@@ -58,9 +58,6 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
     private static final Set<SystemAction> OF_SHARD = Set.of(SystemAction.REPLAY_DEAD_LETTERS,
             SystemAction.FLUSH_OUTBOX,
             SystemAction.REFRESH_VIEW, SystemAction.STOP_REPLICATED_VIEW, SystemAction.START_REPLICATED_VIEW);
-    /** The previous release takes these, and runs them on one node. */
-    private static final Set<SystemAction> TAKEN_BEFORE = Set.of(SystemAction.SYNC_REPLICA, SystemAction.FLUSH_LOGS,
-            SystemAction.RELOAD_CONFIG, SystemAction.RELOAD_USERS);
 
     /** Runs the statements that other nodes send. */
     public static void serve(PeerCalls calls, QueryService statements, Ticker ticker) {
@@ -105,11 +102,9 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
                 .filter(_ -> !desk().storage().rescue().isOn())
                 .map(topology -> topology.withEmptied().toList())
                 .orElse(List.of());
-        if (shards.stream().mapToInt(shard -> shard.nodes().size()).sum() <= 1 || isOneOf(OF_CLUSTER, statement)
-                || (isOneOf(TAKEN_BEFORE, statement) && !desk().nodesBehind().isEmpty())) {
+        if (shards.stream().mapToInt(shard -> shard.nodes().size()).sum() <= 1 || isOneOf(OF_CLUSTER, statement)) {
             return tasks.run(statement, call);
         }
-        desk().requireLevel("This statement with ON CLUSTER");
         boolean isOfShard = isOneOf(OF_SHARD, statement)
                 || (statement instanceof Statement.Kill kill && kill.target() == Statement.KillTarget.MUTATION);
         List<Visit> visits = shards.stream()

@@ -81,7 +81,6 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     public QueryResult run(Statement written, StatementCall call) {
         QueryContext context = call.context();
         OrderedStatement.check(written);
-        desk().requireLevel("Changing rows ON CLUSTER on several shards or nodes");
         Statement statement = written instanceof DdlStatement.AlterTable alter ? afterDefinitions(alter, call)
                 : written;
         Catalog catalog = catalog(statement, context);

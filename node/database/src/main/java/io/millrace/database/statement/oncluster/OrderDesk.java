@@ -51,11 +51,6 @@ record OrderDesk(LoggedDdl logged) {
         return new ClusterLevel(storage().context().znodes()).behind();
     }
 
-    /** @throws UserException SUPPORT_IS_DISABLED (344) */
-    void requireLevel(String what) {
-        var _ = logged.ddl().requireLevelFor(what);
-    }
-
     /** Returns when all live shards have ended the order, or at {@code distributed_ddl_task_timeout}. */
     HostReport give(Statement statement, OrderTerms terms, Catalog catalog, String lane, QueryContext context) {
         return give(order(statement, terms, catalog, lane), (order, deadline) -> Optional

@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /**
  * DDL that depends on rows, on several shards: an ALTER of columns or of the TTL, and a DROP or CREATE OR REPLACE with limits. Each shard
- * checks it first, and rewrites its parts afterwards. Beside nodes that know no orders, only this node's shard does.
+ * checks it first, and rewrites its parts afterwards.
  *
  * @param population runs POPULATE
  */
@@ -29,7 +29,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
 
     @Override
     public boolean takes(DdlStatement statement, QueryContext context) {
-        return !desk().isOneShard() && dependsOnRows(statement, context) && desk().nodesBehind().isEmpty();
+        return !desk().isOneShard() && dependsOnRows(statement, context);
     }
 
     private boolean dependsOnRows(DdlStatement statement, QueryContext context) {

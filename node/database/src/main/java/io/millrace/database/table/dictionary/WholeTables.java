@@ -1,6 +1,5 @@
 package io.millrace.database.table.dictionary;
 
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.database.table.definition.ForwardingResolver;
 import io.millrace.database.table.definition.StorageServices;
@@ -24,11 +23,10 @@ import java.util.Optional;
 record WholeTables(TableResolver tables, StorageServices storage,
         Optional<String> source) implements ForwardingResolver {
 
-    /** Beside nodes that cannot be asked, a dictionary goes on with its shard's rows. */
+    /** In rescue mode no other node can be asked, and a dictionary goes on with its shard's rows. */
     static TableResolver of(TableResolver tables, StorageServices storage, Optional<String> source) {
         boolean isOwnOnly = storage.rescue().isOn()
-                || storage.topologies().known().map(Topology::isOneShard).orElse(true)
-                || !new ClusterLevel(storage.context().znodes()).behind().isEmpty();
+                || storage.topologies().known().map(Topology::isOneShard).orElse(true);
         return isOwnOnly ? tables : new WholeTables(tables, storage, source);
     }
 

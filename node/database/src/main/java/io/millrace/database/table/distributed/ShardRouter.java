@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Chooses the shards for the rows of Distributed tables. One for each node; any thread. */
 public final class ShardRouter {
@@ -33,7 +32,6 @@ public final class ShardRouter {
 
     private final StorageServices storage;
     private final Map<String, Deadline> avoided = new ConcurrentHashMap<>();
-    private volatile @Nullable Topology upgraded;
 
     public ShardRouter(StorageServices storage) {
         this.storage = storage;
@@ -115,12 +113,7 @@ public final class ShardRouter {
         return found.map(Versioned::value).filter(Placement::hasKey);
     }
 
-    private void requireUsable(DistributedTarget target, Topology topology) {
-        if (!topology.equals(upgraded)) {
-            TablePlacements.requireLevel(storage,
-                    "Writing to Distributed table " + target.name() + " on several shards");
-            upgraded = topology;
-        }
+    private static void requireUsable(DistributedTarget target, Topology topology) {
         TableKind kind = target.table().kind();
         if ((kind == TableKind.MEMORY || kind == TableKind.FILE) && !topology.isOneShard()) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Writing through Distributed table " + target.name()

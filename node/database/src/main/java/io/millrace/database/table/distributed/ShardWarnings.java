@@ -1,6 +1,5 @@
 package io.millrace.database.table.distributed;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
@@ -18,8 +17,6 @@ public final class ShardWarnings {
             + " Write through a Distributed table";
     private static final String READS_OWN = "The views of Kafka table {} read table {}, of which each shard has only its own rows."
             + " Topic partitions without messages may go to a shard that has none. Read a Distributed table instead";
-    private static final String MIXED = "Table {} is fed from Kafka table {}, and the nodes {} have an older release, which lets"
-            + " topic partitions move between shards. Upgrade them";
 
     private ShardWarnings() {}
 
@@ -27,12 +24,6 @@ public final class ShardWarnings {
         if (topology.shards().size() < 2) {
             return List.of();
         }
-        List<String> older = topology.shards()
-                .stream()
-                .flatMap(shard -> shard.liveNodes().stream())
-                .filter(node -> node.formatLevel() < FormatLevel.CURRENT)
-                .map(node -> node.name())
-                .toList();
         KeyedTables tables = new KeyedTables(catalog);
         List<ShardWarning> warnings = new ArrayList<>();
         Map<String, List<String>> sources = new TreeMap<>();
@@ -43,9 +34,6 @@ public final class ShardWarnings {
             needs.read().forEach(read -> warnings.add(ShardWarning.of(READS_OWN, kafka.name(), read.name())));
             for (TableEntry keyed : needs.keyed()) {
                 sources.computeIfAbsent(keyed.name().toString(), _ -> new ArrayList<>()).add(kafka.name().toString());
-                if (!older.isEmpty()) {
-                    warnings.add(ShardWarning.of(MIXED, keyed.name(), kafka.name(), older));
-                }
             }
         }
         sources.forEach((keyed, kafkas) -> {

@@ -2,8 +2,6 @@ package io.millrace.database.table.distributed;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.shard.FirstPlacement;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
@@ -50,7 +48,6 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
      * <p>Writers refuse to make an unenforced placement for keyed tables, but follow one that is there. So call this only when the rows
      * are about to be moved.
      *
-     * @throws UserException      SUPPORT_IS_DISABLED (344) while a node is below format level 7
      * @throws RetriableException perhaps not made
      */
     public Versioned<Placement> ensure(TableEntry table, ShardingKey key) {
@@ -59,7 +56,6 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
 
     /** @param require gets the shards that have rows, and may throw to refuse the placement */
     Versioned<Placement> ensure(TableEntry table, ShardingKey key, Consumer<List<String>> require) {
-        requireLevel(storage, "The placement of table " + table.name());
         return first().ensure(table.uuid(), key.text(), logsOf(table), require);
     }
 
@@ -83,14 +79,6 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
             tables.forEach(each -> paths.of(each).forEach(found -> logs.put(found.path(), found.shard())));
             return logs;
         };
-    }
-
-    /** @throws UserException SUPPORT_IS_DISABLED (344) */
-    static void requireLevel(StorageServices storage, String what) {
-        List<NodeBehind> behind = new ClusterLevel(storage.context().znodes()).behind();
-        if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, NodeBehind.refusal(what, behind));
-        }
     }
 
     /**

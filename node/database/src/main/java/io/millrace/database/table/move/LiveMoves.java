@@ -63,8 +63,8 @@ public final class LiveMoves {
         }
         List<NodeBehind> behind = new ClusterLevel(storage.context().znodes()).behind();
         if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    NodeBehind.refusal("Moving rows between shards", behind));
+            // Retriable, so that a rebalance which began before the upgrade waits, and does not give the table up.
+            throw new RetriableException(NodeBehind.refusal("Moving rows between shards", behind));
         }
         RowChoice choice = new RowChoice(table.entry(), table.source(), tables);
         MovedRows rows = switch (order.rows()) {

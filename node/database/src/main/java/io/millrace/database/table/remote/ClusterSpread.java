@@ -1,8 +1,6 @@
 package io.millrace.database.table.remote;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.znode.Versioned;
@@ -107,7 +105,6 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
 
     private ShardAnswers.Round round(Optional<ScanPredicate> filter, int attempt, SettingValues settings) {
         Topology topology = reads.topology();
-        requireCurrentLevel(topology);
         List<AskedShard> all = shards.apply(topology);
         List<AskedShard> numbered = filter.filter(_ -> table.column(SHARD_NUMBER).isEmpty())
                 .map(each -> WantedShards.byNumber(all, each))
@@ -142,19 +139,6 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
         Set<String> known = Set.copyOf(used.names());
         return answers.stream().allMatch(answer -> known.containsAll(answer.shards()))
                 || known.containsAll(reads.storage().topologies().fresh().names());
-    }
-
-    private static void requireCurrentLevel(Topology topology) {
-        List<NodeBehind> behind = topology.shards()
-                .stream()
-                .flatMap(shard -> shard.liveNodes().stream())
-                .filter(node -> node.formatLevel() < FormatLevel.CURRENT)
-                .map(NodeBehind::running)
-                .toList();
-        if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    NodeBehind.refusal("Reading from other nodes", behind));
-        }
     }
 
     /** @throws UserException UNABLE_TO_SKIP_UNUSED_SHARDS (507) */

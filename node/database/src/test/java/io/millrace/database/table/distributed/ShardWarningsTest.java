@@ -2,7 +2,6 @@ package io.millrace.database.table.distributed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.ShardNode;
@@ -30,23 +29,21 @@ final class ShardWarningsTest {
 
     @Test
     void namesWhatPinsCannotKeepRight() {
-        assertThat(warnings(2, FormatLevel.CURRENT)).satisfiesExactly(
+        assertThat(warnings(2)).satisfiesExactly(
                 warning -> assertThat(warning).contains("default.k1 read table default.listed"),
                 warning -> assertThat(warning).contains("default.shared", "[default.k1, default.k2]"));
-        assertThat(warnings(2, FormatLevel.PREVIOUS))
-                .anyMatch(warning -> warning.matches(".*default.single.*older release.*"));
     }
 
     @Test
     void oneShardNeedsNoWarning() {
-        assertThat(warnings(1, FormatLevel.PREVIOUS)).isEmpty();
+        assertThat(warnings(1)).isEmpty();
     }
 
-    private List<String> warnings(int shardCount, int level) {
+    private List<String> warnings(int shardCount) {
         List<Shard> shards = IntStream.rangeClosed(1, shardCount)
                 .mapToObj(n -> new Shard("0" + n, n, 1, ShardState.ACTIVE, List.of(new ShardNode("n" + n,
                         Optional.of(
-                                NodeInfo.of("n" + n, "i", "p", "1", 0, Map.of(), Map.of()).withFormatLevel(level))))))
+                                NodeInfo.of("n" + n, "i", "p", "1", 0, Map.of(), Map.of()))))))
                 .toList();
         return ShardWarnings.of(catalog, new Topology(shards, List.of(), "01"))
                 .stream()
