@@ -140,7 +140,7 @@ class UpgradeIT {
         awaitRows("SELECT table FROM system.grants WHERE user_name = 'analyst'", List.of(List.of("changed")));
         awaitRows("SELECT name FROM system.projections WHERE table = 'stored'", List.of(List.of("counts")));
         for (Node node : cluster.nodes()) {
-            assertThat(node.sql().rows("SYSTEM FLUSH LOGS ON CLUSTER default")).hasSize(2);
+            assertThat(node.sql().run("SYSTEM FLUSH LOGS ON CLUSTER default").lines()).hasSize(2);
             assertThat(node.sql().number("SELECT count() FROM clusterAllReplicas(default, system.one)")).isEqualTo(2);
         }
     }

@@ -128,15 +128,12 @@ final class Cluster implements Ticker {
 
     /** Tables that only remember what they were told. */
     static final class FakeTables implements TableHost {
-        Runnable checking = () -> {};
         final List<Effect> effects = new ArrayList<>();
         @Nullable
         RuntimeException nextFailure;
 
         @Override
-        public void check(Catalog before, CatalogStep step) {
-            checking.run();
-        }
+        public void check(Catalog before, CatalogStep step) {}
 
         @Override
         public TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {

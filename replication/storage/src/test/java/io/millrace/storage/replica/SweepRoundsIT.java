@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.NodeRemoval;
+import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
@@ -12,8 +13,6 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.background.RelocationFailpoints;
 import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.memory.MemoryDisk;
@@ -113,11 +112,15 @@ final class SweepRoundsIT {
 
     @Test
     void aNodeOfThePreviousReleaseHoldsTheSweepBack() {
+        String live = keyOf(a.insertCold(0, 10));
         String garbage = orphan();
-        NodeInfo previous = a.context.members().find("b").orElseThrow().withFormatLevel(FormatLevel.PREVIOUS);
-        a.znodes.multi(List.of(new ZnodeOp.SetData("/nodes/b", previous.encode(), Znodes.ANY_VERSION)));
-        assertThat(sweep("a", 2)).contains("have to be upgraded first: b (");
-        assertThat(objects()).containsExactly(garbage);
+        var _ = WriterFence.open(a.znodes, Ticker.SYSTEM, "old", "disk", "run", Duration.ofSeconds(5));
+        a.context.members()
+                .register(NodeInfo.of("old", "disk", "run", "0.1.0", 0, Map.of(), Map.of())
+                        .withFormatLevel(FormatLevel.PREVIOUS));
+        ColdCluster.await(() -> a.context.members().find("old").isPresent());
+        assertThat(sweep("a", 2)).contains("have to be upgraded first: old (");
+        assertThat(objects()).containsExactlyInAnyOrder(live, garbage);
     }
 
     @Test
