@@ -64,7 +64,8 @@ public final class RetiredLevels {
         } catch (ZnodeConflictException | UnknownOutcomeException e) {
             throw new RetriableException("older releases may not be locked out yet", e);
         }
-        LOG.info("From now on no release before 18418345e can start in this cluster. Start these nodes with this version: {}",
+        LOG.info(
+                "From now on no release before 18418345e can start in this cluster. Start these nodes with this version: {}",
                 NodeBehind.text(retired.stream().map(NodeBehind::stopped).toList()));
     }
 }

@@ -151,7 +151,8 @@ final class ClusterLevelTest {
     void aRetiredNodeIsLockedOutBesideARunningNodeOfThePreviousRelease() throws IOException {
         startOlder("old", 6).expire();
         MemoryZnodes previous = service.connect();
-        WriterFence fence = WriterFence.open(previous, new ManualTicker(), "previous", "another", "run", Duration.ofSeconds(1));
+        WriterFence fence = WriterFence.open(previous, new ManualTicker(), "previous", "another", "run",
+                Duration.ofSeconds(1));
         join(previous, fence.node(), "another", 7);
         start("new", "other");
         assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster-closed"));

@@ -46,7 +46,8 @@ final class AccessEntries {
                 .with("readsWithoutPolicy", outsiders.readsWithoutPolicy());
         change.logins().validUntil().ifPresent(end -> fields.with("validUntil", end.getEpochSecond()));
         return LoggedStatement
-                .of(token, node, SqlText.format(withoutSecrets(change.statement())), Map.of(ATTRIBUTE, fields.toJson()));
+                .of(token, node, SqlText.format(withoutSecrets(change.statement())),
+                        Map.of(ATTRIBUTE, fields.toJson()));
     }
 
     /** An empty password stands where each method stood, so that the text is still a statement. */

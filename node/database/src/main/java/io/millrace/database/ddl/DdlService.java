@@ -123,7 +123,8 @@ public final class DdlService {
     public void execute(AccessChange change, Duration timeout) {
         int formatLevel = requireLevel(change.statement());
         Deadline deadline = Deadline.after(ticker, timeout);
-        long index = append(AccessEntries.encode(change, UUID.randomUUID().toString(), node).withFormatLevel(formatLevel),
+        long index = append(
+                AccessEntries.encode(change, UUID.randomUUID().toString(), node).withFormatLevel(formatLevel),
                 deadline);
         failpoints.reach(DdlFailpoints.AFTER_APPEND);
         await(index, deadline, timeout, "The statement is logged and every node will run it, but ");

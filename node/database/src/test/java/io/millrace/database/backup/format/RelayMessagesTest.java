@@ -26,7 +26,9 @@ final class RelayMessagesTest {
                         1, 2, 3, 4),
                 Optional.of(key), Map.of(id, place)).encode();
         assertThat(ReaderHandle.decode(handle).encode()).isEqualTo(handle);
-        GoldenFile.check("backup-reader-v1.txt", handle);
+        GoldenFile.check("backup-reader-level-8-v1.txt", handle); // the node and the head in it tell their level
+        assertThat(ReaderHandle.decode(GoldenFile.read("backup-reader-v1.txt")).head())
+                .isEqualTo(ReaderHandle.decode(handle).head());
         GoldenFile.check("backup-read-v1.txt", BackupRelay.request("reader", file, 36));
     }
 }
