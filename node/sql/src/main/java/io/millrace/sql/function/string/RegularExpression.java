@@ -6,6 +6,7 @@ import io.millrace.values.column.ByteText;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.LinearPatterns;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -14,13 +15,24 @@ import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pattern in RE2's syntax. A {@link ByteSearch} runs the common ones, and Java's engine the others. It sees characters of UTF-8, and a
- * byte that is none as one character. A pattern that is not UTF-8 itself sees only bytes, as in ClickHouse. Immutable.
+ * A pattern in RE2's syntax. A {@link ByteSearch} runs the common ones. Of the others, RE2/J runs those that repeat a group, for which
+ * Java's engine needs stack in proportion to the text; Java's engine runs the rest. It sees characters of UTF-8, and a byte that is none as
+ * one character. A pattern that is not UTF-8 itself sees only bytes, as in ClickHouse. Immutable.
  */
 final class RegularExpression {
+    private static final Pattern REPEATED_GROUP = Pattern.compile("\\)[*+{]");
+    private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[a-zA-Z]*i");
+    /** RE2/J 1.8 never ends folding the case of the letters U+1C80 to U+1C88, also inside a range. */
+    private static final Pattern MAY_NOT_FOLD = Pattern
+            .compile("[\\x{1C80}-\\x{1C88}]|-[^\\x00-\\x{1C7F}]|\\\\x\\{\\p{XDigit}{4}");
+    private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
+
     private final boolean seesBytes;
     private final Pattern pattern;
     private final @Nullable RegexpProgram program;
+    private final com.google.re2j.@Nullable Pattern linear;
+    /** RE2/J's Unicode classes lack the newer characters, so it gets only the texts on which Java's engine overflows the stack. */
+    private final boolean prefersJava;
 
     /** @throws UserException CANNOT_COMPILE_REGEXP (427) */
     RegularExpression(String regexp) {
@@ -36,6 +48,23 @@ final class RegularExpression {
                     "OptimizedRegularExpression: cannot compile re2: " + regexp + ", error: " + e.getDescription(), e);
         }
         this.program = seesBytes ? null : RegexpCompiler.compile(java).orElse(null);
+        this.linear = (program == null || program.needsAscii()) && REPEATED_GROUP.matcher(regexp).find()
+                ? linear(regexp, seesBytes)
+                : null;
+        this.prefersJava = linear == null || UNICODE_CLASS.matcher(regexp).find();
+    }
+
+    /** Null for what only Java's engine can do, such as back references. */
+    private static com.google.re2j.@Nullable Pattern linear(String regexp, boolean seesBytes) {
+        if (IGNORES_CASE.matcher(regexp).find() && (seesBytes || MAY_NOT_FOLD.matcher(regexp).find())) {
+            return null;
+        }
+        try {
+            return LinearPatterns.compile("(?s)" + (seesBytes ? SearchFunctions.latin1(regexp) : regexp), "pattern",
+                    ErrorCode.CANNOT_COMPILE_REGEXP);
+        } catch (UserException _) {
+            return null;
+        }
     }
 
     /** Of an argument that must be constant. */
@@ -58,7 +87,7 @@ final class RegularExpression {
         if (program != null && (!program.needsAscii() || AsciiCase.isAscii(bytes, from, end))) {
             return new ByteSearch(program, bytes, from, end);
         }
-        return new JavaSearch(seesBytes ? SearchFunctions.latin1(bytes, from, end) : ByteText.decode(bytes, from, end));
+        return new CharSearch(seesBytes ? SearchFunctions.latin1(bytes, from, end) : ByteText.decode(bytes, from, end));
     }
 
     /** For each row, 1 if it has a match. */
@@ -88,48 +117,74 @@ final class RegularExpression {
         byte[] rest();
     }
 
-    private final class JavaSearch implements Search {
+    private final class CharSearch implements Search {
         private final String text;
-        private final Matcher matcher;
+        private final Matcher java;
+        /** Once it is there, it stands in for {@link #java}. */
+        private com.google.re2j.@Nullable Matcher re2;
+        private int nextStart;
         /** Where the match ends that {@link #takeBefore} saw last. */
         private int taken;
 
-        private JavaSearch(String text) {
+        private CharSearch(String text) {
             this.text = text;
-            this.matcher = WatchedText.matcher(pattern, text);
+            this.java = WatchedText.matcher(pattern, text);
+            this.re2 = prefersJava || linear == null ? null : linear.matcher(new WatchedText(text));
         }
 
         @Override
         public boolean find() {
-            while (matcher.find()) {
-                // After an empty match Java goes on one char later, which may be inside a character.
-                int at = matcher.start();
-                if (at == 0 || !Character.isHighSurrogate(text.charAt(at - 1))) {
+            while (nextStart <= text.length() && findNext()) {
+                // After an empty match the search goes on one char later, which may be inside a character.
+                if (start(0) == 0 || !Character.isHighSurrogate(text.charAt(start(0) - 1))) {
                     return true;
                 }
             }
             return false;
         }
 
+        private boolean findNext() {
+            boolean isFound;
+            try {
+                isFound = re2 == null ? java.find() : re2.find(nextStart);
+            } catch (StackOverflowError e) {
+                if (linear == null) {
+                    throw e;
+                }
+                re2 = linear.matcher(new WatchedText(text));
+                isFound = re2.find(nextStart);
+            }
+            nextStart = isFound ? end(0) + (isEmpty() ? 1 : 0) : Integer.MAX_VALUE;
+            return isFound;
+        }
+
+        private int start(int group) {
+            return re2 == null ? java.start(group) : re2.start(group);
+        }
+
+        private int end(int group) {
+            return re2 == null ? java.end(group) : re2.end(group);
+        }
+
         @Override
         public boolean isEmpty() {
-            return matcher.start() == matcher.end();
+            return start(0) == end(0);
         }
 
         @Override
         public boolean startsAtEnd() {
-            return matcher.start() == text.length();
+            return start(0) == text.length();
         }
 
         @Override
         public byte[] group(int group) {
-            return matcher.start(group) < 0 ? new byte[0] : bytes(matcher.start(group), matcher.end(group));
+            return start(group) < 0 ? new byte[0] : bytes(start(group), end(group));
         }
 
         @Override
         public byte[] takeBefore() {
-            byte[] before = bytes(taken, matcher.start());
-            taken = matcher.end();
+            byte[] before = bytes(taken, start(0));
+            taken = end(0);
             return before;
         }
 

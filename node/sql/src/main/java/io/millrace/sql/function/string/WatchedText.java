@@ -14,7 +14,7 @@ final class WatchedText implements CharSequence {
     private final String text;
     private int unchecked;
 
-    private WatchedText(String text) {
+    WatchedText(String text) {
         this.text = text;
     }
 
