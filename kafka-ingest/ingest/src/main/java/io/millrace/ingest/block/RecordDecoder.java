@@ -6,6 +6,7 @@ import io.millrace.formats.input.RowDecoder;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.formats.unknown.UnknownFields;
 import io.millrace.ingest.fetch.Message;
+import io.millrace.values.allowance.OversizeException;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -101,6 +102,13 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
             // A decoder's own bug must not make one message stop the table unnamed.
             takeBack(target, before);
             throw new UserException(ErrorCode.LOGICAL_ERROR, "The format's decoder failed: " + e, e);
+        } catch (StackOverflowError e) {
+            takeBack(target, before);
+            throw new UserException(ErrorCode.TOO_DEEP_RECURSION, "Stack overflow: the message is nested too deeply",
+                    e);
+        } catch (OutOfMemoryError e) {
+            takeBack(target, before);
+            throw OversizeException.of(e);
         }
     }
 

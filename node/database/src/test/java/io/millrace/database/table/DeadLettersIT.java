@@ -265,6 +265,23 @@ final class DeadLettersIT {
         assertThat(all("kafka_offset", "system.dead_letter_queue")).isEqualTo("[0,4,8]");
     }
 
+    /** Only Java's engine has back references, and it needs stack for each repetition. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            n UInt64)                                          ; match(repeat('ab', toUInt32(s)), '(a|b)*c?\\1x') AS n ; TOO_DEEP_RECURSION
+            s UInt32, n UInt64 DEFAULT match(repeat('ab', s), '(a|b)*c?\\1x')) ; s                                    ; TOO_DEEP_RECURSION
+            n UInt64)                                          ; length(repeat(repeat('a', toUInt32(s)), 1000)) AS n  ; MEMORY_LIMIT_EXCEEDED
+            n Array(UInt64))                                   ; arrayWithConstant(toUInt32(s) * 60, id) AS n         ; MEMORY_LIMIT_EXCEEDED
+            """)
+    void aRowThatExhaustsTheStackOrTheHeapIsADeadLetter(String columns, String selected, String error) {
+        start("CREATE TABLE t (id UInt64, " + columns + STORED,
+                "CREATE MATERIALIZED VIEW v TO t AS SELECT id, " + selected + " FROM q" + LETTERS);
+        assertThatThrownBy(() -> commit(block(false, "1,1", "2,1000000"))).isInstanceOf(PoisonException.class);
+        assertThat(commit(block(true, "1,1", "2,1000000", "3,1"))).singleElement()
+                .satisfies(letter -> assertThat(letter.error()).contains(error));
+        assertThat(all("id", "t")).isEqualTo("[1,3]");
+    }
+
     /** q -> first -> t -> second -> u, and q -> other -> w. */
     private void startChain() {
         start("CREATE TABLE t (id UInt64, s String, about String)" + STORED,

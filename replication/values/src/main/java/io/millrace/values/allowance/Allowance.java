@@ -129,8 +129,9 @@ public final class Allowance implements AutoCloseable {
     public static int arrayLength(long length, int bytesEach) {
         ask(length * bytesEach);
         if (length > MAX_ARRAY_LENGTH) {
-            throw new Shortage("Memory limit exceeded: one array", length * bytesEach, MAX_ARRAY_LENGTH)
-                    .toError(length * bytesEach);
+            throw OversizeException
+                    .around(new Shortage("Memory limit exceeded: one array", length * bytesEach, MAX_ARRAY_LENGTH)
+                            .toError(length * bytesEach));
         }
         return (int) length;
     }
@@ -201,8 +202,9 @@ public final class Allowance implements AutoCloseable {
         reserve(bytes);
         passingBytes += bytes;
         if (bytes >= HUGE_BYTES && !HeapRoom.isThereFor(bytes)) {
-            throw new Shortage("(total) memory limit exceeded: the heap has no room", account.usedBytes(),
+            UserException e = new Shortage("(total) memory limit exceeded: the heap has no room", account.usedBytes(),
                     Runtime.getRuntime().maxMemory()).toError(bytes);
+            throw passingBytes > OversizeException.MAX_BYTES ? OversizeException.around(e) : e;
         }
     }
 

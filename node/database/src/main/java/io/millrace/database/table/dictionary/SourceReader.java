@@ -2,6 +2,7 @@ package io.millrace.database.table.dictionary;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.database.session.UserErrors;
 import io.millrace.database.system.DictionaryStatus;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
@@ -72,6 +73,8 @@ final class SourceReader {
             throw e instanceof UserException refusal
                     ? DictionaryLoadException.around(refusal, meaning.table().fullName(), source)
                     : e;
+        } catch (RuntimeException | StackOverflowError e) {
+            throw DictionaryLoadException.around(UserErrors.of(e), meaning.table().fullName(), source);
         } finally {
             readers.remove(Thread.currentThread());
         }

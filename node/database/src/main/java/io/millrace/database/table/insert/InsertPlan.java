@@ -168,7 +168,8 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
                         view.target().insert(result, null, path, onward, out, failures);
                     }
                 });
-            } catch (UserException e) {
+            } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
+                UserException e = ViewFailure.errorOf(thrown);
                 if (failures == null || !ViewFailure.isOfValue(e)) {
                     throw view.named(e);
                 }

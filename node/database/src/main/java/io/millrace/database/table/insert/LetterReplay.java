@@ -57,6 +57,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -197,7 +198,8 @@ public final class LetterReplay {
                 new ViewTrial.Rules(rules.optimize(),
                         rules.policy()
                                 .andThen(policy -> policy == ErrorPolicy.STOP ? ErrorPolicy.DEAD_LETTER_QUEUE : policy),
-                        true));
+                        true),
+                UnaryOperator.identity());
         PoisonSearch search = new PoisonSearch(rows.build(),
                 ids.keySet().stream().filter(message -> message.rowCount() > 0).toList(), () -> {
                     context.checkRunning();

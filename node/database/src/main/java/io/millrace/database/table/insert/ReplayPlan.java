@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +115,8 @@ public final class ReplayPlan {
         }), false);
         List<InsertPlan.Routed> routed = new ArrayList<>();
         List<Rejection> rejections = trace.isOn()
-                ? ViewTrial.isolate(whole, then, new PoisonSearch(messages, trace.messages(), () -> false), routed)
+                ? ViewTrial.isolate(whole, then, new PoisonSearch(messages, trace.messages(), () -> false),
+                        UnaryOperator.identity(), routed)
                 : List.of();
         letters.ifPresent(table -> ViewTrial.letters(whole, trace, rejections, context.now())
                 .ifPresent(rows -> table.insert(rows, null, routed::add)));

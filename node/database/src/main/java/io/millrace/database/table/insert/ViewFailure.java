@@ -4,6 +4,7 @@ import io.millrace.database.table.dictionary.DictionaryLoadException;
 import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.Rejection;
+import io.millrace.values.allowance.OversizeException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -11,6 +12,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A view, or the table that it writes to, has failed on a value.
@@ -19,7 +21,7 @@ import java.util.stream.Collectors;
  * @param input the rows that it was given
  */
 record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause) {
-    /** An error that is not listed, such as a limit or a missing table, is never blamed on a message. */
+    /** An error that is not listed, such as a limit or a missing table, is blamed on a message only if that is far too large. */
     private static final Set<ErrorCode> OF_VALUES = EnumSet.of(ErrorCode.ARGUMENT_OUT_OF_BOUND,
             ErrorCode.ATTEMPT_TO_READ_AFTER_EOF,
             ErrorCode.BAD_ARGUMENTS, ErrorCode.CANNOT_COMPILE_REGEXP,
@@ -39,10 +41,36 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
             ErrorCode.TOO_LARGE_ARRAY_SIZE, ErrorCode.TOO_LARGE_STRING_SIZE,
             ErrorCode.TYPE_MISMATCH, ErrorCode.UNEXPECTED_DATA_AFTER_PARSED_VALUE,
             ErrorCode.UNKNOWN_ELEMENT_OF_ENUM, ErrorCode.VALUE_IS_OUT_OF_RANGE_OF_DATA_TYPE,
-            ErrorCode.VIOLATED_CONSTRAINT, ErrorCode.ZERO_ARRAY_OR_TUPLE_INDEX);
+            ErrorCode.VIOLATED_CONSTRAINT, ErrorCode.ZERO_ARRAY_OR_TUPLE_INDEX,
+            ErrorCode.TOO_DEEP_RECURSION, ErrorCode.LOGICAL_ERROR);
 
     static boolean isOfValue(UserException e) {
-        return OF_VALUES.contains(e.code()) && !DictionaryLoadException.isCauseOf(e);
+        return (OF_VALUES.contains(e.code()) || OversizeException.isCauseOf(e))
+                && !DictionaryLoadException.isCauseOf(e);
+    }
+
+    /**
+     * The error for what work on rows has thrown, also if a value has met a bug or a limit of the JVM.
+     *
+     * @throws RuntimeException the argument, if it is the failure of a disk, of ZooKeeper or of another node. These have their own classes
+     * @throws OutOfMemoryError the argument, if the heap is short without these rows too
+     */
+    static UserException errorOf(Throwable thrown) {
+        return switch (thrown) {
+            case UserException e -> e;
+            case StackOverflowError e -> new UserException(ErrorCode.TOO_DEEP_RECURSION,
+                    "Stack overflow: a value is nested too deeply, or is too long for a regular expression", e);
+            case OutOfMemoryError e -> OversizeException.of(e);
+            case RuntimeException e when !isBug(e) -> throw e;
+            default -> new UserException(ErrorCode.LOGICAL_ERROR, "Logical error: " + thrown
+                    + Stream.of(thrown.getStackTrace()).findFirst().map(frame -> " at " + frame).orElse(""), thrown);
+        };
+    }
+
+    /** What the JDK throws for an argument, an index or a number that the code did not expect. */
+    private static boolean isBug(Throwable e) {
+        return e.getClass().getPackageName().matches("java\\.(lang|nio|util(\\.regex)?|time.*)")
+                && e instanceof RuntimeException && (e.getCause() == null || isBug(e.getCause()));
     }
 
     String viewPath() {
@@ -65,14 +93,18 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
         InsertPlan.View view = path.getLast();
         try {
             view.target().complete(view.program().apply(input.slice(0, 0)).slice(0, 0), null);
-        } catch (UserException e) {
-            throw view.named(e);
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
+            throw view.named(errorOf(thrown));
         }
     }
 
     Rejection rejection(KeptMessage message, ErrorPolicy policy) {
         InsertPlan.View view = path.getLast();
-        String column = view.program().failingColumn(input).map(name -> ": while computing column " + name).orElse("");
+        // The search for the column would meet such a failure again, outside of errorOf.
+        boolean isConverted = cause.code() == ErrorCode.MEMORY_LIMIT_EXCEEDED
+                || cause.code() == ErrorCode.TOO_DEEP_RECURSION || cause.code() == ErrorCode.LOGICAL_ERROR;
+        String column = isConverted ? ""
+                : view.program().failingColumn(input).map(name -> ": while computing column " + name).orElse("");
         return Rejection.of(message, path.stream().map(InsertPlan.View::name).toList(),
                 view.named(new UserException(cause.code(), cause.getMessage() + column)), policy);
     }

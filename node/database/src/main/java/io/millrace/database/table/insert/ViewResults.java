@@ -1,9 +1,12 @@
 package io.millrace.database.table.insert;
 
-import io.millrace.ingest.block.SourceBlock;
 import io.millrace.sql.execution.CompiledView;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.allowance.OversizeException;
 import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
@@ -17,9 +20,10 @@ final class ViewResults {
     private final LongConsumer made;
     private long sizeBytes;
 
-    ViewResults(SourceBlock source) {
-        this.made = source.made();
-        counted.addAll(source.block().columns());
+    /** @param made is told the bytes so far, and may refuse them */
+    ViewResults(Block source, LongConsumer made) {
+        this.made = made;
+        counted.addAll(source.columns());
     }
 
     /**
@@ -29,8 +33,17 @@ final class ViewResults {
      */
     <T> T during(Supplier<T> views) {
         try (Allowance heap = Allowance.unlimited()) {
-            return heap.during(() -> CompiledView.watching(growing -> made.accept(sizeBytes + growing), views));
+            return heap.during(() -> CompiledView.watching(this::grow, views));
         }
+    }
+
+    private void grow(long resultBytes) {
+        if (resultBytes > OversizeException.MAX_BYTES) {
+            throw OversizeException.around(new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED, "A view makes "
+                    + (resultBytes >> 20)
+                    + " MiB, which is more than a third of the heap. To allow that, raise MILLRACE_HEAP"));
+        }
+        made.accept(sizeBytes + resultBytes);
     }
 
     /** Returns its argument. */

@@ -98,7 +98,8 @@ public final class ViewSink implements BlockSink {
             Splitter splitter = shards.router()
                     .splitter(ShardChoice.BY_KEY_OR_OWN, ShardRouter.seedOf(source.ranges()));
             return BlockTime.during(now, () -> prepare(plan.splitBy(splitter), splitter, source, now));
-        } catch (UserException e) {
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
+            UserException e = ViewFailure.errorOf(thrown); // keys are computed after the views, and may fail as well
             throw ViewFailure.isOfValue(e) && !source.trace().isOn() ? new PoisonException(e) : e;
         }
     }
@@ -108,10 +109,10 @@ public final class ViewSink implements BlockSink {
         List<Rejection> rejections = List.of();
         if (source.block().rowCount() > 0) {
             long startNs = ticker.nanoTime();
-            ViewResults results = new ViewResults(source);
+            ViewResults results = new ViewResults(source.block(), source.made());
             rejections = results.during(() -> {
                 if (source.trace().isOn()) {
-                    return isolate(plan, source.block(), source.trace().messages(), routed);
+                    return isolate(plan, source.block(), source.trace().messages(), results, routed);
                 }
                 plan.pass(source.block(), rows -> routed.add(results.count(rows)));
                 return List.of();
@@ -130,12 +131,14 @@ public final class ViewSink implements BlockSink {
 
     @Override
     public void check(KeptMessage message, Block rows) {
-        isolate(shards.route(plans.get(), ShardChoice.BY_KEY_OR_OWN), rows, List.of(message), new ArrayList<>());
+        ViewResults results = new ViewResults(rows, _ -> {});
+        results.during(() -> isolate(shards.route(plans.get(), ShardChoice.BY_KEY_OR_OWN), rows, List.of(message),
+                results, new ArrayList<>()));
     }
 
-    private List<Rejection> isolate(InsertPlan plan, Block rows, List<KeptMessage> messages,
+    private List<Rejection> isolate(InsertPlan plan, Block rows, List<KeptMessage> messages, ViewResults results,
             List<InsertPlan.Routed> out) {
         return ViewTrial.isolate(plan, ViewTrial.Rules.of(profile.get()),
-                new PoisonSearch(rows, messages, Deadline.after(ticker, SEARCH_TIME)::isPassed), out);
+                new PoisonSearch(rows, messages, Deadline.after(ticker, SEARCH_TIME)::isPassed), results::count, out);
     }
 }

@@ -9,6 +9,7 @@ import io.millrace.ingest.block.PoisonSearch;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.type.Block;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -44,19 +46,23 @@ final class ViewTrial implements PoisonSearch.Trial {
 
     private final InsertPlan plan;
     private final Rules rules;
+    private final UnaryOperator<InsertPlan.Routed> counting;
     private final List<InsertPlan.Routed> kept = new ArrayList<>();
     private final Set<String> passWithoutRows = new HashSet<>();
 
-    ViewTrial(InsertPlan plan, Rules rules) {
+    /** @param counting sees the rows that are kept, and throws if there is no memory for them */
+    ViewTrial(InsertPlan plan, Rules rules, UnaryOperator<InsertPlan.Routed> counting) {
+        this.counting = counting;
         this.plan = plan;
         this.rules = rules;
     }
 
     /** Searches each view of the Kafka table by itself, so that those that do not fail see the whole block. */
-    static List<Rejection> isolate(InsertPlan plan, Rules rules, PoisonSearch search, List<InsertPlan.Routed> out) {
+    static List<Rejection> isolate(InsertPlan plan, Rules rules, PoisonSearch search,
+            UnaryOperator<InsertPlan.Routed> counting, List<InsertPlan.Routed> out) {
         List<ViewTrial> trials = plan.views()
                 .stream()
-                .map(view -> new ViewTrial(plan.withViews(List.of(view)), rules))
+                .map(view -> new ViewTrial(plan.withViews(List.of(view)), rules, counting))
                 .toList();
         List<Rejection> rejections = search.run(trials);
         trials.forEach(trial -> out.addAll(trial.rows()));
@@ -68,7 +74,7 @@ final class ViewTrial implements PoisonSearch.Trial {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         boolean isClean = run(rows, routed).isEmpty();
         if (isClean) {
-            kept.addAll(routed);
+            routed.stream().map(counting).forEach(kept::add);
         }
         return isClean;
     }
@@ -85,13 +91,17 @@ final class ViewTrial implements PoisonSearch.Trial {
                 return List.of(rejection);
             }
         }
-        kept.addAll(routed);
+        routed.stream().map(counting).forEach(kept::add);
         return rejections;
     }
 
     private List<ViewFailure> run(Block rows, List<InsertPlan.Routed> out) {
-        List<ViewFailure> failures = new ArrayList<>();
-        plan.pass(rows, routed -> out.add(routed.checked(rules.optimize())), failures);
+        // What one run has asked for must not count against the next.
+        List<ViewFailure> failures = Allowance.leaving(_ -> 0, () -> {
+            List<ViewFailure> found = new ArrayList<>();
+            plan.pass(rows, routed -> out.add(routed.checked(rules.optimize())), found);
+            return found;
+        });
         for (ViewFailure failure : failures) {
             failure.removeRowsFrom(out);
             if (passWithoutRows.add(failure.path().getLast().id())) {
