@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.storage.part.PartLayout;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -136,6 +137,37 @@ final class SkipIndexIT {
             skipping += skippedRows(i % 4 == 0 ? "r FINAL" : "r", cases.condition()) > 0 ? 1 : 0;
         }
         assertThat(skipping).isGreaterThan(CONDITIONS / 3);
+    }
+
+    /** For a longer run: {@code -Drounds=8000 -Dseed=2}. */
+    @Test
+    void edgeValuesAreNotSkipped() throws Exception {
+        EdgeValueCases cases = new EdgeValueCases(SEED);
+        node.run(cases.statements());
+        int rounds = Integer.getInteger("rounds", 150);
+        int skipping = 0;
+        List<String> faults = new ArrayList<>();
+        for (int i = 0; i < rounds; i++) {
+            String query = "SELECT arraySort(groupArray(k)) FROM %s WHERE " + cases.condition();
+            HttpResponse<String> expected = send(query.formatted("plain_edges"));
+            if (expected.statusCode() == 200) {
+                HttpResponse<String> actual = run(query.formatted("edges"));
+                skipping += readRows(actual) < readRows(expected) ? 1 : 0;
+                if (!actual.body().equals(expected.body())) {
+                    faults.add(query + " gives " + actual.body().strip() + ", not " + expected.body().strip());
+                }
+            }
+        }
+        assertThat(faults).as("seed %d", SEED).isEmpty();
+        assertThat(skipping).isGreaterThan(rounds / 4);
+    }
+
+    /** Parts of earlier releases are in that order, and would not be merged in another. */
+    @Test
+    void roundedTimesInKeysStillWrapAround() throws Exception {
+        run("CREATE TABLE wrapped (t DateTime('Europe/Berlin')) ENGINE = MergeTree ORDER BY toStartOfDay(t)");
+        run("INSERT INTO wrapped VALUES (0), (86400)");
+        assertThat(node.ask("SELECT groupArray(toUInt32(toStartOfDay(t))) FROM wrapped")).isEqualTo("[82800,0]");
     }
 
     /** The rows that projections save. Fails if they change the answer. */

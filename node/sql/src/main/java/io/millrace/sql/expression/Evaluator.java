@@ -366,7 +366,8 @@ public final class Evaluator {
     private Column membership(Bound.Membership m) {
         if (m.type() instanceof LowCardinalityType low) {
             Column column = evaluate(m.values().getFirst());
-            if (column instanceof DictionaryColumn d && !d.isNullable()) {
+            if (column instanceof DictionaryColumn d && !d.isNullable()
+                    && m.set().types().getFirst().equals(TypeTraits.plain(m.values().getFirst().type()))) {
                 // Each entry of the dictionary is looked up once.
                 Column entries = d.dictionary();
                 byte[] found = m.set().contains(new Column[] {entries}, entries.rowCount());
@@ -394,6 +395,7 @@ public final class Evaluator {
                     nulls = nulls == null ? mask : or(nulls, mask);
                 }
             }
+            // Beyond LowCardinality, the types differ only for NULL and [], and in fragments of the last release.
             columns[i] = wanted.equals(value.type()) ? column
                     : Casts.of(value.type(), wanted, java.time.ZoneOffset.UTC).apply(column);
         }

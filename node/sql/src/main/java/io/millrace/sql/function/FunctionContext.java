@@ -36,6 +36,9 @@ public interface FunctionContext {
 
     SettingValues settings();
 
+    /** Whether stored rows are sorted, partitioned or sharded by the results, so that these must stay as earlier releases had them. */
+    boolean isForStoredKeys();
+
     /** Of the user on whose behalf it runs. */
     default Profile profile() {
         return Profile.NONE;

@@ -8,6 +8,7 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.values.cast.Casts;
+import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.UserException;
@@ -18,6 +19,11 @@ import io.millrace.values.type.LongInput;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.string.FixedStringType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.time.TimeType;
 import java.time.DayOfWeek;
@@ -34,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,13 +88,11 @@ public final class RangePredicate implements ScanPredicate {
     private final Condition condition;
     private final Map<Integer, String> names;
     private final Map<String, Column> required;
-    private final ZoneId zone;
 
-    private RangePredicate(Condition condition, Map<Integer, String> names, Map<String, Column> required, ZoneId zone) {
+    private RangePredicate(Condition condition, Map<Integer, String> names, Map<String, Column> required) {
         this.condition = condition;
         this.names = Map.copyOf(names);
         this.required = Map.copyOf(required);
-        this.zone = zone;
     }
 
     /** @param names the table's columns by slot */
@@ -97,7 +102,7 @@ public final class RangePredicate implements ScanPredicate {
         collectRequired(filter, names, required, zone);
         Condition condition = condition(filter, names, calls);
         return condition instanceof Unknown && required.isEmpty() ? Optional.empty()
-                : Optional.of(new RangePredicate(condition, names, required, zone));
+                : Optional.of(new RangePredicate(condition, names, required));
     }
 
     private static Condition condition(Bound filter, Map<Integer, String> names, ExpressionFactory calls) {
@@ -106,7 +111,7 @@ public final class RangePredicate implements ScanPredicate {
                 .rowCount() <= MAX_MEMBERS) {
             Bound value = m.values().getFirst();
             Bound.Slot slot = monotone(value, names);
-            return slot == null ? new Unknown()
+            return slot == null || !isOfOwnType(m) || hasNan(m.set().values(0)) ? new Unknown()
                     : new Members(slot, value, m.set().values(0), m.set().types().getFirst());
         }
         if (!(filter instanceof Bound.Call call)) {
@@ -131,6 +136,16 @@ public final class RangePredicate implements ScanPredicate {
         };
     }
 
+    /** A set of another type may have another order, and a member may stand for several values. */
+    private static boolean isOfOwnType(Bound.Membership m) {
+        return TypeTraits.withoutLowCardinality(m.values().getFirst().type()).equals(m.set().types().getFirst());
+    }
+
+    /** It is in a set that has it, but between no bounds. */
+    private static boolean hasNan(Column members) {
+        return IntStream.range(0, members.rowCount()).anyMatch(row -> Cells.isNullOrNan(members, row));
+    }
+
     private static Condition comparison(Bound.Call call, Map<Integer, String> names, ExpressionFactory calls) {
         Bound left = call.arguments().get(0);
         Bound right = call.arguments().get(1);
@@ -141,6 +156,9 @@ public final class RangePredicate implements ScanPredicate {
             return new Unknown();
         }
         Bound value = columnLeft ? left : right;
+        if (TypeTraits.plain(value.type()).innerTypes().stream().anyMatch(RangePredicate::hasEnum)) {
+            return new Unknown(); // beside texts, Enums in an array are compared by their names
+        }
         if (!call.function().name().equals("equals")) {
             return new AtEnds(slot, value, call, call, false);
         }
@@ -150,6 +168,10 @@ public final class RangePredicate implements ScanPredicate {
                 calls.call("greaterOrEquals", List.of(value,
                         constant)),
                 true);
+    }
+
+    private static boolean hasEnum(DataType type) {
+        return TypeTraits.contains(type, EnumType.class::isInstance);
     }
 
     /** The one column under functions that never decrease, or null. */
@@ -193,13 +215,27 @@ public final class RangePredicate implements ScanPredicate {
             Bound left = call.arguments().get(0);
             Bound right = call.arguments().get(1);
             if (left instanceof Bound.Slot s && right instanceof Bound.Constant c) {
-                require(s, c.type(), c.value(), names, out, zone);
+                requireEqual(s, c, names, out, zone);
             } else if (right instanceof Bound.Slot s && left instanceof Bound.Constant c) {
-                require(s, c.type(), c.value(), names, out, zone);
+                requireEqual(s, c, names, out, zone);
             }
         } else if (filter instanceof Bound.Membership m && !m.negated() && m.values().size() == 1 && m.values()
-                .getFirst() instanceof Bound.Slot s) {
+                .getFirst() instanceof Bound.Slot s && isOfOwnType(m)) {
             require(s, m.set().types().getFirst(), m.set().values(0), names, out, zone);
+        }
+    }
+
+    /** Only where no other value of the column than the constant's cast can equal it. */
+    private static void requireEqual(Bound.Slot slot, Bound.Constant constant, Map<Integer, String> names,
+            Map<String, Column> out, ZoneId zone) {
+        DataType own = TypeTraits.plain(slot.type());
+        DataType other = TypeTraits.plain(constant.type());
+        boolean isAmbiguous = own == StringType.STRING && other instanceof FixedStringType
+                || NumberRules.isFloating(other) && !NumberRules.isAnyNumber(own)
+                || own instanceof DateType && TimeType.isTime(other) && !(other instanceof DateType)
+                || own instanceof DateTimeType && other == DateType.DATE32;
+        if (!isAmbiguous) {
+            require(slot, constant.type(), constant.value(), names, out, zone);
         }
     }
 
@@ -315,7 +351,10 @@ public final class RangePredicate implements ScanPredicate {
                 : ClockChanges.widened(slot.type(), range).filter(ends -> isAscending(slot, value, ends));
     }
 
-    /** False if the value begins anew in between, as the local day of a time soon after 1970 began in 1969, or in 2106. */
+    /**
+     * Within the times that {@link ClockChanges} allows, only toRelativeDayNum wraps around, and only for the day before 1970. That is the
+     * least day, so the lower end shows it.
+     */
     private static boolean isAscending(Bound.Slot slot, Bound value, Column ends) {
         Column values = Columns.full(evaluator(slot, ends).evaluate(value));
         return RowComparator.of(value.type(), values, values).compare(0, 1) <= 0;
@@ -337,9 +376,9 @@ public final class RangePredicate implements ScanPredicate {
         return new Evaluator(new Batch(new Layout(List.of(slot)), List.of(range), range.rowCount()));
     }
 
-    private boolean members(Members m, Column range) {
-        Column ends = Columns
-                .full(Casts.of(m.value().type(), m.type(), zone).apply(evaluator(m.slot(), range).evaluate(m.value())));
+    private static boolean members(Members m, Column range) {
+        Column ends = ColumnShapes
+                .withoutDictionary(Columns.full(evaluator(m.slot(), range).evaluate(m.value())));
         RowComparator order = RowComparator.of(m.type(), m.members(), ends);
         for (int i = 0; i < m.members().rowCount(); i++) {
             if (order.compare(i, 0) >= 0 && order.compare(i, 1) <= 0) {

@@ -32,11 +32,18 @@ public final class QueryContext implements FunctionContext {
     private final @Nullable QueryContext whole;
     private final boolean hasGuards;
     private final Acting acting;
+    private final boolean isForStoredKeys;
     private final LongAdder readRows = new LongAdder();
     private final LongAdder readBytes = new LongAdder();
 
     private QueryContext(Builder made, SettingValues settings, @Nullable QueryContext whole, Instant now,
             boolean hasGuards, Acting acting) {
+        this(made, settings, whole, now, hasGuards, acting, whole != null && whole.isForStoredKeys);
+    }
+
+    private QueryContext(Builder made, SettingValues settings, @Nullable QueryContext whole, Instant now,
+            boolean hasGuards, Acting acting, boolean isForStoredKeys) {
+        this.isForStoredKeys = isForStoredKeys;
         this.acting = acting;
         this.hasGuards = hasGuards;
         this.now = now;
@@ -65,6 +72,15 @@ public final class QueryContext implements FunctionContext {
             return forPolicy(principal(), currentDatabase(), theirs);
         }
         return new QueryContext(made, theirs, this, now, hasGuards, acting);
+    }
+
+    public QueryContext forStoredKeys() {
+        return new QueryContext(made, settings, this, now, hasGuards, acting, true);
+    }
+
+    @Override
+    public boolean isForStoredKeys() {
+        return isForStoredKeys;
     }
 
     /** For opening a scan only to see how it would be read. */

@@ -14,6 +14,8 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
@@ -57,7 +59,10 @@ final class OtherRows {
         } catch (UserException e) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Window function " + use.name() + " " + problem, e);
         }
-        use.require(common.equals(use.type(0)), problem);
+        // As in ClickHouse, decimals of one scale and width count as one type.
+        use.require(common.equals(use.type(0)) || TypeTraits.plain(common) instanceof DecimalType wide
+                && TypeTraits.plain(use.type(0)) instanceof DecimalType own && wide.scale() == own.scale()
+                && wide.widthBytes() == own.widthBytes() && common.isNullable() == use.type(0).isNullable(), problem);
         return Casts.of(use.type(2), use.type(0), use.serverZone());
     }
 

@@ -188,7 +188,7 @@ public final class Casts {
             // CAST(Nullable(String) AS Nullable(T)): what cannot be read becomes NULL, and NULLs are not looked at.
             Conversion inner = StringType.isStringLike(fromNullable.inner()) && to.inner() instanceof EnumType
                     ? null
-                    : StringType.isStringLike(fromNullable.inner())
+                    : StringType.isStringLike(fromNullable.inner()) && to.inner() != StringType.STRING
                             ? TextCasts.fromTextOrNull(to, context.serverZone(), false, true)
                             : of(fromNullable.inner(), to, context);
             if (inner == null) {

@@ -12,6 +12,7 @@ import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.TimeType;
 import java.util.List;
+import java.util.Optional;
 
 /** The smallest type that holds every value of several: of array elements, the branches of if, the sides of a UNION. */
 public final class Supertype {
@@ -19,6 +20,24 @@ public final class Supertype {
 
     public static DataType of(DataType a, DataType b) {
         return of(List.of(a, b));
+    }
+
+    /**
+     * The type in which {@code =}, IN and the keys of a join compare values of two types.
+     *
+     * @throws UserException NO_COMMON_TYPE (386)
+     */
+    public static DataType toCompare(DataType a, DataType b) {
+        return a.equals(b) ? a : of(TypeTraits.withoutLowCardinality(a), TypeTraits.withoutLowCardinality(b));
+    }
+
+    /** As {@link #toCompare}; empty if there is none. */
+    public static Optional<DataType> findToCompare(DataType a, DataType b) {
+        try {
+            return Optional.of(toCompare(a, b));
+        } catch (UserException _) {
+            return Optional.empty();
+        }
     }
 
     /** @throws UserException NO_COMMON_TYPE (386) */

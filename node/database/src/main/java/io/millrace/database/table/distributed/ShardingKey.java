@@ -59,7 +59,7 @@ public final class ShardingKey {
                 : "toUInt64";
         this.values = CompiledExpressions.compile(
                 List.of(Expression.FunctionCall.of("toUInt64", Expression.FunctionCall.of(unsigned, expression))),
-                schema, contexts);
+                schema, () -> contexts.get().forStoredKeys());
         Schema stored = storedColumns(destination);
         this.isDeterministic = ExpressionTraits.find(expression, Trait.VOLATILE, Trait.PER_QUERY).isEmpty()
                 && values.requiredColumns()

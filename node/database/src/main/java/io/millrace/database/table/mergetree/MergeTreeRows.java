@@ -39,8 +39,9 @@ public final class MergeTreeRows {
     public MergeTreeRows(MergeTreeDefinition meaning, Supplier<QueryContext> contexts) {
         this.meaning = meaning;
         Schema schema = meaning.layout().schema();
-        this.sorting = CompiledExpressions.compile(meaning.sortingKey(), schema, contexts);
-        this.partition = CompiledExpressions.compile(meaning.partitionKey(), schema, contexts);
+        Supplier<QueryContext> ofKeys = () -> contexts.get().forStoredKeys();
+        this.sorting = CompiledExpressions.compile(meaning.sortingKey(), schema, ofKeys);
+        this.partition = CompiledExpressions.compile(meaning.partitionKey(), schema, ofKeys);
         for (Field key : sorting.fields()) {
             if ((key.type().isNullable()
                     || hasTuple(key.type()) && TypeTraits.contains(key.type(), DataType::isNullable))

@@ -240,7 +240,8 @@ public final class CallBinder implements ExpressionFactory {
     }
 
     public Bound call(FunctionDefinition definition, List<Bound> arguments) {
-        List<Bound> aligned = MixedSigns.arguments(definition.name(), arguments, analyzer);
+        List<Bound> aligned = MixedSigns.arguments(definition.name(),
+                ComparedTexts.arguments(definition.name(), arguments, this), analyzer);
         return MixedSigns.result(definition.name(), aligned, resolve(definition, aligned), analyzer);
     }
 

@@ -5,6 +5,7 @@ import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.analysis.scope.SpreadSelect;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Literals;
 import io.millrace.sql.expression.ValueSet;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.syntax.Expression;
@@ -24,7 +25,6 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.LongInput;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
@@ -32,13 +32,16 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.dynamic.VariantCasts;
 import io.millrace.values.type.dynamic.VariantType;
-import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
-import io.millrace.values.type.time.TimeOfDayType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -206,22 +209,30 @@ final class Memberships {
     }
 
     private Bound membership(List<Bound> values, ValueSet set, boolean negated) {
+        return new Bound.Membership(values, set, negated, resultType(values));
+    }
+
+    private static DataType resultType(List<Bound> values) {
         // A tuple is no NULL, also if a member is: such a one is in no set.
         boolean nullable = values.size() == 1 && values.getFirst().type().isNullable();
         DataType plain = nullable ? new NullableType(NumberType.UINT8) : NumberType.UINT8;
         boolean low = values.size() == 1 && values.getFirst().type() instanceof LowCardinalityType;
-        DataType type = low ? new LowCardinalityType(plain) : plain;
-        return new Bound.Membership(values, set, negated, type);
+        return low ? new LowCardinalityType(plain) : plain;
     }
 
-    private Bound inSubquery(List<Bound> values, Query query, boolean negated, boolean isGlobal) {
+    private Bound inSubquery(List<Bound> written, Query query, boolean negated, boolean isGlobal) {
         int ownValuesBefore = analyzer.ownValueCount();
         ExpressionSubquery subquery = new ExpressionSubquery(binder, query);
         if (subquery.isCorrelated()) {
             throw subquery.refusal("after IN; use EXISTS");
         }
         PlannedQuery planned = subquery.planned();
-        Supplier<Bound> here = () -> membership(values, subquerySet(values, planned, null), negated);
+        List<DataType> given = memberTypes(written.size(), planned);
+        List<Bound> values = IntStream.range(0, given.size())
+                .mapToObj(i -> sought(written.get(i), given.get(i)))
+                .toList();
+        Supplier<Bound> here = () -> new Bound.Membership(values, subquerySet(values, planned, null), negated,
+                resultType(written));
         SpreadSelect.Paired paired = scope.pairing("IN", isGlobal, ownValuesBefore).of(planned.node()).orElse(null);
         if (paired == null) {
             if (!isGlobal && planned.node()
@@ -232,26 +243,42 @@ final class Memberships {
             }
             return here.get();
         }
-        boolean nullable = values.size() == 1 && values.getFirst().type().isNullable();
         Bound onShards = new Bound.Membership(Stream.concat(values.stream(), Stream.of(paired.ownShard())).toList(),
                 subquerySet(values, planned, paired), negated,
-                nullable ? new NullableType(NumberType.UINT8) : NumberType.UINT8);
+                TypeTraits.withoutLowCardinality(resultType(written)));
         return Objects.requireNonNull(scope.spread())
                 .orAfterMerge(onShards, () -> analyzer.cast(here.get(), onShards.type()));
     }
 
+    /** A text among values of another type is read as one of them. */
+    private Bound sought(Bound value, DataType members) {
+        DataType type = TypeTraits.plain(members);
+        if (StringType.isStringLike(TypeTraits.plain(value.type())) && type.innerTypes().isEmpty()
+                && type.canBeNullable() && Supertype.findToCompare(value.type(), type).isEmpty()) {
+            return binder.calls()
+                    .call("accurateCastOrNull", List.of(value, Literals.of(new Literal.StringLiteral(type.text()))));
+        }
+        return ComparedTexts.unpadded(value, type, binder.calls());
+    }
+
+    private static List<DataType> memberTypes(int count, PlannedQuery planned) {
+        List<DataType> given = planned.outputs().stream().map(Bound.Slot::type).toList();
+        if (count > 1 && given.size() == 1 && given.getFirst() instanceof TupleType tuple) {
+            given = tuple.elements();
+        }
+        if (given.size() != count) {
+            throw new UserException(ErrorCode.NUMBER_OF_COLUMNS_DOESNT_MATCH,
+                    "Number of columns in section IN doesn't match. " + count + " at left, " + given.size()
+                            + " at right.");
+        }
+        given.forEach(Memberships::requireOneType);
+        return given;
+    }
+
     /** @param paired if not null, the members are those of each shard, with its number as their last value */
     private ValueSet subquerySet(List<Bound> values, PlannedQuery planned, SpreadSelect.@Nullable Paired paired) {
-        List<DataType> given = planned.outputs().stream().map(Bound.Slot::type).toList();
-        boolean tuples = values.size() > 1 && given.size() == 1 && given.getFirst() instanceof TupleType;
-        if (given.getFirst() instanceof TupleType t && tuples) {
-            given = t.elements();
-        }
-        if (given.size() != values.size()) {
-            throw new UserException(ErrorCode.NUMBER_OF_COLUMNS_DOESNT_MATCH,
-                    "Number of columns in section IN doesn't match. "
-                            + values.size() + " at left, " + given.size() + " at right.");
-        }
+        List<DataType> given = new ArrayList<>(memberTypes(values.size(), planned));
+        boolean tuples = given.size() > planned.outputs().size();
         Column[] read = analyzer.run(paired == null ? planned
                 : new PlannedQuery(paired.rows(),
                         Stream.concat(planned.outputs().stream(), Stream.of(paired.theirShard())).toList(), List.of()),
@@ -259,20 +286,49 @@ final class Memberships {
         Column[] columns = !tuples ? read
                 : Stream.concat(((TupleColumn) Columns.full(read[0])).elements().stream(),
                         Stream.of(read).skip(1)).toArray(Column[]::new);
-        List<DataType> types = new ArrayList<>();
-        for (int i = 0; i < values.size(); i++) {
-            DataType from = given.get(i);
-            requireOneType(from);
-            DataType to = Supertype.of(TypeTraits.withoutLowCardinality(values.get(i).type()),
-                    TypeTraits.withoutLowCardinality(
-                            from));
-            columns[i] = Columns.full(Casts.of(from, to, analyzer.context().serverZone()).apply(columns[i]));
-            types.add(to);
-        }
+        List<DataType> sought = new ArrayList<>(values.stream().map(Bound::type).toList());
         if (paired != null) {
-            types.add(paired.theirShard().type());
+            given.add(paired.theirShard().type());
+            sought.add(paired.theirShard().type());
         }
-        return new ValueSet(types, columns, columns[0].rowCount());
+        return setOf(sought, given, columns);
+    }
+
+    /** The rows without NULL that values of the types {@code sought} can equal, in these types. */
+    private ValueSet setOf(List<DataType> sought, List<DataType> given, Column[] columns) {
+        List<DataType> types = new ArrayList<>();
+        Column[] members = Stream.of(columns)
+                .map(each -> ColumnShapes.withoutDictionary(Columns.full(each)))
+                .toArray(Column[]::new);
+        for (int i = 0; i < members.length; i++) {
+            DataType from = TypeTraits.plain(TypeTraits.withoutLowCardinality(given.get(i)));
+            DataType own = TypeTraits.withoutLowCardinality(sought.get(i));
+            // NULL and [] say nothing of what they are compared with.
+            DataType type = TypeTraits.contains(own, NothingType::isNothing) ? Supertype.toCompare(own, from) : own;
+            DataType to = TypeTraits.plain(type);
+            SetMembers conversion = new SetMembers(from, to, analyzer.context());
+            if (!conversion.isComparable() && !StringType.isStringLike(from)) {
+                DataType _ = Supertype.toCompare(to, from); // throws if there is none
+            }
+            BitSet leftOut = new BitSet();
+            IntStream.range(0, members[i].rowCount()).filter(members[i]::isNull).forEach(leftOut::set);
+            leaveOut(members, leftOut);
+            Column converted = conversion.convert(ColumnShapes.withoutNulls(members[i]), leftOut);
+            members[i] = type instanceof NullableType ? ColumnShapes.withMask(converted, null) : converted;
+            leaveOut(members, leftOut);
+            types.add(type);
+        }
+        return new ValueSet(types, members, members[0].rowCount());
+    }
+
+    /** Removes the rows from all columns, and clears them. */
+    private static void leaveOut(Column[] columns, BitSet rows) {
+        if (!rows.isEmpty()) {
+            rows.flip(0, columns[0].rowCount());
+            int[] kept = rows.stream().toArray();
+            Arrays.setAll(columns, i -> columns[i].gather(kept, kept.length));
+            rows.clear();
+        }
     }
 
     /** The set of constant members, or null when one is not constant. */
@@ -338,21 +394,30 @@ final class Memberships {
             Column tuple = convertedTuple(given, (TupleColumn) value, wanted);
             return tuple != null && type.isNullable() ? ColumnShapes.withMask(tuple, null) : tuple;
         }
-        if (NumberRules.isAnyNumber(from)
-                && (plain instanceof NumberType || plain.isWholeNumber() || plain == IpType.IPV4
-                        || plain instanceof TimeOfDayType)) {
-            // 300 is no UInt8, and 1.5 no integer: compared by value, they equal none.
-            Column there = Columns.full(Casts.of(from, plain, analyzer.context().serverZone()).apply(value));
-            Bound equal = binder.calls()
-                    .call("equals", List.of(new Bound.Constant(from, value), new Bound.Constant(plain, there)));
-            boolean same = equal instanceof Bound.Constant e
-                    && LongInput.of(e.value(), false).at(0) == 1;
-            return same ? Columns.full(Casts.of(plain, type, analyzer.context().serverZone()).apply(there)) : null;
+        SetMembers members = new SetMembers(from, plain, analyzer.context());
+        boolean isText = StringType.isStringLike(from);
+        // As in ClickHouse, a time in a list of days stands for its day.
+        boolean isExact = members.isComparable() && !isText && !(plain instanceof DateType && TimeType.isTime(from)
+                && !(from instanceof DateType));
+        BitSet leftOut = new BitSet();
+        Column member = isExact ? members.convert(value, leftOut) : cast(value, from, plain);
+        if (member != null && isText && NumberRules.isInteger(plain)) {
+            member = members.convert(value, leftOut); // the cast wraps '257' around
         }
-        return Columns.full(Casts.of(plain, type, analyzer.context().serverZone())
-                .apply(Columns.full(Casts.of(from, plain, analyzer
-                        .context()
-                        .serverZone()).apply(value))));
+        return member == null || !leftOut.isEmpty() ? null
+                : Columns.full(Casts.of(plain, type, analyzer.context().serverZone()).apply(member));
+    }
+
+    /** Null for a name that an Enum lacks. */
+    private @Nullable Column cast(Column value, DataType from, DataType to) {
+        try {
+            return Columns.full(Casts.of(from, to, analyzer.context().serverZone()).apply(value));
+        } catch (UserException e) {
+            if (e.code() != ErrorCode.UNKNOWN_ELEMENT_OF_ENUM) {
+                throw e;
+            }
+            return null;
+        }
     }
 
     private @Nullable Column convertedTuple(TupleType from, TupleColumn value, TupleType to) {
@@ -380,13 +445,10 @@ final class Memberships {
         if (array instanceof Bound.Constant c) {
             ArrayColumn members = ColumnShapes.compact(c.value());
             DataType element = ((ArrayType) c.type()).element();
-            DataType type = Supertype.of(TypeTraits.withoutLowCardinality(value.type()),
-                    TypeTraits.withoutLowCardinality(
-                            element));
-            Column column = Columns
-                    .full(Casts.of(element, type, analyzer.context().serverZone()).apply(members.elements()));
-            return membership(List.of(value), new ValueSet(List.of(type), new Column[] {column}, column.rowCount()),
-                    negated);
+            Bound sought = sought(value, element);
+            return new Bound.Membership(List.of(sought),
+                    setOf(List.of(sought.type()), List.of(element), new Column[] {members.elements()}), negated,
+                    resultType(List.of(value)));
         }
         Bound has = binder.calls().call("has", List.of(array, value));
         return negated ? binder.calls().call("not", List.of(has)) : has;

@@ -44,6 +44,7 @@ import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
 import io.millrace.values.type.wide.WideIntegerType;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
@@ -103,14 +104,16 @@ public final class ComparisonFunctions implements FunctionFamily {
             return Kernels.constantLong(NumberType.UINT8, 0);
         }
         if (isText(a.get(0)) && !StringType.isStringLike(right) && !(right instanceof ArrayType)) {
-            Column converted = literal(a.get(0), right, context);
-            return new Resolved(NumberType.UINT8, (columns, n) -> compare(op, right, right, new Column[] {
+            DataType type = typeOfText(a.get(0), right);
+            Column converted = literal(a.get(0), type, context);
+            return new Resolved(NumberType.UINT8, (columns, n) -> compare(op, type, right, new Column[] {
                 new ConstColumn(converted, n), columns[1]}, n, context));
         }
         if (isText(a.get(1)) && !StringType.isStringLike(left) && !(left instanceof ArrayType)) {
-            Column converted = literal(a.get(1), left, context);
+            DataType type = typeOfText(a.get(1), left);
+            Column converted = literal(a.get(1), type, context);
             return new Resolved(NumberType.UINT8,
-                    (columns, n) -> compare(op, left, left, new Column[] {columns[0],
+                    (columns, n) -> compare(op, left, type, new Column[] {columns[0],
                         new ConstColumn(converted, n)}, n, context));
         }
         if ((left instanceof IpType || right instanceof IpType) && !left.equals(right) && left != NothingType.NOTHING
@@ -142,6 +145,16 @@ public final class ComparisonFunctions implements FunctionFamily {
     private static boolean isForeign(Argument text, DataType type) {
         return type instanceof EnumType e && isText(text) && e.entryOf(text.string()) == null
                 && !text.string().matches("-?\\d+");
+    }
+
+    /** Digits beside an integer are read by their value, since the integer's own type may wrap them around. */
+    private static DataType typeOfText(Argument text, DataType other) {
+        if (!(other instanceof NumberType number) || number.isFloating() || !text.string().matches("-?\\d{1,76}")) {
+            return other;
+        }
+        BigInteger value = new BigInteger(text.string());
+        return value.bitLength() < Long.SIZE ? NumberType.INT64
+                : value.signum() > 0 && value.bitLength() == Long.SIZE ? NumberType.UINT64 : WideIntegerType.INT256;
     }
 
     private static Column literal(Argument text, DataType type, FunctionContext context) {
@@ -372,7 +385,7 @@ public final class ComparisonFunctions implements FunctionFamily {
 
     private static void general(Op op, DataType left, DataType right, Column[] columns, int n, FunctionContext context,
             byte[] out) {
-        DataType common = left.equals(right) ? left : Supertype.of(left, right);
+        DataType common = Supertype.toCompare(left, right);
         Conversion toLeft = Casts.of(left, common, context.serverZone());
         Conversion toRight = Casts.of(right, common, context.serverZone());
         RowComparator order = RowComparator.of(common, toLeft.apply(columns[0]), toRight.apply(columns[1]));
@@ -383,7 +396,7 @@ public final class ComparisonFunctions implements FunctionFamily {
 
     private static Resolved notDistinct(List<Argument> a, FunctionContext context) {
         Signatures.count("isNotDistinctFrom", a, 2);
-        DataType common = TypeTraits.asNullable(Supertype.of(a.get(0).type(), a.get(1).type()));
+        DataType common = TypeTraits.asNullable(Supertype.toCompare(a.get(0).type(), a.get(1).type()));
         Conversion toLeft = Casts.of(a.get(0).type(), common, context.serverZone());
         Conversion toRight = Casts.of(a.get(1).type(), common, context.serverZone());
         return new Resolved(NumberType.UINT8, (columns, n) -> {

@@ -4,6 +4,7 @@ import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernel;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
@@ -13,12 +14,14 @@ import io.millrace.sql.function.number.ArithmeticFunctions;
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.LongColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.Integers;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
+import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
@@ -30,6 +33,7 @@ import java.util.function.LongUnaryOperator;
 /** toStartOfHour and the like, toStartOfInterval, dateTrunc: a time moved back to where its hour, day or month began. */
 public final class TimeRoundFunctions implements FunctionFamily {
     private static final long DAY = 86_400L;
+    private static final long MAX_DATE_TIME = 0xFFFF_FFFFL;
 
     @Override
     public void register(FunctionRegistry.Registration r) {
@@ -118,14 +122,30 @@ public final class TimeRoundFunctions implements FunctionFamily {
         DataType type = new DateTimeType(given != null ? given
                 : from instanceof DateTimeType t ? t.zone()
                         : from instanceof DateTime64Type t ? t.zone() : null);
-        return new Resolved(type, (columns, n) -> startOf(columns[0], from, zone, type, n, unit));
+        return toDateTime(type, c, (columns, n) -> startOf(columns[0], from, zone, n, unit));
     }
 
-    private static Column startOf(Column column, DataType from, ZoneId zone, DataType type, int n, long unit) {
+    /**
+     * A time that DateTime does not have becomes its first or last. In stored keys it wraps around, since parts are in that order.
+     *
+     * @param seconds gives a {@link LongColumn} with an array of its own
+     */
+    private static Resolved toDateTime(DataType type, FunctionContext c, Kernel seconds) {
+        boolean saturates = !c.isForStoredKeys();
+        return new Resolved(type, (columns, n) -> {
+            long[] values = ((LongColumn) seconds.apply(columns, n)).values();
+            for (int row = 0; saturates && row < n; row++) {
+                values[row] = Math.clamp(values[row], 0, MAX_DATE_TIME);
+            }
+            return ColumnShapes.ofLongs(type, values, n);
+        });
+    }
+
+    private static Column startOf(Column column, DataType from, ZoneId zone, int n, long unit) {
         ZoneClock clock = new ZoneClock(zone);
         if (from == DateType.DATE || from == DateType.DATE32) {
             LongInput in = LongInput.of(column, from);
-            return Kernels.longs(type, n, row -> clock.startOfDay(in.at(row)));
+            return Kernels.longs(NumberType.INT64, n, row -> clock.startOfDay(in.at(row)));
         }
         long ticks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         LongInput in = LongInput.of(column, from);
@@ -137,7 +157,7 @@ public final class TimeRoundFunctions implements FunctionFamily {
             start = multipleBelow(local, unit, start);
             out[row] = unit >= DAY ? clock.firstFrom(start) : second - (local - start);
         }
-        return ColumnShapes.ofLongs(type, out, n);
+        return new LongColumn(out, 0, n);
     }
 
     /** Times are often in order, and the multiple of the row before saves a division. */
@@ -202,15 +222,15 @@ public final class TimeRoundFunctions implements FunctionFamily {
                 DataType type = new DateTimeType(kept);
                 long seconds = unit.nanos() / 1_000_000_000L * count;
                 if (unit == TimeUnit.DAY) {
-                    yield new Resolved(type, (columns, n) -> {
+                    yield toDateTime(type, c, (columns, n) -> {
                         ZoneClock clock = new ZoneClock(zone);
-                        return TimeFunctions.parts(columns[0], from, zone, type, n,
+                        return TimeFunctions.parts(columns[0], from, zone, NumberType.INT64, n,
                                 (day, second) -> clock.startOfDay(Math
                                         .floorDiv(day, count) * count));
                     });
                 }
-                yield unit == TimeUnit.HOUR ? hours(from, zone, type, count)
-                        : new Resolved(type, (columns, n) -> sinceEpoch(columns[0], from, type, n, seconds));
+                yield toDateTime(type, c, unit == TimeUnit.HOUR ? hours(from, zone, count)
+                        : (columns, n) -> sinceEpoch(columns[0], from, n, seconds));
             }
             case MILLISECOND, MICROSECOND, NANOSECOND -> {
                 if (!(from instanceof DateTime64Type t)) {
@@ -226,17 +246,17 @@ public final class TimeRoundFunctions implements FunctionFamily {
     }
 
     /** Several hours are counted from midnight, by the hours that the clock shows: the last of a day may be shorter. */
-    private static Resolved hours(DataType from, ZoneId zone, DataType type, long count) {
-        return new Resolved(type, (columns, n) -> {
+    private static Kernel hours(DataType from, ZoneId zone, long count) {
+        return (columns, n) -> {
             ZoneClock clock = new ZoneClock(zone);
-            return count == 1 ? startOf(columns[0], from, zone, type, n, 3600)
-                    : TimeFunctions.parts(columns[0], from, zone, type, n, (day, second) -> clock.firstFrom(day * DAY
-                            + second / (3600 * count) * 3600 * count));
-        });
+            return count == 1 ? startOf(columns[0], from, zone, n, 3600)
+                    : TimeFunctions.parts(columns[0], from, zone, NumberType.INT64, n,
+                            (day, second) -> clock.firstFrom(day * DAY + second / (3600 * count) * 3600 * count));
+        };
     }
 
     /** Minutes and seconds are counted from the epoch, whatever the zone. */
-    private static Column sinceEpoch(Column column, DataType from, DataType type, int n, long seconds) {
+    private static Column sinceEpoch(Column column, DataType from, int n, long seconds) {
         long ticks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         LongInput in = LongInput.of(column, from);
         long[] out = new long[n];
@@ -245,7 +265,7 @@ public final class TimeRoundFunctions implements FunctionFamily {
             start = multipleBelow(ticks == 1 ? in.at(row) : Math.floorDiv(in.at(row), ticks), seconds, start);
             out[row] = start;
         }
-        return ColumnShapes.ofLongs(type, out, n);
+        return new LongColumn(out, 0, n);
     }
 
     /** A day that Date does not have becomes its first or last. */
