@@ -60,7 +60,7 @@ public final class HeldSide implements AutoCloseable {
             loadedBytes += JoinSide.sizeBytes(batch.columns());
             if (!maySpill || !room.canSpill()) {
                 room.hold(loadedBytes);
-            } else if (!room.tryHold(JoinTable.estimatedBytes(rowCount, loadedBytes))) {
+            } else if (!room.tryHold(JoinTable.estimatedBytes(rowCount, loadedBytes) * shape.memoryFactor())) {
                 return;
             }
         }

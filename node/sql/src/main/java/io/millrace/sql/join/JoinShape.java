@@ -4,8 +4,11 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.AsofCondition;
+import io.millrace.sql.plan.Equality;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.values.column.Column;
+import java.time.ZoneId;
+import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -16,14 +19,34 @@ public final class JoinShape {
     private final JoinNode node;
     private final JoinSide stream;
     private final JoinSide held;
+    private final List<List<Equality>> alternatives;
+    private final ZoneId zone;
 
-    public JoinShape(JoinNode node) {
+    public JoinShape(JoinNode node, ZoneId zone) {
         AsofCondition asof = node.asof();
         JoinSide left = new JoinSide(node.left(), node.leftKeys(), asof == null ? null : asof.left());
         JoinSide right = new JoinSide(node.right(), node.rightKeys(), asof == null ? null : asof.right());
         this.node = node;
         this.stream = node.kind().isSwapped() ? right : left;
         this.held = node.kind().isSwapped() ? left : right;
+        this.zone = zone;
+        Bound condition = node.pairCondition();
+        this.alternatives = condition == null || condition.isVolatile() ? List.of()
+                : Equality.ofAlternatives(condition, stream.layout()::has, held.layout()::has);
+    }
+
+    /** Of the condition on pairs; the first side of each equality is the stream. */
+    List<List<Equality>> alternatives() {
+        return alternatives;
+    }
+
+    /** How many times the memory of a table without alternatives one with them may need. */
+    int memoryFactor() {
+        return 1 + alternatives.size();
+    }
+
+    ZoneId zone() {
+        return zone;
     }
 
     public JoinSide stream() {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class JoinTable {
     /** An entry of an index that is half full, and the numbers and places of a row. */
     private static final int BYTES_PER_ROW = 40;
+    /** Up to so many rows of a key, trying them all is as quick as looking up alternatives. */
+    private static final int FEW_ROWS = 8;
 
     private final JoinShape shape;
     /** If the join has rows without a match, one more row with the defaults for them. */
@@ -31,6 +33,7 @@ final class JoinTable {
     /** By row for FULL, where threads only set them. By place for INNER_ANY, where the query's thread owns them. */
     private final boolean[] used;
     private final int maxRowsOfKey;
+    private final @Nullable Alternatives alternatives;
 
     /** Empties the list. */
     JoinTable(JoinShape shape, List<Batch> batches, Workers workers) {
@@ -60,6 +63,8 @@ final class JoinTable {
         }
         byKey = buckets;
         maxRowsOfKey = buckets == null ? 1 : buckets.maxSize();
+        alternatives = maxRowsOfKey <= FEW_ROWS || shape.alternatives().isEmpty() ? null
+                : Alternatives.of(shape, rows.slice(0, rowCount), workers);
         used = new boolean[Allowance.arrayLength(
                 shape.kind() == JoinNode.Kind.FULL || shape.kind() == JoinNode.Kind.INNER_ANY ? rows.rowCount() : 0,
                 1)];
@@ -71,7 +76,8 @@ final class JoinTable {
     }
 
     long sizeBytes() {
-        return rowsBytes + keys.sizeBytes() + (byKey == null ? 0 : byKey.sizeBytes()) + used.length;
+        return rowsBytes + keys.sizeBytes() + (byKey == null ? 0 : byKey.sizeBytes()) + used.length
+                + (alternatives == null ? 0 : alternatives.sizeBytes());
     }
 
     JoinShape shape() {
@@ -122,6 +128,11 @@ final class JoinTable {
             }
         }
         return places;
+    }
+
+    /** After {@link #find}; see {@link Alternatives#find}. Null if all rows keep the candidates of their keys. */
+    Alternatives.@Nullable Candidates narrow(Batch batch, int[] counts) {
+        return alternatives == null ? null : alternatives.find(batch, counts);
     }
 
     /** For INNER_ANY: true for the first caller with the first place of a key. */

@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch of the stream, and for each of its rows the <i>candidates</i>: the rows of a table with the same key. One thread cuts it into
- * pieces.
+ * A batch of the stream, and for each of its rows the <i>candidates</i>: the rows of a table with the same key, or those of them that
+ * {@link Alternatives} find. One thread cuts it into pieces.
  */
 final class Probe {
     /** The count of a row that gives nothing, not even as one without a match. */
@@ -28,6 +28,7 @@ final class Probe {
     private final Batch batch;
     private final int[] places;
     private final int[] counts;
+    private final Alternatives.@Nullable Candidates narrowed;
     private final int mostPairs;
     private boolean emitsUnmatched;
     /** Where rows that have matched are noted, under its lock. */
@@ -58,6 +59,7 @@ final class Probe {
         this.batch = batch;
         this.counts = new int[Allowance.arrayLength(batch.rowCount(), 4)];
         this.places = table.find(batch, counts);
+        this.narrowed = table.narrow(batch, counts);
         this.mostPairs = Piece.mostRows(RowWeight.of(batch) / Math.max(1, batch.rowCount()) + table.bytesPerRow());
         this.emitsUnmatched = shape.kind().keepsUnmatched();
         if (shape.stopsAtFirstMatch() && shape.pairCondition() == null && table.maxRowsOfKey() > 1) {
@@ -66,7 +68,7 @@ final class Probe {
     }
 
     long sizeBytes() {
-        return batch.sizeBytes() + 8L * counts.length;
+        return batch.sizeBytes() + 8L * counts.length + (narrowed == null ? 0 : narrowed.sizeBytes());
     }
 
     /** For INNER_ANY, in the order of the stream: only the first row of each key keeps its match. */
@@ -140,6 +142,13 @@ final class Probe {
         int count = 0;
         for (int row = fromRow; row < endRowExclusive; row++) {
             int candidateCount = counts[row];
+            if (narrowed != null && candidateCount > 0 && narrowed.has(row)) {
+                for (int tableRow : narrowed.copyRows(row, 0, candidateCount, candidateCount)) {
+                    pairs.streamRows[count] = row;
+                    pairs.tableRows[count++] = tableRow;
+                }
+                continue;
+            }
             if (candidateCount > 0 || addsUnmatched) {
                 pairs.streamRows[count] = row;
                 pairs.tableRows[count++] = candidateCount > 0 ? table.rowAt(places[row]) : table.defaultsRow();
@@ -159,6 +168,11 @@ final class Probe {
 
     private Pairs candidates(int row, int from, int endExclusive) {
         Pairs pairs = new Pairs(endExclusive - from);
+        if (narrowed != null && narrowed.has(row)) {
+            Arrays.stream(narrowed.copyRows(row, from, endExclusive, counts[row]))
+                    .forEach(each -> pairs.add(row, each));
+            return pairs;
+        }
         for (int i = from; i < endExclusive; i++) {
             pairs.add(row, table.rowAt(places[row] + i));
         }

@@ -51,7 +51,7 @@ final class SpilledJoin implements Workers.Results<Batch> {
         this.room = room;
         this.file = file;
         this.workers = workers;
-        this.mostTableBytes = Math.max(MIN_TABLE_BYTES, room.limitBytes() / TABLES_IN_ROOM);
+        this.mostTableBytes = Math.max(MIN_TABLE_BYTES, room.limitBytes() / TABLES_IN_ROOM / shape.memoryFactor());
     }
 
     /** Step 2. Reads both sides to their ends. */

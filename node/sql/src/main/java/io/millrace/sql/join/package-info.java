@@ -15,6 +15,8 @@
  * 5 passes  one after the other, while other threads build the next tables
  * </pre>
  *
+ * A table whose keys have many rows also indexes them by the equalities in each alternative of an OR, in memory and in each pass.
+ *
  * <h2>Guarantees</h2>
  * Every step keeps the order of the rows of one key, so ANY and ASOF choose the same rows in memory and on disk. In memory, rows come out in
  * the order of the stream, with any number of threads. Memory is bounded however many rows match.

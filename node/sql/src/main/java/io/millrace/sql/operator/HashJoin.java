@@ -22,7 +22,7 @@ final class HashJoin implements Operator {
 
     /** @param maySpill false for a join that is {@link #restarted} */
     HashJoin(JoinNode node, Run run, boolean maySpill) {
-        this.shape = new JoinShape(node);
+        this.shape = new JoinShape(node, run.context().serverZone());
         this.run = run;
         this.maySpill = maySpill;
         this.stream = RowRanges.open(shape.stream().plan(), run);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +32,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class JoinModelTest {
     private static final String FIXED = "query_plan_join_swap_table = 0, max_block_size = 500";
     private static final String SPILL = ", max_bytes_before_external_join = 1";
+
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final int ROUNDS = Integer.getInteger("rounds", 3);
+    private static final List<String> EQUALITIES = List.of("s.k = h.k", "h.v = s.v", "s.k <=> h.k", "s.id = h.k",
+            "(s.k = h.k OR (h.k IS NULL AND s.k IS NULL))", "toString(s.v) = toLowCardinality(toString(h.k))",
+            "s.v % 3 = h.v % 3", "toInt8(s.v) = toUInt64(h.v)", "(s.k / s.k = h.k / h.k OR s.id = h.id)",
+            "s.k / s.k <=> h.k / h.k",
+            "(s.k / s.k = h.k / h.k OR (s.k / s.k IS NULL AND h.k / h.k IS NULL))",
+            "toFixedString(char(s.v, s.id % 2), 2) = char(h.v, 0)", "h.k != 0 AND intDiv(700, h.k) = s.v");
+    private static final List<String> OTHER_CONDITIONS = List.of("s.v < h.v", "s.id % 2 = 0", "h.id % 3 != 0",
+            "s.v % 2 = h.v % 2");
 
     private final MemoryBudget memory = new MemoryBudget(1 << 30);
     private final TestMachine machine = new TestMachine(memory);
@@ -133,6 +145,56 @@ final class JoinModelTest {
                 .toList();
         check("SELECT s.id, h.id FROM " + stream.sql() + " s ASOF LEFT JOIN (SELECT * FROM " + held.sql()
                 + " WHERE v % 50 < 30) h ON s.k = h.k AND s.v " + operator + " h.v", expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"INNER", "LEFT", "LEFT ANY", "LEFT SEMI", "LEFT ANTI", "RIGHT", "RIGHT ANY", "RIGHT SEMI",
+        "RIGHT ANTI", "FULL"})
+    void alternativesAndNullSafeKeysAgreeWithAllPairs(String kind) {
+        Random random = new Random(SEED + kind.hashCode());
+        for (int round = 0; round < ROUNDS; round++) {
+            String on = IntStream.range(0, 1 + (round + 1) % 3)
+                    .mapToObj(_ -> any(random, EQUALITIES) + (random.nextBoolean() ? ""
+                            : " AND " + any(random, random.nextBoolean() ? EQUALITIES : OTHER_CONDITIONS)))
+                    .collect(Collectors.joining(") OR (", "((", "))"))
+                    + (random.nextInt(3) == 0 ? " AND " + any(random, OTHER_CONDITIONS) : "");
+            String sql = ("SELECT count(), sum(cityHash64(s.id, h.id)) FROM "
+                    + (kind.startsWith("RIGHT") ? "%2$s h %3$s JOIN %1$s s" : "%1$s s %3$s JOIN %2$s h") + " ON ")
+                    .formatted(new Side(60, 20, 2 + random.nextInt(300)).sql(),
+                            new Side(1500, 4 + random.nextInt(200), 2 + random.nextInt(300)).sql(), kind);
+            List<String> expected = rows(sql + "identity(" + on + ")", "");
+            for (String settings : List.of("", SPILL)) {
+                assertThat(rows(sql + on, settings)).as("seed %d: %s%s%s", SEED, sql, on, settings).isEqualTo(expected);
+            }
+        }
+    }
+
+    private static String any(Random random, List<String> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            JOIN $ b ON a.k IS NOT DISTINCT FROM b.k                       | 100000
+            ANY JOIN $ b ON a.k <=> b.k                                    | 100000
+            JOIN $ b ON toString(a.k) <=> toString(b.k)                    | 100000
+            LEFT JOIN $ b ON a.k = b.k OR (a.k IS NULL AND b.k IS NULL)    | 100000
+            JOIN $ b ON a.k = b.k OR a.n = b.n + 1                         | 199998
+            FULL JOIN $ b ON a.n % 2 = b.n % 2 AND (a.k = b.k OR a.n = b.n) | 100000
+            , $ b WHERE a.k = b.k OR a.n = b.n                             | 100000
+            """)
+    void alternativesAndNullSafeKeysDoNotTryAllPairs(String join, String count) {
+        String sql = ("SELECT count() FROM $ a " + join).replace("$",
+                "(SELECT number AS n, nullIf(number, 5) AS k FROM numbers(100000))");
+        assertThat(rows(sql, ", max_execution_time = 60")).containsExactly(count);
+        assertThat(rows(sql, ", max_execution_time = 60, max_memory_usage = 20000000")).containsExactly(count);
+    }
+
+    @Test
+    void aRowWithMoreAlternativeCandidatesThanOneBatchMeetsEachOnce() {
+        assertThat(rows("SELECT count(), sum(b.number), groupArray(b.number) = arraySort(groupArray(b.number))"
+                + " FROM numbers(1) a LEFT JOIN numbers(300000) b ON a.number = b.number % 2 OR a.number = b.number % 3",
+                ", max_threads = 1")).containsExactly("200000|29999850000|1");
     }
 
     @Test

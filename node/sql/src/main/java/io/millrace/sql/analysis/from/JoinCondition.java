@@ -6,6 +6,7 @@ import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.AsofCondition;
+import io.millrace.sql.plan.Equality;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.error.ErrorCode;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,9 +126,7 @@ final class JoinCondition {
 
     /** Adds a pair of keys in their common type, which it returns. */
     DataType addKeys(Bound left, Bound right) {
-        DataType type = left.type().equals(right.type()) ? left.type()
-                : Supertype.of(TypeTraits.withoutLowCardinality(left.type()),
-                        TypeTraits.withoutLowCardinality(right.type()));
+        DataType type = Supertype.toCompare(left.type(), right.type());
         SchemalessType.refuseAsKey(type, "the keys of JOIN", ErrorCode.ILLEGAL_COLUMN);
         leftKeys.add(binder.scope().analyzer().cast(left, type));
         rightKeys.add(binder.scope().analyzer().cast(right, type));
@@ -135,7 +135,7 @@ final class JoinCondition {
 
     void add(Bound condition) {
         for (Bound part : Parts.conjuncts(condition)) {
-            if (!addEquality(part)) {
+            if (!addEquality(part) && !addNullSafe(part)) {
                 (isOf(part, ownsRight) ? onRight : isOf(part, ownsLeft) ? onLeft : onBoth).add(part);
             }
         }
@@ -150,10 +150,12 @@ final class JoinCondition {
             if (part.mayThrow() || part.isVolatile()) {
                 continue;
             }
-            if (keepsLeft && keepsRight && comparesAsKeysDo(part) && addEquality(part)) {
+            if (keepsLeft && keepsRight && (comparesAsKeysDo(part) && addEquality(part) || addNullSafe(part))) {
                 continue;
             }
-            if (keepsLeft && isOf(part, ownsLeft)) {
+            if (keepsLeft && keepsRight && hasAlternatives(part)) {
+                onBoth.add(part);
+            } else if (keepsLeft && isOf(part, ownsLeft)) {
                 onLeft.add(part);
             } else if (keepsRight && isOf(part, ownsRight)) {
                 onRight.add(part);
@@ -208,6 +210,36 @@ final class JoinCondition {
             return true;
         }
         return false;
+    }
+
+    /**
+     * Returns whether the key says all that the condition does. Inside a tuple, NULL is a value like any other. What may fail is no
+     * key, since other conditions may guard it.
+     */
+    private boolean addNullSafe(Bound part) {
+        Equality equality = Equality.of(part, ownsLeft, ownsRight).orElse(null);
+        if (equality == null || part.mayThrow()) {
+            return false;
+        }
+        UnaryOperator<Bound> key = value -> equality.matchesNull()
+                ? binder.calls().call("tuple", List.of(binder.calls().cast(value, equality.type())))
+                : value;
+        addKeys(key.apply(equality.first()), key.apply(equality.second()));
+        return equality.isExact();
+    }
+
+    /** Whether the join itself can test {@link #onBoth}, and look up the rows that may fulfil it. */
+    boolean hasAlternatives() {
+        return onBoth.stream().anyMatch(this::hasAlternatives) && onBoth.stream().allMatch(this::isOfBoth);
+    }
+
+    private boolean hasAlternatives(Bound condition) {
+        return isOfBoth(condition) && !Equality.ofAlternatives(condition, ownsLeft, ownsRight).isEmpty();
+    }
+
+    /** False if it reads a column of an outer query, or one that is made behind the join. */
+    private boolean isOfBoth(Bound condition) {
+        return isOf(condition, ownsLeft.or(ownsRight));
     }
 
     /** Their AND; null if there are none. */

@@ -34,7 +34,8 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
             condition.keysOfRightConditions(on.onRight());
         }
         boolean inner = kind == JoinNode.Kind.INNER || kind == JoinNode.Kind.CROSS;
-        if (condition.leftKeys().isEmpty() && !inner) {
+        boolean testsPairs = !inner || condition.hasAlternatives();
+        if (condition.leftKeys().isEmpty() && testsPairs) {
             condition.addKeys(JoinCondition.TRUE, JoinCondition.TRUE);
         }
         // The right side comes first, since it tells whether the left one must have the numbers of its shards.
@@ -50,7 +51,7 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
         slots.addAll(rightNode.layout().slots());
         slots.addAll(keySlots);
         JoinNode.Kind used = !inner ? kind : condition.leftKeys().isEmpty() ? JoinNode.Kind.CROSS : JoinNode.Kind.INNER;
-        if (inner) {
+        if (!testsPairs) {
             return filtered(
                     new JoinNode(leftNode, rightNode, condition.leftKeys(), condition.rightKeys(), null, null, used,
                             new Layout(slots)),
