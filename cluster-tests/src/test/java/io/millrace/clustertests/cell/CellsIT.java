@@ -26,7 +26,7 @@ class CellsIT {
             IS_SHORT_FORM ? 3 : ThreadLocalRandom.current().nextLong(1, 1_000_000));
     private static final double MINUTES = Double.parseDouble(System.getProperty("cells.minutes", "0"));
     /** All of them run, however slow the machine is. */
-    private static final String SHORT_FORM_CELLS = "O13";
+    private static final String SHORT_FORM_CELLS = "K8.commit.3.after,L4,O13";
     private static final boolean IS_RECORDED = Boolean.getBoolean("cells.record");
     private static final double RATE = Integer.getInteger("cells.rate", 300);
     private static final int MAX_FAILURES = 5;

@@ -44,7 +44,8 @@ final class ShortAnswerCells {
             reader.awaitWholeAnswers();
             damage(rig, node, table, file);
             Await.until(node + " calls the part lost", TIMEOUT, () -> node.sql()
-                    .number("SELECT countIf(is_lost) FROM system.replication_queue WHERE table = '" + table + "'") == 1);
+                    .number("SELECT countIf(is_lost) FROM system.replication_queue WHERE table = '" + table
+                            + "'") == 1);
             reader.awaitRefusals();
 
             rig.kill(node);
@@ -98,7 +99,8 @@ final class ShortAnswerCells {
 
     private static Path fileOfPart(Node node, String table) throws Exception {
         return Path.of(node.sql()
-                .value("SELECT path FROM system.parts WHERE active AND partition_id = '1' AND table = '" + table + "'"));
+                .value("SELECT path FROM system.parts WHERE active AND partition_id = '1' AND table = '" + table
+                        + "'"));
     }
 
     /** The readers' chunks are in memory, so a check must find it. */
@@ -127,6 +129,7 @@ final class ShortAnswerCells {
             this.reading = new FutureTask<>(() -> {
                 for (int i = 0; !isClosed; i++) {
                     ask(QUERIES.get(i % QUERIES.size()).formatted(table));
+                    Thread.sleep(5); // leaves the cores to a node that starts
                 }
                 return null;
             });
@@ -140,7 +143,6 @@ final class ShortAnswerCells {
             } catch (IOException e) {
                 boolean namesPart = String.valueOf(e.getMessage()).matches("(?s).*Code: 369.* part 1_\\d+_\\d+_0 .*");
                 (namesPart ? refusalCount : failureCount).incrementAndGet();
-                Thread.sleep(5); // leaves the cores to a node that starts
             }
         }
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Runs by {@code cluster-tests/upgrade}, which builds the older release: {@code millrace.distribution} is that one, with which the cluster
  * begins, {@code upgrade.to} this one. With {@code upgrade.retired} the older one is below format level 7.
  */
+@Tag("slow")
 @EnabledIfSystemProperty(named = "upgrade.to", matches = ".+")
 class UpgradeIT {
     private static final long MESSAGES = Long.getLong("upgrade.messages", 60_000);
@@ -38,6 +40,7 @@ class UpgradeIT {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(5);
     private static final boolean IS_RETIRED = Boolean.getBoolean("upgrade.retired");
+    private static final String EXACT_VALUES = "input_format_exact_values";
     /** What waits for the last node. */
     private static final List<String> LEVEL_8 = List.of("BACKUP TABLE changed TO File('upgrade')",
             "CREATE VIEW partial AS SELECT a FROM changed SETTINGS skip_unavailable_parts = 1");
@@ -127,6 +130,18 @@ class UpgradeIT {
             assertThat(refusal.code()).isEqualTo(344);
             System.out.println("upgrade: refused: " + refusal.getMessage());
         }
+    }
+
+    /** The statements that are proposed for the topic. */
+    private List<String> proposedStatements() throws Exception {
+        return cluster.nodes()
+                .getFirst()
+                .sql()
+                .rows("SELECT value FROM proposePipeline('" + cluster.bootstrap()
+                        + "', 'upgrade') WHERE kind = 'statement' AND name = 'queue'")
+                .stream()
+                .map(List::getFirst)
+                .toList();
     }
 
     private void runOnFirst(List<String> statements) throws Exception {
@@ -230,6 +245,7 @@ class UpgradeIT {
         awaitFeatures();
         send(producer, book, 0.5);
         restart(0, newer, "is upgraded again");
+        assertThat(proposedStatements()).singleElement().asString().doesNotContain(EXACT_VALUES);
         stop(1);
         demandLevel8Refused("(stopped, format level 7)");
         restart(1, newer, "is upgraded");
@@ -287,6 +303,8 @@ class UpgradeIT {
             IdenticalReplicas.check(cluster.nodes(), "default", "typed");
             awaitFeatures();
             awaitOldPartsMerged();
+            Await.until("a proposal has " + EXACT_VALUES, DRAIN_TIMEOUT,
+                    () -> proposedStatements().getFirst().contains(EXACT_VALUES));
             send(producer, book, 1);
             producer.check();
         }

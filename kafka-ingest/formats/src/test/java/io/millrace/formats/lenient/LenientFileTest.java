@@ -138,7 +138,8 @@ class LenientFileTest {
 
     @Test
     void cellsThatMayBecomeEqualAreFoundInALongFileToo() {
-        String versions = IntStream.range(0, 3000).mapToObj(n -> n + ".1;" + n + ".50;" + n + ",1;" + n + ".25\n")
+        String versions = IntStream.range(0, 3000)
+                .mapToObj(n -> n + ".1;" + n + ".50;" + n + ",1;" + n + ".25\n")
                 .collect(Collectors.joining());
         LoadedFile file = LoadedFile.of("version;price;comma;float\n" + versions + "2999.10;7.05;2999,10;7.0\n", "");
         assertThat(file.columns()).isEqualTo("version String; price Float64; comma String; float Float64");
@@ -157,7 +158,9 @@ class LenientFileTest {
                     .map(choices -> choices.get(random.nextBoolean() ? 0 : random.nextInt(choices.size())))
                     .collect(Collectors.joining()))
                     .filter(cell -> !cell.matches("-0(\\.0)?([eE].*)?")) // the sign of zero makes no other value
-                    .limit(3).distinct().toList();
+                    .limit(3)
+                    .distinct()
+                    .toList();
             LoadedFile file = LoadedFile.of("a\n" + String.join("\n", cells), "", "decimal=point");
             List<String> stored = List.of(file.cells().split("\\|", -1));
             String what = "-Dseed=" + seed + ": " + cells + " as " + file.columns();

@@ -345,7 +345,8 @@ public final class BrokerFetcher implements AutoCloseable {
     }
 
     /** @param taker runs when the questions that a seek has overtaken are removed */
-    private void send(Node node, AbstractRequest.Builder<?> request, Map<TopicPartition, Question> questions, long nowMs,
+    private void send(Node node, AbstractRequest.Builder<?> request, Map<TopicPartition, Question> questions,
+            long nowMs,
             Consumer<ClientResponse> taker) {
         questions.values().forEach(question -> question.partition().asked());
         askedNodes.add(node.id());

@@ -51,8 +51,10 @@ record EpochCheck(Map<FetchedPartition, Integer> leaderEpochs) {
         }
         long endOffset = end.map(EpochEndOffset::endOffset).orElse(-1L);
         if (error != Errors.NONE || endOffset < 0) {
-            LOG.warn("The new leader of {} does not say whether it has all messages that were read ({}). Only its answer to"
-                    + " Fetch can show a truncated log", partition.topicPartition(), error);
+            LOG.warn(
+                    "The new leader of {} does not say whether it has all messages that were read ({}). Only its answer to"
+                            + " Fetch can show a truncated log",
+                    partition.topicPartition(), error);
         } else if (endOffset < partition.fetchOffset()) {
             BrokerAnswers.truncated(partition, end.orElseThrow().leaderEpoch(), endOffset);
             return true;

@@ -61,7 +61,8 @@ final class FakeKafka implements TopicIds {
     }
 
     void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        offsets.forEach((tp, offset) -> committed.put(tp, keepsMetadata ? offset : new OffsetAndMetadata(offset.offset())));
+        offsets.forEach(
+                (tp, offset) -> committed.put(tp, keepsMetadata ? offset : new OffsetAndMetadata(offset.offset())));
     }
 
     /** The topic is deleted, with the offsets that groups committed, and created again, empty. */

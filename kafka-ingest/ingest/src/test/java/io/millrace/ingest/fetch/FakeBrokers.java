@@ -245,7 +245,8 @@ final class FakeBrokers implements KafkaClient {
                 answers.add(new ClientResponse(
                         new RequestHeader(each.question().apiKey(), each.question().version(), "fetcher",
                                 each.request().correlationId()),
-                        each.request().callback(), each.request().destination(), nowMs, nowMs, each.isLost(), isUnknown ? new UnsupportedVersionException("no such request") : null,
+                        each.request().callback(), each.request().destination(), nowMs, nowMs, each.isLost(),
+                        isUnknown ? new UnsupportedVersionException("no such request") : null,
                         each.refusal(), body));
             }
         }

@@ -97,7 +97,7 @@ final class PreviousRelease {
             case "kafka_format" -> value instanceof Literal.StringLiteral || value instanceof Expression.Identifier
                     ? format(Settings.text(value))
                     : Stream.empty();
-            case "skip_unavailable_parts" -> Stream.of("the setting " + name);
+            case "skip_unavailable_parts", "iceberg_allow_repeated_rows" -> Stream.of("the setting " + name);
             default -> unlisted("setting", name)
                     .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));
         };

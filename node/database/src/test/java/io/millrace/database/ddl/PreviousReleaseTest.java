@@ -3,6 +3,7 @@ package io.millrace.database.ddl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.database.catalog.Catalogs;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,12 +42,13 @@ final class PreviousReleaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CREATE VIEW v AS SELECT a FROM t SETTINGS skip_unavailable_parts = 1",
-        "CREATE SETTINGS PROFILE p SETTINGS skip_unavailable_parts = 1",
-        "ALTER USER u ADD SETTINGS skip_unavailable_parts = 1"})
+    @ValueSource(strings = {"CREATE VIEW v AS SELECT a FROM t SETTINGS %s = 1",
+        "CREATE SETTINGS PROFILE p SETTINGS %s = 1", "ALTER USER u ADD SETTINGS %s = 1"})
     void aNewQuerySettingIsLacking(String statement) {
-        assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement)))
-                .hasValue("the setting skip_unavailable_parts");
+        for (String name : List.of("skip_unavailable_parts", "iceberg_allow_repeated_rows")) {
+            assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement.replace("%s", name))))
+                    .hasValue("the setting " + name);
+        }
     }
 
     @ParameterizedTest

@@ -1,5 +1,7 @@
 package io.millrace.server.main;
 
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.RecentLevel;
 import io.millrace.coordination.order.OrderRunner;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.Activity;
@@ -62,6 +64,7 @@ import io.millrace.sql.syntax.ShowAccess;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SystemAction;
 import io.millrace.storage.background.Merges;
+import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
 import java.util.Set;
 
@@ -90,7 +93,9 @@ final class NodeStatements {
     }
 
     void addQueries(Activity activity, AccessListing access) {
-        tables.useTopics(new TopicFunctions(catalog::catalog, tables));
+        ReplicaContext replicas = tables.services().storage().context();
+        tables.useTopics(new TopicFunctions(catalog::catalog, tables,
+                new RecentLevel(new ClusterLevel(replicas.znodes()), replicas.ticker())));
         tasks.add(Statement.SelectStatement.class,
                 new OwnShardNotice(new SelectRows(tables), tables.services().storage().topologies(), catalog::catalog));
         tasks.add(Statement.Explain.class, new ExplainStatement(tables));

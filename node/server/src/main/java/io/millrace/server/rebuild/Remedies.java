@@ -149,7 +149,8 @@ record Remedies(Gathering gathering, String clusterId) {
         return new Remedy(seats, topology, lines, warnings, nextId -> new RebuiltTree(
                 new Succession(clusterId, nextId, isOutdated ? Succession.Kind.OUTDATED : Succession.Kind.EMPTIED,
                         catalog.ddlIndex(), names(), List.copyOf(plan.forkedNodes())),
-                furthest.report().formerIds(), plan, CatalogSnapshot.of(catalog.with(rights.directory()).at(lastIndex + 1)), seats, witness)
+                furthest.report().formerIds(), plan,
+                CatalogSnapshot.of(catalog.with(rights.directory()).at(lastIndex + 1)), seats, witness)
                 .build(log -> {
                     TableEntry table = Objects.requireNonNull(logs.get(log.tableId()));
                     return new RebuiltTree.Table(schema(table),

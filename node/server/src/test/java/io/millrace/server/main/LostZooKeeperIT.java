@@ -168,8 +168,9 @@ final class LostZooKeeperIT {
             try (TestNode a = start("a")) {
                 assertRescueMode(a, "has another statement", "[1]");
                 assertThat(a.ask("user=ann", ROWS)).startsWith("Code: 497.");
-                AdminRun.of(a, "recover").expect(0, "Warning: Node a differs from node b in user `ann`",
-                        "are withdrawn", "GRANT SELECT ON default.t TO ann; GRANT reader TO eve");
+                AdminRun.of(a, "recover")
+                        .expect(0, "Warning: Node a differs from node b in user `ann`",
+                                "are withdrawn", "GRANT SELECT ON default.t TO ann; GRANT reader TO eve");
                 AdminRun.of(a, "recover", "--apply").expect(0);
                 for (TestNode node : List.of(a, b)) {
                     node.await("SELECT user_name FROM system.grants WHERE user_name IN ('ann', 'bob')", "bob");

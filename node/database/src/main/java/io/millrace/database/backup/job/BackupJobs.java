@@ -249,7 +249,8 @@ public final class BackupJobs implements AutoCloseable {
                 return;
             }
             try {
-                history.save(job, countsAsGood && job.status() == BackupJob.Status.BACKUP_CREATED && job.counts().expected().files() > 0);
+                history.save(job, countsAsGood && job.status() == BackupJob.Status.BACKUP_CREATED
+                        && job.counts().expected().files() > 0);
                 if (!job.isRunning()) {
                     forget(this);
                 }

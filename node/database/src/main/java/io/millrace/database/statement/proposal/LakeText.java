@@ -33,7 +33,8 @@ record LakeText(TargetDesign design, LakeRequest request, LakeColumns columns, F
                         + PipelineText.settings(settings),
                 "Appends every row to the Iceberg table " + request.whereabouts(names.table()) + "."
                         + time.map(column -> " Each day of " + column + ", in UTC, is a partition.").orElse("")
-                        + history() + " If that table exists, it keeps its rows and gets the topic's in addition."
+                        + history()
+                        + " If that table exists, it keeps its rows. If another group has filled it from this topic, the view is refused."
                         + " This statement tries the address and the keys, so it comes first.");
     }
 

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  *
  * @param brokers   a string literal, or the identifier of a named collection
  * @param settings  those that the user gave for the Kafka table
- * @param fixed     the keys that the named collection does not let a table override
+ * @param fixed     the settings that must not be proposed, such as those that the named collection does not let a table override
  * @param structure the columns that the user wants in the target
  * @param isTaken   whether the database has a table of a name
  * @param unique    a text that no other proposal has, for the name of the group

@@ -1,5 +1,6 @@
 package io.millrace.database.statement.topic;
 
+import io.millrace.coordination.member.RecentLevel;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.statement.define.DiscreetErrors;
@@ -31,20 +32,23 @@ import io.millrace.sql.table.TopicCall;
 import io.millrace.sql.table.TopicTables;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /** Answers the table functions. Rights are asked when a query is analyzed, and the brokers as late as its columns allow. Any thread. */
-public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables) implements TopicTables {
+public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, RecentLevel level) implements TopicTables {
     private static final int SAMPLED_TOPICS = 10;
 
     @Override
@@ -136,12 +140,24 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables) imple
             tables.requireDatabase(database);
         }
         Catalog now = catalog.get();
-        return new PipelineRequest(options.call().brokers(), options.settings(), table.fixedKeys(), database,
+        return new PipelineRequest(options.call().brokers(), options.settings(), leftOut(table, context), database,
                 options.text("table"), options.text("group"), options.structure(),
                 name -> principal.maySee(database, name) && now.entry(QualifiedName.of(database, name)).isPresent(),
                 !tables.services().storage().topologies().current().isOneShard(),
                 HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()),
                 options.lake(name -> lakeCollection(name, principal)));
+    }
+
+    /** A proposal must also work during an upgrade, when a definition with a new setting is refused. */
+    private Set<String> leftOut(UnbornTable table, QueryContext context) {
+        Set<String> names = new HashSet<>(table.fixedKeys());
+        if (!level.isCurrent()) {
+            String exact = FormatSetting.INPUT_FORMAT_EXACT_VALUES.settingName();
+            names.add(exact);
+            context.notice("Not all nodes are known to have this release, so the pipeline lacks " + exact
+                    + ". Its types will convert later values that they can, as an integer turns 007 into 7");
+        }
+        return names;
     }
 
     private NamedCollection lakeCollection(String name, Principal principal) {
