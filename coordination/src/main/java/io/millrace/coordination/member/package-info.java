@@ -4,6 +4,7 @@
  * <h2>Layout</h2>
  * <pre>
  * /cluster/id      persistent   cluster/1: random id of the cluster; cluster/2: the same, and levels up to 6 are locked out
+ * /cluster/secret  persistent   secret/1: fingerprints of the secrets of the node that started last
  * /nodes/&lt;node&gt;    ephemeral    node/1: addresses, release, format level, macros, installation and instance id
  * </pre>
  *
