@@ -72,6 +72,9 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <environmentVariables>
+            <KUBECONFIG>${project.build.directory}/kubeconfig</KUBECONFIG>
+          </environmentVariables>
           <systemPropertyVariables>
             <package.deb>${project.build.directory}/millrace_${project.version}_${package.architecture}.deb</package.deb>
           </systemPropertyVariables>

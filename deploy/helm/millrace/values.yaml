@@ -4,6 +4,8 @@ replicas: 3
 # Each shard is a StatefulSet, and has a part of the rows. More shards leave the running pods alone. Before you lower the number, empty the
 # last shards: see docs/operate/deploy.md.
 shards: 1
+# An upgrade to fewer shards is refused, unless this repeats their new number.
+shrinkTo: 0
 
 image:
   # The image in your registry. See docs/operate/deploy.md for how to build it.
@@ -15,6 +17,7 @@ image:
 
 # The ensemble that the nodes share. It may come up later than they do. A single node can use its embedded ZooKeeper instead.
 zookeeper:
+  # Each release that shares the ensemble needs its own, such as --set zookeeper.root=/millrace-staging. Choose it at the install, and keep it.
   root: /millrace
   # - {host: zookeeper-0.zookeeper, port: 2181}
   nodes: []
@@ -49,6 +52,8 @@ certificates:
   # false also keeps the plain ports open. A running cluster needs this until all its nodes have certificates.
   required: true
 
+# An upgrade that changes these is refused, because a StatefulSet's volume claim is immutable. To grow, patch the PersistentVolumeClaims,
+# delete the StatefulSets with --cascade=orphan, and upgrade: see docs/operate/deploy.md.
 storage:
   size: 100Gi
   # The cluster's default if empty. Rows are on every node of a shard, so local disks are enough, and faster than network disks.
@@ -69,6 +74,14 @@ javaOptions: ""
 
 # Further environment of the container, as in a pod.
 env: []
+
+# The pods' account, by which a cloud gives them a role for S3 or MSK.
+serviceAccount:
+  create: false
+  # If empty: the name of the first StatefulSet with create, and otherwise the namespace's default account.
+  name: ""
+  # Of the account that the chart creates, such as eks.amazonaws.com/role-arn.
+  annotations: {}
 
 # A load balancer that polls /ready needs time to notice a shutdown: set config.shutdown_handover.
 service:

@@ -26,6 +26,22 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ .Values.secret.existing | default (include "millrace.name" .) }}
 {{- end }}
 
+{{- /* Empty for the namespace's default. An upgrade with --reuse-values may lack the value. */ -}}
+{{- define "millrace.serviceAccount" -}}
+{{- with .Values.serviceAccount }}
+{{- if .name }}{{ .name }}{{ else if .create }}{{ include "millrace.name" $ }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{- /* The value of a quantity. Kubernetes respells quantities: 1024Gi becomes 1Ti. */ -}}
+{{- define "millrace.bytes" -}}
+{{- $unit := regexFind "[a-zA-Z]*$" . }}
+{{- $bytes := trimSuffix $unit . | float64 }}
+{{- $power := get (dict "k" 1 "K" 1 "M" 2 "G" 3 "T" 4 "P" 5 "E" 6) (trimSuffix "i" $unit) | int }}
+{{- range until $power }}{{ $bytes = mulf $bytes (hasSuffix "i" $unit | ternary 1024 1000) }}{{ end }}
+{{- eq $unit "m" | ternary (divf $bytes 1000) $bytes | printf "%.0f" }}
+{{- end }}
+
 {{- /* Whether there are ports without TLS. */ -}}
 {{- define "millrace.plain" -}}
 {{- if not (and .Values.certificates.secret .Values.certificates.required) }}yes{{ end }}

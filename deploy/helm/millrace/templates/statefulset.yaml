@@ -16,6 +16,11 @@ metadata:
   name: {{ $name }}{{ if $isLater }}-shard{{ $shard }}{{ end }}
   labels:
     {{- include "millrace.labels" . | nindent 4 }}
+  {{- if $isLater }}
+  annotations:
+    # A rollback to fewer shards renders nothing, so the chart cannot refuse it. It must leave this shard running.
+    helm.sh/resource-policy: keep
+  {{- end }}
 spec:
   serviceName: {{ $name }}-nodes
   replicas: {{ .Values.replicas }}
@@ -48,6 +53,9 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
+      {{- with include "millrace.serviceAccount" . }}
+      serviceAccountName: {{ . | quote }}
+      {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}

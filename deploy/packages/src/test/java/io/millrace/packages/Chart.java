@@ -1,11 +1,15 @@
 package io.millrace.packages;
 
 import com.marcnuri.helm.Helm;
+import com.marcnuri.helm.InstallCommand;
 import com.marcnuri.helm.TemplateCommand;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.yaml.snakeyaml.Yaml;
 
@@ -18,6 +22,11 @@ final class Chart {
 
     /** @param values as after {@code --set}, such as {@code replicas=1} */
     static String render(String... values) {
+        return renderOver("", values);
+    }
+
+    /** @param installed the manifests of what the cluster has */
+    static String renderOver(String installed, String... values) {
         TemplateCommand template = new Helm(DIRECTORY).template()
                 .withName("millrace")
                 .withNamespace("default")
@@ -26,7 +35,28 @@ final class Chart {
             int equals = value.indexOf('=');
             template.set(value.substring(0, equals), value.substring(equals + 1));
         }
-        return template.call();
+        return in(installed, template::call);
+    }
+
+    /** What {@code helm install} prints. */
+    static String notes(Map<String, String> values) {
+        InstallCommand install = new Helm(DIRECTORY).install()
+                .withName("millrace")
+                .withNamespace("default")
+                .withKubeVersion(KUBERNETES)
+                .clientOnly()
+                .dryRun();
+        values.forEach(install::set);
+        String output = in("", () -> install.call().getOutput());
+        return output.substring(output.indexOf("NOTES:"));
+    }
+
+    private static String in(String installed, Supplier<String> helm) {
+        try (MockKubernetes _ = new MockKubernetes(objects(installed))) {
+            return helm.get();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static List<Map<String, Object>> objects(String manifests) {

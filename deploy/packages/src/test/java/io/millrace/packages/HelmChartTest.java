@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The chart by Helm and by Kubernetes' model of its objects; no cluster is needed, and none is asked. */
@@ -52,6 +53,7 @@ final class HelmChartTest {
         "replicas=1;networkPolicy.enabled=false;storage.className=fast;javaOptions=-Xlog:gc;priorityClassName=high"
                 + ";image.pullSecrets[0].name=registry;nodeSelector.disk=ssd;podLabels.team=data;podAnnotations.a=b"
                 + ";tolerations[0].key=ingest;tolerations[0].operator=Exists;env[0].name=A;env[0].value=b"
+                + ";serviceAccount.create=true;serviceAccount.annotations.a=b"
                 + ";service.annotations.a=b;networkPolicy.clients[0].podSelector.matchLabels.app=web"})
     void kubernetesKnowsEachFieldOfTheObjects(String values) throws ReflectiveOperationException {
         String manifests = Chart
@@ -110,15 +112,75 @@ final class HelmChartTest {
     }
 
     @Test
-    void passwordIsRandomAtFirstAndStaysThroughUpgrades() throws IOException {
-        try (OneSecretApi _ = new OneSecretApi("")) {
-            Object first = Chart.at(Chart.render("replicas=1"), "Secret", "data", "password");
-            assertThat(first).asString().hasSize(32);
-            assertThat(Chart.at(Chart.render("replicas=1"), "Secret", "data", "password")).isNotEqualTo(first);
-        }
-        try (OneSecretApi _ = new OneSecretApi("\"password\": \"b2xk\"")) {
-            assertThat(Chart.at(Chart.render("replicas=1"), "Secret", "data", "password")).isEqualTo("b2xk");
-        }
+    void passwordIsRandomAtFirstAndStaysThroughUpgrades() {
+        String installed = Chart.render("replicas=1");
+        Object first = Chart.at(installed, "Secret", "data", "password");
+        assertThat(first).asString().hasSize(32);
+        assertThat(Chart.at(Chart.render("replicas=1"), "Secret", "data", "password")).isNotEqualTo(first);
+        assertThat(Chart.at(Chart.renderOver(installed, "replicas=1"), "Secret", "data", "password")).isEqualTo(first);
+    }
+
+    @Test
+    void podsGetTheServiceAccount() {
+        assertThat(Chart.render("replicas=1")).doesNotContain("serviceAccountName", "kind: ServiceAccount");
+        assertThat(Chart.render("replicas=1", "serviceAccount.name=ours")).contains("serviceAccountName: \"ours\"")
+                .doesNotContain("kind: ServiceAccount");
+        String created = Chart.render("replicas=1", "serviceAccount.create=true", "serviceAccount.annotations.role=r");
+        assertThat(Chart.at(created, "ServiceAccount", "metadata", "annotations", "role")).isEqualTo("r");
+        assertThat(Chart.at(created, "StatefulSet", "spec", "template", "spec", "serviceAccountName"))
+                .isEqualTo(Chart.at(created, "ServiceAccount", "metadata", "name"));
+        assertThatThrownBy(() -> Chart.render("replicas=1", "serviceAccount.annotations.role=r"))
+                .hasMessageContaining("serviceAccount.create=true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"storage.size=200Gi", "storage.size=100G", "storage.className=fast",
+        "storage.accessMode=ReadWriteOncePod"})
+    void anUpgradeThatChangesTheVolumeClaimIsRefused(String change) {
+        String installed = Chart.render("replicas=1");
+        assertThatThrownBy(() -> Chart.renderOver(installed, "replicas=1", change))
+                .hasMessageContainingAll("storage.size=100Gi", "--cascade=orphan");
+    }
+
+    /** Kubernetes stores a quantity in its canonical form. */
+    @ParameterizedTest
+    @CsvSource({"1024Gi,1Ti", "0.5Ti,512Gi", "1000G,1T", "1.1Gi,1181116006400m"})
+    void anotherSpellingOfTheSizeIsNoChange(String given, String stored) {
+        String[] values = {"replicas=1", "storage.className=fast", "storage.size=" + given};
+        String installed = Chart.render(values);
+        assertThat(Chart.renderOver(installed.replace("storage: " + given, "storage: " + stored), values))
+                .isEqualTo(installed);
+    }
+
+    @Test
+    void aShardLeavesTheReleaseOnlyIfThatIsConfirmed() {
+        String zooKeeper = "zookeeper.nodes[0].host=zookeeper";
+        String installed = Chart.render(zooKeeper, "shards=3");
+        assertThat(Chart.renderOver(installed, zooKeeper, "shards=3")).isEqualTo(installed);
+        assertThatThrownBy(() -> Chart.renderOver(installed, zooKeeper))
+                .hasMessageContainingAll("millrace-shard2", "shrinkTo=1");
+        assertThatThrownBy(() -> Chart.renderOver(installed, zooKeeper, "shrinkTo=2"))
+                .hasMessageContaining("millrace-shard2");
+        assertThat(Chart.renderOver(installed, zooKeeper, "shards=2", "shrinkTo=2")).doesNotContain("millrace-shard3");
+        assertThat(Chart.renderOver(installed.replace("instance: millrace", "instance: other"), zooKeeper))
+                .as("a namesake of another release")
+                .doesNotContain("millrace-shard2");
+    }
+
+    @Test
+    void helmIsToldToKeepTheLaterShards() {
+        assertThat(withShards(3)).filteredOn(each -> each.toString().contains("helm.sh/resource-policy=keep"))
+                .extracting(each -> String.valueOf(each.get("metadata")))
+                .satisfiesExactly(second -> assertThat(second).contains("name=millrace-shard2"),
+                        third -> assertThat(third).contains("name=millrace-shard3"));
+    }
+
+    @Test
+    void theNotesWarnOfTheDefaultRoot() {
+        String host = "zookeeper.nodes[0].host";
+        assertThat(Chart.notes(Map.of(host, "zookeeper"))).contains("--set zookeeper.root=");
+        assertThat(Chart.notes(Map.of(host, "zookeeper", "zookeeper.root", "/ours"))).doesNotContain("zookeeper.root");
+        assertThat(Chart.notes(Map.of("replicas", "1"))).doesNotContain("zookeeper.root");
     }
 
     @Test
