@@ -24,11 +24,16 @@ import java.util.regex.Pattern;
 public record OidcSection(String issuer, Set<String> audiences, Optional<URI> keys, String userClaim,
         String groupsClaim, Map<String, Set<String>> rolesOfGroup, Set<String> roles, Optional<Client> client) {
     private static final Set<String> KEYS = Set.of("issuer", "audience", "jwks_uri", "username_claim", "groups_claim",
-            "groups", "roles", "client_id", "scope");
+            "groups", "roles", "client_id", "client_secret", "scope");
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
 
-    /** A public client of the issuer: it has no secret. */
-    public record Client(String id, String scope) {}
+    /** @param secret only for the issuer's token endpoint; empty for a public client */
+    public record Client(String id, Optional<String> secret, String scope) {
+        @Override
+        public String toString() {
+            return "Client[id=" + id + ", scope=" + scope + "]";
+        }
+    }
 
     public OidcSection {
         audiences = Set.copyOf(audiences);
@@ -68,7 +73,11 @@ public record OidcSection(String issuer, Set<String> audiences, Optional<URI> ke
             throw new ConfigException(
                     "oidc.scope is '" + scope + "', but must include openid, and needs oidc.client_id");
         }
-        return id.map(each -> new Client(each, scope.isEmpty() ? "openid profile email" : scope));
+        Optional<String> secret = one(section, "oidc.", "client_secret");
+        if (secret.isPresent() && id.isEmpty()) {
+            throw missing("oidc.client_id");
+        }
+        return id.map(each -> new Client(each, secret, scope.isEmpty() ? "openid profile email" : scope));
     }
 
     private static URI address(String key, String text) {

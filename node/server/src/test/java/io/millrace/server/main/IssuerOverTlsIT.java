@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.coordination.tls.TlsSettings;
 import io.millrace.server.config.OidcSection;
@@ -22,9 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +41,8 @@ final class IssuerOverTlsIT {
     private HttpsServer server;
     private MockIssuer issuer;
     private volatile String idToken = "";
+    private volatile String lastForm = "";
+    private String moreKeys = "";
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
@@ -70,7 +71,9 @@ final class IssuerOverTlsIT {
     private void serve(String path, Supplier<String> text) {
         server.createContext(path, exchange -> {
             try (exchange) {
-                exchange.getRequestBody().readAllBytes();
+                if (exchange.getRequestMethod().equals("POST")) {
+                    lastForm = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+                }
                 byte[] page = text.get().getBytes(UTF_8);
                 exchange.sendResponseHeaders(200, page.length);
                 exchange.getResponseBody().write(page);
@@ -83,8 +86,8 @@ final class IssuerOverTlsIT {
     }
 
     private Optional<OidcSection> section() {
-        return Optional.of(new OidcSection(issuer.address(), Set.of(MockIssuer.AUDIENCE), Optional.empty(), "sub",
-                "groups", Map.of(), Set.of(), Optional.of(new OidcSection.Client(CLIENT, "openid"))));
+        return OidcSection.parse(ConfigFiles.ofYaml("oidc: {issuer: '%s', audience: %s, client_id: %s%s}"
+                .formatted(issuer.address(), MockIssuer.AUDIENCE, CLIENT, moreKeys)));
     }
 
     /** As with {@code verificationMode: none} or AcceptCertificateHandler in {@code openSSL.client}. */
@@ -119,5 +122,17 @@ final class IssuerOverTlsIT {
         assertThat(tokens(tls).verify(signOn(tls)).name()).isEqualTo("ann");
         idToken = issuer.sign(claims.claim("azp", "other"));
         assertThatThrownBy(() -> signOn(tls)).hasMessageContaining("for another client");
+    }
+
+    @Test
+    void theSecretOfTheClientGoesToTheTokenEndpoint() throws Exception {
+        TlsSettings tls = believingAll(authority.file("authority.crt"));
+        idToken = issuer.sign(ann().audience(CLIENT).claim("nonce", "nonce"));
+        signOn(tls);
+        assertThat(lastForm).contains("code_verifier=verifier").doesNotContain("client_secret");
+        moreKeys = ", client_secret: 'hush&+'";
+        signOn(tls);
+        assertThat(lastForm.split("&", -1)).contains("code_verifier=verifier", "client_secret=hush%26%2B");
+        assertThat(section().toString()).doesNotContain("hush");
     }
 }

@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -58,16 +59,16 @@ public final class CodeFlow {
     public String redeem(String code, String verifier, String redirectUri, String nonce)
             throws IOException, InterruptedException {
         OidcSection section = section();
-        String clientId = section.client().orElseThrow().id();
-        Map<String, Object> answer = post(IssuerDocument.address(section.issuer(), pages, "token_endpoint"),
-                Map.of("grant_type", "authorization_code", "client_id", clientId, "code", code, "code_verifier",
-                        verifier,
-                        "redirect_uri", redirectUri));
+        OidcSection.Client client = section.client().orElseThrow();
+        Map<String, String> form = new HashMap<>(Map.of("grant_type", "authorization_code", "client_id", client.id(),
+                "code", code, "code_verifier", verifier, "redirect_uri", redirectUri));
+        client.secret().ifPresent(secret -> form.put("client_secret", secret));
+        Map<String, Object> answer = post(IssuerDocument.address(section.issuer(), pages, "token_endpoint"), form);
         if (!(answer.get("id_token") instanceof String idToken)) {
             throw refusal("the issuer has given no ID token: "
                     + answer.getOrDefault("error_description", answer.getOrDefault("error", "it does not say why")));
         }
-        checkIdToken(idToken, section.issuer(), clientId, nonce);
+        checkIdToken(idToken, section.issuer(), client.id(), nonce);
         String accessToken = String.valueOf(answer.get("access_token"));
         try {
             var _ = tokens.verify(accessToken);
