@@ -31,7 +31,8 @@ final class MultiRequest {
         if (sizeBytes > config.maxRequestBytes()) {
             throw new RequestTooLargeException("a multi of " + ops.size() + " operations has " + sizeBytes
                     + " bytes, more than ZooKeeper takes (" + config.maxRequestBytes()
-                    + "); write fewer parts at once, or raise jute.maxbuffer on the servers and here");
+                    + "); write fewer parts at once, or raise jute.maxbuffer on the servers, and then on all nodes"
+                    + " with MILLRACE_JAVA_OPTS=-Djute.maxbuffer=BYTES");
         }
     }
 

@@ -17,8 +17,9 @@ public record ZooKeeperConfig(String connectString, String basePath, Duration se
     /** Where a cluster lives if nothing else is said. */
     public static final String DEFAULT_BASE_PATH = "/millrace";
 
-    /** ZooKeeper's default of {@code jute.maxbuffer} is 0xfffff. */
-    public static final int DEFAULT_MAX_REQUEST_BYTES = 1_000_000;
+    /** ZooKeeper's default of {@code jute.maxbuffer}. */
+    private static final int DEFAULT_BUFFER_BYTES = 0xfffff;
+    private static final long DEFAULT_MAX_REQUEST_BYTES = 1_000_000;
 
     public ZooKeeperConfig {
         if (connectString.isBlank() || connectString.contains("/")) {
@@ -35,10 +36,11 @@ public record ZooKeeperConfig(String connectString, String basePath, Duration se
         }
     }
 
-    /** Default timeouts and base path, for everyone. */
+    /** Default timeouts and base path, for everyone. The system property {@code jute.maxbuffer} raises the limit of requests. */
     public static ZooKeeperConfig of(String connectString) {
+        int bufferBytes = Math.max(DEFAULT_BUFFER_BYTES, Integer.getInteger("jute.maxbuffer", 0));
         return new ZooKeeperConfig(connectString, DEFAULT_BASE_PATH, Duration.ofSeconds(15), Duration.ofSeconds(10),
-                ZooKeeperAccess.OPEN, DEFAULT_MAX_REQUEST_BYTES);
+                ZooKeeperAccess.OPEN, (int) (bufferBytes * DEFAULT_MAX_REQUEST_BYTES / DEFAULT_BUFFER_BYTES));
     }
 
     /** This configuration with another base path. */

@@ -1,7 +1,10 @@
 package io.millrace.coordination.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordination.failure.RequestTooLargeException;
+import io.millrace.coordination.znode.ZnodeOp;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
@@ -49,5 +52,15 @@ final class ClientConfigTest {
                 KEY_STORE, "zookeeper.clientCnxnSocket", "zookeeper.sasl.client");
         assertThat(names).allSatisfy(
                 name -> assertThat(actual.getProperty(name)).as(name).isEqualTo(expected.getProperty(name)));
+    }
+
+    @Test
+    void aLargerBufferAdmitsLargerRequests() {
+        List<ZnodeOp> large = List.of(new ZnodeOp.SetData("/a", "x".repeat(2_000_000), 0));
+        assertThatThrownBy(() -> MultiRequest.requireFits(large, ZooKeeperConfig.of("host:1")))
+                .isInstanceOf(RequestTooLargeException.class);
+        System.setProperty(MAX_BUFFER, "0x400000");
+        MultiRequest.requireFits(large, ZooKeeperConfig.of("host:1"));
+        assertThat(ZooKeeperConfig.of("host:1").maxRequestBytes()).isLessThan(0x400000);
     }
 }
