@@ -40,6 +40,7 @@ public final class AnswerLimit {
                 + (limitBytes < OF_NODE
                         ? "receive_message_max_bytes"
                         : "MILLRACE_HEAP, of which an answer may take an eighth")
-                + ". If no message is so large, check the port and security_protocol";
+                + ". If no message is so large, check the port and security_protocol. A broker may also ignore the"
+                + " limits of a fetch: for WarpStream, add ,ws_dfat=true to kafka_client_id";
     }
 }

@@ -33,6 +33,6 @@ final class AnswerMemoryTest {
     @Test
     void anAnswerBeyondTheLimitNamesTheSetting() {
         assertThatThrownBy(() -> memory.tryAllocate(1_000_001)).isInstanceOf(KafkaException.class);
-        assertThat(memory.takeTooLong()).contains("1000001", "receive_message_max_bytes");
+        assertThat(memory.takeTooLong()).contains("1000001", "receive_message_max_bytes", "ws_dfat=true");
     }
 }

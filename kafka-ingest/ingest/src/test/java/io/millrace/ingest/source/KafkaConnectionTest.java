@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class KafkaConnectionTest {
     /** Clients that nobody answers. */
@@ -23,13 +25,17 @@ final class KafkaConnectionTest {
     }
 
     private static KafkaConnection connection(Map<String, String> values, String instanceId) {
+        return connection(values, "client", instanceId);
+    }
+
+    private static KafkaConnection connection(Map<String, String> values, String clientId, String instanceId) {
         KafkaTableSettings table = KafkaTableSettings.parse(
                 List.of(SettingValue.string("127.0.0.1:1"), SettingValue.string("t"), SettingValue.string("g"),
                         SettingValue.string("CSV")),
                 Map.of(), SessionDefaults.CLICKHOUSE);
         KafkaSection section = new KafkaSection(new Level(values, List.of()), Level.EMPTY,
                 Level.EMPTY);
-        return new KafkaConnection(new KafkaClientConfig(section, table), "g", "client", instanceId, 2, 500,
+        return new KafkaConnection(new KafkaClientConfig(section, table), "g", clientId, instanceId, 2, 500,
                 Duration.ofSeconds(1));
     }
 
@@ -78,6 +84,19 @@ final class KafkaConnectionTest {
                 OutsideView view = connection.newView(List.of("t")).orElseThrow()) {
             assertThat(view.isOurs(new Roster.Member("east-node-db-one-1", "", Set.of()))).isTrue();
             assertThat(view.isOurs(new Roster.Member("east-1", "", Set.of()))).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            app                           | app-1
+            app,team=data                 | app,team=data-1
+            app,ws_az=a,ws_dfat=true      | app-1,ws_az=a,ws_dfat=true
+            warpstream_az=a,ws_dfat=true  | -1,warpstream_az=a,ws_dfat=true
+            """)
+    void theNumberOfAConsumerLeavesTheFlagsOfItsClientIdAlone(String given, String expected) {
+        try (KafkaConnection connection = connection(Map.of(), given, "node")) {
+            assertThat(connection.clientId(1)).isEqualTo(expected);
         }
     }
 }
