@@ -81,8 +81,11 @@ record Remedies(Gathering gathering, String clusterId) {
         Map<UUID, TableEntry> logs = CatalogLogs.of(catalog);
         Map<QualifiedName, Set<String>> groups = groups(catalog);
         Map<UUID, RebuildPlanner.Table> tables = new HashMap<>();
+        Set<UUID> dropped = catalog.dropped().stream().map(each -> each.table().uuid()).collect(Collectors.toSet());
         logs.forEach((id, table) -> tables.put(id,
-                new RebuildPlanner.Table(table.name().toString(), groups.getOrDefault(table.name(), Set.of()))));
+                new RebuildPlanner.Table(
+                        table.name() + (dropped.contains(table.uuid()) ? " [dropped, waits for UNDROP]" : ""),
+                        groups.getOrDefault(table.name(), Set.of()))));
         // Most Kafka tables have no outbox, and their DROP would leave a log behind.
         Set<UUID> used = usedLogs();
         logs.forEach((id, table) -> {

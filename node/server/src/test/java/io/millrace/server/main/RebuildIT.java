@@ -122,7 +122,7 @@ final class RebuildIT {
         start("a", "").run("CREATE TABLE t (k UInt32) ENGINE = ReplicatedMergeTree ORDER BY k", insert(1), insert(2),
                 "CREATE TABLE map (k String, v UInt8) ENGINE = KeeperMap('/map') PRIMARY KEY k",
                 "CREATE TABLE small (k UInt8) ENGINE = Log",
-                "INSERT INTO small VALUES (7)");
+                "INSERT INTO small VALUES (7)", "CREATE TABLE gone (k UInt8) ORDER BY k", "DROP TABLE gone");
         leaveRowsInTheOutboxThatTheLakeHas();
         recover("--apply").expect(4, "ZooKeeper is sound");
         recover("--apply", "--from", "embedded").expect(1, "name the new ZooKeeper in the configuration");
@@ -134,6 +134,7 @@ final class RebuildIT {
         TestNode a = start("a", "");
         assertThat(a.ask(insert(3))).startsWith("Code: 242.").contains("millrace admin recover");
         recover().expect(0, "in rescue mode", "Warning: Only ZooKeeper had the rows of default.map",
+                "Table default.gone [dropped, waits for UNDROP] (", "Table default.t (",
                 "Nothing was changed");
         assertThat(a.ask(insert(3))).startsWith("Code: 242.");
         recover("--apply").expect(0, "ZooKeeper is rebuilt.", "Node a is ready");
