@@ -14,7 +14,7 @@ public enum ConsumerState {
     COMMIT_BOUND,
     /** The node has too little memory for all its consumers, and this one waits its turn. */
     MEMORY_BOUND,
-    /** A block failed; waiting to read it again. */
+    /** A block failed; waiting to write it again, or to read it again. */
     BACKING_OFF,
     /** Messages wait in a topic partition, and it has made no progress for a while. Found from outside the consumer's thread. */
     STALLED,

@@ -71,9 +71,11 @@ final class StateDisplay {
             log.become(ConsumerState.UNASSIGNED, refused.orElseGet(this::whatWaits));
         } else if (!noMemory.isEmpty()) {
             log.become(ConsumerState.MEMORY_BOUND, noMemory);
+        } else if (!obstacle.isEmpty()) {
+            log.become(ConsumerState.BACKING_OFF, obstacle);
         } else {
             log.become(isBehind ? ConsumerState.COMMIT_BOUND : ConsumerState.CONSUMING,
-                    obstacle.isEmpty() ? refused.orElseGet(this::whatWaits) : obstacle);
+                    refused.orElseGet(this::whatWaits));
         }
     }
 

@@ -182,7 +182,7 @@ final class Diagnosis {
                 .findFirst()
                 .map(first -> PipelineVerdict.of(State.FAILING, Severity.ERROR,
                         "A block cannot be written" + where(failing, facts) + ", and is tried again and again.",
-                        "Mend the view or the target that the error names. Reading goes on by itself.")
+                        "Mend what the error names, such as a view, a target or a full disk. Reading goes on by itself.")
                         .because(first.lastError()));
     }
 

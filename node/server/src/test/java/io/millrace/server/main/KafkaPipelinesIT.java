@@ -181,6 +181,19 @@ final class KafkaPipelinesIT {
     }
 
     @Test
+    void aFullDiskIsAProblemBeforeItIsAStall() throws Exception {
+        broker.createTopic("no-room", 1);
+        send("no-room", "\t1");
+        run("CREATE TABLE t (n UInt8) ORDER BY n SETTINGS min_free_disk_bytes_to_perform_insert = 1000000000000000000",
+                "CREATE TABLE q (n UInt8) ENGINE = Kafka(local, kafka_topic_list = 'no-room')",
+                "CREATE MATERIALIZED VIEW v TO t AS SELECT n FROM q");
+        String pipeline = " FROM system.kafka_pipelines WHERE database = currentDatabase()";
+        await("SELECT state, severity, error LIKE '%Free some space%'" + pipeline, "failing\terror\t1");
+        run("ALTER TABLE t RESET SETTING min_free_disk_bytes_to_perform_insert");
+        await("SELECT state, inserted" + pipeline, "running\t1");
+    }
+
+    @Test
     void aViewWritesEachRowOfItsSourceToKafkaOnce() throws Exception {
         broker.createTopic("outbound", 2);
         String engine = " ENGINE = Kafka('" + broker.bootstrap() + "', 'outbound', 'outbound', 'TSV')";
