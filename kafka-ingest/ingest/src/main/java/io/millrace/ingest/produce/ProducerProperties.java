@@ -1,5 +1,6 @@
 package io.millrace.ingest.produce;
 
+import io.millrace.ingest.settings.ClientIds;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -74,7 +75,7 @@ final class ProducerProperties {
     /** Of the consumer that reads a producer's progress, with the producer's credentials. */
     static Map<String, Object> ofProgress(KafkaClientConfig config, String clientId, String group) {
         Map<String, Object> properties = new HashMap<>(config.producerAdmin());
-        properties.putIfAbsent(ConsumerConfig.CLIENT_ID_CONFIG, clientId + "-progress");
+        properties.putIfAbsent(ConsumerConfig.CLIENT_ID_CONFIG, ClientIds.withSuffix(clientId, "-progress"));
         properties.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         properties.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         properties.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);

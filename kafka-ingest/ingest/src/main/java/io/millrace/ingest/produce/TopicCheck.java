@@ -1,6 +1,7 @@
 package io.millrace.ingest.produce;
 
 import io.millrace.ingest.connection.RefusedAnswers;
+import io.millrace.ingest.settings.ClientIds;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -37,7 +38,7 @@ final class TopicCheck {
     TopicCheck(KafkaClientConfig config, String clientId, String brokers) {
         this.properties = new HashMap<>(config.producerAdmin());
         this.brokers = brokers;
-        properties.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, clientId + "-admin");
+        properties.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, ClientIds.withSuffix(clientId, "-admin"));
         properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
         properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
         properties.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);

@@ -6,6 +6,7 @@ import io.millrace.ingest.fetch.SideChannel;
 import io.millrace.ingest.group.GroupQuestions;
 import io.millrace.ingest.pin.Pins;
 import io.millrace.ingest.pin.ShardAssignor;
+import io.millrace.ingest.settings.ClientIds;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.values.error.ErrorCode;
@@ -27,8 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import org.apache.kafka.clients.admin.Admin;
@@ -75,8 +74,6 @@ public final class KafkaConnection implements RecordSources, TopicIds {
     static final String NO_REPORTERS = "";
     /** Kafka's limit of 249 less the index that is appended. */
     private static final int MAX_NAME = 240;
-    /** WarpStream reads flags from a client id such as {@code app,ws_dfat=true}. A suffix must not become part of a value. */
-    private static final Pattern CLIENT_ID_FLAG = Pattern.compile("(?:^|,)((?:ws|warpstream)_\\w+=)");
 
     /** A proxy, or one broker of several, may leave the cluster's id out. */
     private static final int CLUSTER_TRIES = 3;
@@ -123,14 +120,7 @@ public final class KafkaConnection implements RecordSources, TopicIds {
 
     @Override
     public String clientId(int index) {
-        return consumerCount == 1 ? clientId : clientIdWith("-" + index);
-    }
-
-    private String clientIdWith(String suffix) {
-        Matcher flag = CLIENT_ID_FLAG.matcher(clientId);
-        return flag.find()
-                ? clientId.substring(0, flag.start()) + suffix + "," + clientId.substring(flag.start(1))
-                : clientId + suffix;
+        return consumerCount == 1 ? clientId : ClientIds.withSuffix(clientId, "-" + index);
     }
 
     /** Kafka allows a member's name what it allows a topic's; a name that had to be changed carries a checksum of itself. */
@@ -251,7 +241,7 @@ public final class KafkaConnection implements RecordSources, TopicIds {
 
     @Override
     public Optional<LogProbe> newProbe() {
-        return Optional.of(new KafkaLogProbe(config, clientIdWith("-probe"), timeout));
+        return Optional.of(new KafkaLogProbe(config, ClientIds.withSuffix(clientId, "-probe"), timeout));
     }
 
     @Override
@@ -289,7 +279,7 @@ public final class KafkaConnection implements RecordSources, TopicIds {
     @Override
     public void evict(int consumerIndex) {
         Map<String, Object> properties = new HashMap<>(config.admin());
-        properties.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, clientIdWith("-admin"));
+        properties.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, ClientIds.withSuffix(clientId, "-admin"));
         properties.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);
         properties.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, NO_REPORTERS);
         Admin admin = Admin.create(properties);
@@ -398,7 +388,9 @@ public final class KafkaConnection implements RecordSources, TopicIds {
         if (brokers == null) {
             Map<String, Object> properties = config.admin();
             brokers = new KnownBrokers(share.link(), new AdminClientConfig(properties),
-                    properties.getOrDefault(AdminClientConfig.CLIENT_ID_CONFIG, clientIdWith("-admin")).toString());
+                    properties
+                            .getOrDefault(AdminClientConfig.CLIENT_ID_CONFIG, ClientIds.withSuffix(clientId, "-admin"))
+                            .toString());
         }
         return brokers;
     }
