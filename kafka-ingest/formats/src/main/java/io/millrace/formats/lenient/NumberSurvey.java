@@ -2,11 +2,9 @@ package io.millrace.formats.lenient;
 
 import io.millrace.formats.infer.LosslessGuess;
 import java.math.BigDecimal;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +14,6 @@ final class NumberSurvey {
     /** The days of a spreadsheet from 1954 to 2091. */
     private static final int LEAST_SERIAL = 20_000;
     private static final int MOST_SERIAL = 70_000;
-    /** So many different cells are compared with each other. Unusual ones, such as 1E2, have as much room again. */
-    private static final int COMPARED_CELLS = 1000;
     private static final Pattern DECIMAL_COMMA = Pattern.compile("-?\\d++,(\\d*?)0*");
     private static final Pattern EXPONENT = Pattern.compile("\\d[eE][-+]?\\d");
 
@@ -45,11 +41,7 @@ final class NumberSurvey {
 
     private final Digits byPoint = new Digits();
     private final Digits byComma = new Digits();
-    private final Set<String> compared = new LinkedHashSet<>();
-    /** The cell with the most digits after the point whose last is a zero. A cell with fewer digits may be the same number. */
-    private @Nullable Excerpt padded;
-    private int paddedScale;
-    private int leastWrittenScale = Integer.MAX_VALUE;
+    private final ComparedNumbers compared = new ComparedNumbers();
     long count;
     @Nullable
     Excerpt first;
@@ -108,10 +100,7 @@ final class NumberSurvey {
             exceedsFloat64 = LosslessGuess.exceedsFloat64(record.text(column.cell));
         }
         if (isGuessed(column, record)) {
-            notePadding(column, record, Math.max(0, to - point - 1), scale);
-            if (compared.size() < COMPARED_CELLS) {
-                compared.add(record.text(column.cell));
-            }
+            compared.add(column, record, Math.max(0, to - point - 1), scale);
         }
         areSerials &= !isNegative && whole == 5 && b[start] - '0' >= LEAST_SERIAL / 10_000
                 && b[start] - '0' < MOST_SERIAL / 10_000;
@@ -140,23 +129,16 @@ final class NumberSurvey {
                 && column.target == null
                 && (EXPONENT.matcher(text).find() ? LosslessGuess.isBeyondFloat64(any)
                         : LosslessGuess.exceedsFloat64(any));
-        if (compared.size() < 2 * COMPARED_CELLS && isGuessed(column, record)) {
-            compared.add(text);
-        }
-        Matcher comma = DECIMAL_COMMA.matcher(text);
-        if (number.byPoint() == null && comma.matches() && isGuessed(column, record)) {
-            notePadding(column, record, text.length() - comma.start(1), comma.group(1).length());
+        if (isGuessed(column, record)) {
+            Matcher comma = DECIMAL_COMMA.matcher(text);
+            if (number.byPoint() == null && comma.matches()) {
+                compared.add(column, record, text.length() - comma.start(1), comma.group(1).length());
+            } else {
+                compared.addUnusual(text);
+            }
         }
         areSerials = areSerials && isSerial(any);
         note(column, record, any.startsWith("-"), number.unit());
-    }
-
-    private void notePadding(ColumnSurvey column, RecordReader record, int writtenScale, int scale) {
-        leastWrittenScale = Math.min(leastWrittenScale, writtenScale);
-        if (writtenScale > scale && writtenScale > paddedScale) {
-            paddedScale = writtenScale;
-            padded = column.excerpt(record);
-        }
     }
 
     private static boolean isSerial(String number) {
@@ -177,18 +159,18 @@ final class NumberSurvey {
         if (code != null) {
             return Optional.of(code.says("would lose its beginning as a number"));
         }
-        if (padded != null && paddedScale > leastWrittenScale && compared.size() >= COMPARED_CELLS) {
-            return Optional.of(padded.says("ends in a zero, and may be the same number as a cell with fewer digits"));
-        }
         // A unit, brackets or groups of digits show that a cell is a number, so only bare ones are compared.
-        List<String> bare = compared.stream()
+        List<String> bare = compared.cells()
                 .filter(cell -> (commaOnly != null || !cell.contains(","))
                         && (pointOnly != null || !cell.contains(".")))
                 .map(cell -> cell.replace(',', '.'))
                 .filter(LosslessGuess::isNumber)
                 .toList();
         return LosslessGuess.lossAsNumbers(bare, false)
-                .map(why -> "Column " + Objects.requireNonNull(first).column() + ": " + why);
+                .map(why -> "Column " + Objects.requireNonNull(first).column() + ": " + why)
+                .or(() -> compared.doubtful()
+                        .map(cell -> cell
+                                .says("ends in a zero, and may be the same number as a cell with fewer digits")));
     }
 
     private void note(ColumnSurvey column, RecordReader record, boolean isNegative, String itsUnit) {

@@ -13,6 +13,7 @@ import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
@@ -144,6 +145,15 @@ class LenientFileTest {
         LoadedFile file = LoadedFile.of("version;price;comma;float\n" + versions + "2999.10;7.05;2999,10;7.0\n", "");
         assertThat(file.columns()).isEqualTo("version String; price Float64; comma String; float Float64");
         assertThat(file.findings()).contains("2999.10");
+    }
+
+    @Test
+    void aLongColumnOfPricesWithABareZeroIsOfNumbers() {
+        String prices = IntStream.range(1, 5000)
+                .mapToObj(cents -> BigDecimal.valueOf(cents, 2) + "\n")
+                .collect(Collectors.joining("", "price\n", ""));
+        assertThat(LoadedFile.of(prices + "0\n", "").columns()).isEqualTo("price Float64");
+        assertThat(LoadedFile.of(prices + "49\n", "").columns()).isEqualTo("price String");
     }
 
     @Test
