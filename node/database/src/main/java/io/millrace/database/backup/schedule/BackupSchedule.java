@@ -28,6 +28,11 @@ public record BackupSchedule(List<BackupElement> what, BackupClause.Place to, Op
         }
     }
 
+    /** Such a backup fails if a table is missing, where one of a database or of all would be empty. */
+    boolean namesEachTable() {
+        return what.stream().allMatch(BackupElement.Table.class::isInstance);
+    }
+
     /** The start of the slot that has this moment. */
     long slotOf(long atMs) {
         return atMs - Math.floorMod(atMs - offset.toMillis(), every.toMillis());

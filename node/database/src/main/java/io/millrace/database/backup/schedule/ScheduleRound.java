@@ -46,7 +46,7 @@ final class ScheduleRound {
         ScheduleDiary before = stored.read();
         long nowMs = clock.millis();
         // A backup of nothing would pass for the latest good one, and push those with rows out.
-        if (nowMs < before.dueAtMs(schedule) || !site.hasTables()
+        if (nowMs < before.dueAtMs(schedule) || !(schedule.namesEachTable() || site.hasTables())
                 || before.unfinished().filter(entry -> site.isRunning(entry.jobId())).isPresent()) {
             return false;
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.database.backup.place.BackupPlace;
 import io.millrace.sql.syntax.BackupClause;
+import io.millrace.sql.syntax.BackupElement;
 import io.millrace.storage.part.GoldenFile;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -39,7 +40,8 @@ final class ScheduleRoundTest {
     private boolean isJobRunning;
 
     private static BackupSchedule schedule(int keep, Duration keepFor) {
-        return new BackupSchedule(List.of(), new BackupClause.Place("File", List.of()), Optional.empty(), HOUR,
+        return new BackupSchedule(List.of(new BackupElement.All(List.of(), List.of())),
+                new BackupClause.Place("File", List.of()), Optional.empty(), HOUR,
                 Duration.ofMinutes(15),
                 Duration.ofHours(3), keep, keepFor);
     }
