@@ -173,7 +173,8 @@ final class PartRecovery {
         List<String> holders = census.possibleHolders(missing.partId());
         if (!holders.isEmpty()) {
             return Optional
-                    .of("these replicas may have a good or damaged copy, or had one: " + String.join(", ", holders));
+                    .of("these replicas had the part, or may have a good or damaged copy: "
+                            + String.join(", ", holders));
         }
         if (!plan.doubtful().isEmpty()) {
             return Optional.of("part " + plan.doubtful().getFirst().name() + " may hold some of its rows");

@@ -143,7 +143,7 @@ final class ReplicaRecoveryIT {
         table.updateLayout(withB(3, 3));
         damageOnlyPart(table);
         recover(node, table, true);
-        awaitPostponed(node, "may have a good or damaged copy, or had one: a");
+        awaitPostponed(node, "had the part, or may have a good or damaged copy: a");
         assertThat(node.store.quarantine().has(table.storage().partSet().getFirst().partId())).isTrue();
     }
 
