@@ -157,7 +157,7 @@ final class ReplicaRecoveryIT {
         await(() -> node.store.quarantine().has(part.partId()));
         node.store.quarantine().delete(part.partId());
         recover(node, table, false);
-        awaitPostponed(node, "or had one: a");
+        awaitPostponed(node, "had the part, or may have a good or damaged copy: a");
         assertThat(table.storage().index().absent()).containsExactly(part);
         assertThat(table.storage().wholeRowCount()).isEmpty();
     }
