@@ -22,7 +22,7 @@ zookeeper:
   # - {host: zookeeper-0.zookeeper, port: 2181}
   nodes: []
 
-# Extra configuration (see docs/operate/configuration.md). It overrides the chart's own. A value that is a secret is
+# Extra configuration (see docs/reference/configuration.md). It overrides the chart's own. A value that is a secret is
 # read from the Secret below:
 #   kafka:
 #     security_protocol: sasl_ssl

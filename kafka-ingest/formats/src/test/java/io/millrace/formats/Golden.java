@@ -35,7 +35,7 @@ import java.util.zip.GZIPInputStream;
  * # the bytes of a binary output, or
  * ! code and message of the error, with backslash escapes
  * $ when the last line has no line feed
- * ~ an entry of docs/sql/differences.md: the answer above is ClickHouse's, the one below is ours
+ * ~ an entry of docs/reference/differences.md: the answer above is ClickHouse's, the one below is ours
  * ? why the answer below is not ClickHouse's
  * </pre>
  */

@@ -192,7 +192,7 @@ final class DocumentedStepsTest {
     @Test
     void theListInTheDocumentsIsTheListInTheCode() {
         Set<String> told = new TreeSet<>();
-        for (String line : read(ROOT.resolve("docs/internals/failpoints.md")).lines()
+        for (String line : read(ROOT.resolve("docs/reference/failpoints.md")).lines()
                 .filter(l -> l.startsWith("| `"))
                 .toList()) {
             Matcher name = QUOTED.matcher(line);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The rows that {@link NeedCases} runs leave nothing out, and the manual has them. */
 final class NeedRowsTest {
-    private static final Path PAGE = Path.of("../../docs/sql/privileges.md");
+    private static final Path PAGE = Path.of("../../docs/reference/privileges.md");
     private static final String FIRST = "<!-- NeedRowsTest writes the tables from here -->\n";
     private static final String LAST = "<!-- to here -->\n";
 
@@ -99,7 +99,7 @@ final class NeedRowsTest {
             Files.writeString(PAGE, current);
         } else {
             assertThat(page)
-                    .withFailMessage("docs/sql/privileges.md is out of date. Run this test with -Ddocs.write=true")
+                    .withFailMessage("docs/reference/privileges.md is out of date. Run this test with -Ddocs.write=true")
                     .isEqualTo(current);
         }
     }

@@ -20,7 +20,7 @@ import java.util.List;
  *   !! 47                     refused with this code; a text behind it stands in the message
  * SELECT uniq(n) FROM t
  *   => 99                     ClickHouse's answer
- *   ~~ Exact aggregates       a known difference: its entry in docs/sql/differences.md, then our answer
+ *   ~~ Exact aggregates       a known difference: its entry in docs/reference/differences.md, then our answer
  *   => 100
  * SELECT * FROM system.zookeeper
  *   ?? needs ZooKeeper        why the answer below is not ClickHouse's; under the name, for the whole case

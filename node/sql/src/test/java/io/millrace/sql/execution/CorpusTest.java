@@ -33,7 +33,7 @@ class CorpusTest {
     @BeforeAll
     static void read() throws IOException {
         cases = RecordedCase.all();
-        topics = Files.readAllLines(RecordedCase.ROOT.resolve("docs/sql/differences.md"))
+        topics = Files.readAllLines(RecordedCase.ROOT.resolve("docs/reference/differences.md"))
                 .stream()
                 .dropWhile(line -> !line.equals("## Different answers"))
                 .dropWhile(line -> !line.startsWith("|---"))
@@ -52,7 +52,7 @@ class CorpusTest {
         Files.write(Files.createDirectories(RecordedCase.ROOT.resolve("node/sql/target")).resolve("differences.txt"),
                 differences.stream().map(RecordedCase::toString).toList());
         assertThat(differences).filteredOn(c -> !topics.contains(c.topic()))
-                .as("without a topic in docs/sql/differences.md")
+                .as("without a topic in docs/reference/differences.md")
                 .isEmpty();
     }
 
@@ -61,7 +61,7 @@ class CorpusTest {
         assertThat(cases).filteredOn(c -> !c.topic().isEmpty() && !c.hasTwoAnswers())
                 .as("marked, but the same")
                 .isEmpty();
-        assertUsed("topics of docs/sql/differences.md", topics.stream(),
+        assertUsed("topics of docs/reference/differences.md", topics.stream(),
                 cases.stream().map(RecordedCase::topic).collect(Collectors.toSet()));
     }
 

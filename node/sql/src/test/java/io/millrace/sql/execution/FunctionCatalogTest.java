@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FunctionCatalogTest {
-    private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "../../docs/sql/functions.md");
+    private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "../../docs/reference/functions.md");
     private static final String MARK = "<!-- FunctionCatalogTest writes the rest of this page. -->\n";
 
     @Test
@@ -30,7 +30,7 @@ class FunctionCatalogTest {
             Files.writeString(PAGE, current);
         } else {
             assertThat(page).withFailMessage(
-                    "docs/sql/functions.md is out of date. Write it with: mvn -Pquick -pl node/sql -am test "
+                    "docs/reference/functions.md is out of date. Write it with: mvn -Pquick -pl node/sql -am test "
                             + "-Dtest=FunctionCatalogTest -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.write=true")
                     .isEqualTo(current);
         }

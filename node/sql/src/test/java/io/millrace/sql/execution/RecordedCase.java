@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * A case from any file of recorded answers, as text.
  *
- * @param topic of a known difference, from docs/sql/differences.md; empty for other cases
+ * @param topic of a known difference, from docs/reference/differences.md; empty for other cases
  */
 record RecordedCase(String file, String question, String theirs, String topic, String ours) {
     static final Path ROOT = Path.of(System.getProperty("basedir", "."), "../..");

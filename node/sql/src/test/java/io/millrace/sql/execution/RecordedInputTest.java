@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Every kind of value into every type, against what ClickHouse 26.7 read from a Parquet file with that value. In the file a line
  * has the source's type and value. Each indented line below it has a target type and ClickHouse's answer. A known difference
- * has three more cells: what we answer, its entry in docs/sql/differences.md, and why.
+ * has three more cells: what we answer, its entry in docs/reference/differences.md, and why.
  */
 final class RecordedInputTest {
     private record Case(DataType from, String value, DataType to, String expected) {}

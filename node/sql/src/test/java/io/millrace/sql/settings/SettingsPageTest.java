@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class SettingsPageTest {
-    private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "../../docs/sql/settings.md");
+    private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "../../docs/reference/settings.md");
     private static final String MARK = "<!-- SettingsPageTest writes the rest of this page. -->\n";
 
     @Test
@@ -24,7 +24,7 @@ final class SettingsPageTest {
             Files.writeString(PAGE, current);
         } else {
             assertThat(page).withFailMessage(
-                    "docs/sql/settings.md is out of date. Write it with: mvn -Pquick -pl node/sql -am test "
+                    "docs/reference/settings.md is out of date. Write it with: mvn -Pquick -pl node/sql -am test "
                             + "-Dtest=SettingsPageTest -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.write=true")
                     .isEqualTo(current);
         }

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The grants that each kind of statement takes. They are ClickHouse's, but for what docs/sql/privileges.md marks. */
+/** The grants that each kind of statement takes. They are ClickHouse's, but for what docs/reference/privileges.md marks. */
 public final class StatementNeeds {
     private StatementNeeds() {}
 
