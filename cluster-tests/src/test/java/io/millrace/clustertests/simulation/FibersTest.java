@@ -3,7 +3,7 @@ package io.millrace.clustertests.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Worker;
 import java.time.Duration;
@@ -45,14 +45,14 @@ final class FibersTest {
         SimulatedThreads threads = new SimulatedThreads(fibers, process);
         List<String> said = new ArrayList<>();
         ReentrantLock lock = new ReentrantLock();
-        Bell bell = threads.newBell();
+        Signal signal = threads.newSignal();
         Dice dice = new Dice(seed);
         for (int i = 0; i < 10; i++) {
             int me = i;
             threads.start("f" + i, () -> {
                 try {
                     for (int round = 0; round < 20; round++) {
-                        long rings = bell.rings();
+                        long rings = signal.count();
                         lock.lock();
                         try {
                             said.add(me + "@" + threads.nanoTime());
@@ -63,9 +63,9 @@ final class FibersTest {
                             lock.unlock();
                         }
                         if (dice.oneIn(2)) {
-                            bell.ring();
+                            signal.raise();
                         } else {
-                            bell.awaitBeyond(rings, Duration.ofMillis(dice.between(1, 50)));
+                            signal.awaitBeyond(rings, Duration.ofMillis(dice.between(1, 50)));
                         }
                     }
                 } catch (InterruptedException e) {
@@ -106,15 +106,15 @@ final class FibersTest {
     }
 
     @Test
-    void anInterruptEndsSleepJoinAndBell() {
+    void anInterruptEndsSleepJoinAndSignal() {
         Fibers fibers = new Fibers(1);
         SimulatedThreads threads = new SimulatedThreads(fibers, new SimulatedProcess("p", 1));
         List<String> said = new ArrayList<>();
-        Bell bell = threads.newBell();
+        Signal signal = threads.newSignal();
         Task sleeper = threads.start("sleeper",
                 () -> interrupted(said, "sleep", () -> threads.sleep(Duration.ofDays(1))));
         Task waiter = threads.start("waiter",
-                () -> interrupted(said, "bell", () -> bell.awaitBeyond(0, Duration.ofDays(1))));
+                () -> interrupted(said, "signal", () -> signal.awaitBeyond(0, Duration.ofDays(1))));
         Task joiner = threads.start("joiner",
                 () -> interrupted(said, "join", () -> sleeper.join(Duration.ofMillis(50))));
         threads.start("main", () -> {
@@ -125,7 +125,7 @@ final class FibersTest {
             sleeper.interrupt();
         });
         fibers.run(Long.MAX_VALUE);
-        assertThat(said).containsExactlyInAnyOrder("sleep interrupted", "bell interrupted", "join interrupted");
+        assertThat(said).containsExactlyInAnyOrder("sleep interrupted", "signal interrupted", "join interrupted");
         assertThat(sleeper.isAlive()).isFalse();
         assertThat(fibers.nowNs()).isLessThan(1_100_000_000L + Duration.ofDays(1).toNanos() * 2);
     }

@@ -28,8 +28,8 @@ record Mutant(String name, String breaks, List<Edit> edits) {
     private static final String FENCE = "io.millrace.coordination.fence.WriterFence";
     private static final String REPLICA = "io.millrace.storage.replica.";
     private static final String COVER = "io.millrace.storage.table.PartCover";
-    private static final String MERGING = "io.millrace.storage.background.";
-    private static final String RECOVERY = "io.millrace.storage.recovery.";
+    private static final String MERGING = "io.millrace.storage.mergescheduler.";
+    private static final String RECOVERY = "io.millrace.storage.partrepair.";
     private static final String QUORUM = "io.millrace.storage.quorum.";
     private static final String MEMORY = "io.millrace.storage.memory.";
     private static final String CONSUME = "io.millrace.ingest.consume.";

@@ -13,7 +13,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
@@ -221,8 +221,8 @@ public final class MutantActions {
         return last.isEmpty() ? lowest : OptionalLong.of(last.getAsLong() + 1_000);
     }
 
-    public static boolean awaitForever(Object bell, long seen) throws InterruptedException {
-        var _ = ((Bell) bell).awaitBeyond(seen, Duration.ofDays(1));
+    public static boolean awaitForever(Object signal, long seen) throws InterruptedException {
+        var _ = ((Signal) signal).awaitBeyond(seen, Duration.ofDays(1));
         return true;
     }
 }

@@ -7,7 +7,7 @@ import io.millrace.coordination.log.IndexedEntry;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.recovery.NotRebuildableException;
+import io.millrace.storage.partrepair.NotRebuildableException;
 import io.millrace.storage.table.PartIndex;
 import java.util.ArrayList;
 import java.util.List;

@@ -30,14 +30,14 @@ import io.millrace.ingest.settings.OutputSettings;
 import io.millrace.ingest.settings.PositionSettings;
 import io.millrace.ingest.settings.ReadSettings;
 import io.millrace.ingest.source.Departure;
-import io.millrace.storage.background.Merges;
 import io.millrace.storage.call.NodeCalls;
+import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.quorum.Quorum;
 import io.millrace.storage.quorum.QuorumInsert;
 import io.millrace.storage.replica.BlockInserter;
-import io.millrace.storage.replica.ChoreLimits;
-import io.millrace.storage.replica.Chores;
 import io.millrace.storage.replica.InsertTarget;
+import io.millrace.storage.replica.LogMaintenance;
+import io.millrace.storage.replica.MaintenanceLimits;
 import io.millrace.storage.replica.PreparedParts;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.ReplicaSpec;
@@ -245,9 +245,9 @@ final class NodeProcess {
         KafkaTableConsumer made2 = newConsumer(ledgers, instance);
         consumer = made2;
         made2.start();
-        ChoreLimits limits = new ChoreLimits(Duration.ofMillis(dice.between(700, 4_000)), world.plan().keptEntries(),
+        MaintenanceLimits limits = new MaintenanceLimits(Duration.ofMillis(dice.between(700, 4_000)), world.plan().keptEntries(),
                 world.plan().hashWindow());
-        kept.push(untilDone(() -> new Chores(all, context, new Leases(znodes, ephemerals), limits)));
+        kept.push(untilDone(() -> new LogMaintenance(all, context, new Leases(znodes, ephemerals), limits)));
         kept.push(new Scrub(all, context, new ScrubLimits(Duration.ofMillis(1_500), 1 << 20)));
         if (isStopping) {
             throw new Stopped();

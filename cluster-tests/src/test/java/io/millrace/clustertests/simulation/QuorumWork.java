@@ -3,7 +3,7 @@ package io.millrace.clustertests.simulation;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.storage.background.MergeFailpoints;
+import io.millrace.storage.mergescheduler.MergeFailpoints;
 import io.millrace.storage.quorum.Quorum;
 import io.millrace.storage.quorum.QuorumInsert;
 import io.millrace.storage.quorum.SequentialRead;

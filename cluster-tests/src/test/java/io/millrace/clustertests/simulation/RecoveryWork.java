@@ -7,11 +7,11 @@ import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.storage.background.OptimizeRequest;
 import io.millrace.storage.merge.MergeRule;
-import io.millrace.storage.recovery.NotRebuildableException;
-import io.millrace.storage.recovery.Recovery;
-import io.millrace.storage.recovery.RecoveryFailpoints;
+import io.millrace.storage.mergescheduler.OptimizeRequest;
+import io.millrace.storage.partrepair.LostPartRepair;
+import io.millrace.storage.partrepair.NotRebuildableException;
+import io.millrace.storage.partrepair.RepairFailpoints;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.ReplicaFailpoints;
 import io.millrace.storage.table.InsertRows;
@@ -52,8 +52,8 @@ final class RecoveryWork {
         this.patience = Duration.ofMillis(dice.spread(100, 5_000));
     }
 
-    Recovery startOn(NodeProcess process, ReplicaContext context) {
-        return new Recovery(context, process.replicas(), process.merges(),
+    LostPartRepair startOn(NodeProcess process, ReplicaContext context) {
+        return new LostPartRepair(context, process.replicas(), process.merges(),
                 (table, ranges, _, taker) -> replay(table, ranges, taker), patience, Meters.NONE);
     }
 
@@ -150,7 +150,7 @@ final class RecoveryWork {
         while (failpoint.equals(ReplicaFailpoints.BEFORE_FETCH) && notFetching.contains(node)) {
             world.fibers().delay(200 * MS);
         }
-        if (failpoint.equals(RecoveryFailpoints.BEFORE_LOSS)) {
+        if (failpoint.equals(RepairFailpoints.BEFORE_LOSS)) {
             world.auditor().tables().forEach(model -> model.wiped(insert -> !isOnSomeDisk(model, insert)));
         }
         if (wiped == null || !failpoint.startsWith("recover.") || stepFaultCount == STEP_FAULTS || !dice.oneIn(12)) {

@@ -9,13 +9,9 @@ import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.storage.background.Landing;
-import io.millrace.storage.background.Merges;
 import io.millrace.storage.call.NodeCalls;
-import io.millrace.storage.hold.Holders;
-import io.millrace.storage.hold.Holding;
-import io.millrace.storage.hold.Intake;
-import io.millrace.storage.hold.ShardRows;
+import io.millrace.storage.mergescheduler.Merges;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.move.MergeEffect;
 import io.millrace.storage.move.MoveLimits;
 import io.millrace.storage.move.MoveRoute;
@@ -29,6 +25,10 @@ import io.millrace.storage.replica.InsertTarget;
 import io.millrace.storage.replica.PreparedParts;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.shardcommit.Intake;
+import io.millrace.storage.shardcommit.ParticipantCall;
+import io.millrace.storage.shardcommit.Participants;
+import io.millrace.storage.shardcommit.ShardRows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +71,7 @@ final class ShardProcess {
         for (ShardedTable table : ShardedTable.values()) {
             merges.register(replica(table), work::recipe);
         }
-        Holding.serve(calls, inserter, rows -> new Intake.Taken(targets(rows.get()), List.of(), () -> {}));
+        ParticipantCall.serve(calls, inserter, rows -> new Intake.Taken(targets(rows.get()), List.of(), () -> {}));
         moves.serve(this::moved);
     }
 
@@ -85,7 +85,7 @@ final class ShardProcess {
 
     /** @param looseShard gets all rows of the table without a key */
     Oracle.Outcome insert(String token, List<Long> ids, String looseShard) {
-        Holders holders = new Holders(context, calls, token);
+        Participants holders = new Participants(context, calls, token);
         try (PreparedParts parts = prepare(token, ids, looseShard, holders)) {
             holders.awaitPrepared();
             return commit(parts);
@@ -94,7 +94,7 @@ final class ShardProcess {
         }
     }
 
-    private PreparedParts prepare(String token, List<Long> ids, String looseShard, Holders holders) {
+    private PreparedParts prepare(String token, List<Long> ids, String looseShard, Participants holders) {
         try {
             Placement placement = placements.cached(ShardedTable.PLACED.id()).orElseThrow().value();
             SortedMap<String, ByteWriter> routed = new TreeMap<>();
@@ -179,6 +179,6 @@ final class ShardProcess {
     private MovedTable moved(UUID table) {
         SlotRecipe recipe = work.recipe();
         return new MovedTable(table.toString(), replicas.get(table), merges.find(table).orElseThrow(), recipe,
-                recipe::sortKey, Landing.LOCAL);
+                recipe::sortKey, TargetDisk.LOCAL);
     }
 }

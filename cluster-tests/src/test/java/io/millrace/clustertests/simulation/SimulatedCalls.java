@@ -1,7 +1,7 @@
 package io.millrace.clustertests.simulation;
 
+import io.millrace.storage.call.CallOutcome;
 import io.millrace.storage.call.CallWire;
-import io.millrace.storage.call.Farewell;
 import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.call.PeerLostException;
 import java.util.ArrayDeque;
@@ -75,7 +75,7 @@ final class SimulatedCalls {
             for (Way way : List.of(forth, back)) {
                 world.fibers()
                         .after(dice.spread(1, 3_000) * MS,
-                                () -> way.pass(wire -> wire.end(Farewell.lost("the connection is lost"))));
+                                () -> way.pass(wire -> wire.end(CallOutcome.lost("the connection is lost"))));
             }
         }
 
@@ -110,7 +110,7 @@ final class SimulatedCalls {
         }
 
         @Override
-        public void end(Farewell farewell) {
+        public void end(CallOutcome farewell) {
             send(wire -> wire.end(farewell));
             open.remove(connection);
         }

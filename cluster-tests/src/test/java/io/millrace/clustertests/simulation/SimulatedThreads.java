@@ -1,6 +1,6 @@
 package io.millrace.clustertests.simulation;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Threads, bells and time of one simulated process. */
+/** Threads, signals and time of one simulated process. */
 final class SimulatedThreads implements Threads, Ticker {
     private static final long LONGEST_WAIT_NS = Duration.ofDays(1).toNanos();
 
@@ -42,8 +42,8 @@ final class SimulatedThreads implements Threads, Ticker {
     }
 
     @Override
-    public Bell newBell() {
-        return new FiberBell();
+    public Signal newSignal() {
+        return new FiberSignal();
     }
 
     @Override
@@ -68,17 +68,17 @@ final class SimulatedThreads implements Threads, Ticker {
                 : timeout.compareTo(Duration.ofDays(1)) > 0 ? LONGEST_WAIT_NS : timeout.toNanos();
     }
 
-    private final class FiberBell implements Bell {
+    private final class FiberSignal implements Signal {
         private final List<Fibers.Fiber> waiting = new ArrayList<>(2);
         private long rings;
 
         @Override
-        public long rings() {
+        public long count() {
             return rings;
         }
 
         @Override
-        public void ring() {
+        public void raise() {
             rings++;
             for (Fibers.Fiber each : waiting) {
                 each.wake();

@@ -2,10 +2,10 @@ package io.millrace.coordination.ephemeral;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
-import io.millrace.coordination.time.Rota;
+import io.millrace.coordination.time.RoundRobin;
 import io.millrace.coordination.znode.Watch;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
@@ -39,7 +39,7 @@ public final class Ephemerals implements AutoCloseable {
     /** Released, but perhaps still there: the session that they would end with may live for long. */
     private final Map<String, Kept> leaving = new ConcurrentHashMap<>();
     private final Threads threads;
-    private final Bell wakeUps;
+    private final Signal wakeUps;
     private volatile boolean isClosed;
     private volatile boolean isResigned;
     private @Nullable Task thread;
@@ -49,7 +49,7 @@ public final class Ephemerals implements AutoCloseable {
         this.znodes = znodes;
         this.interval = interval;
         this.threads = threads;
-        this.wakeUps = threads.newBell();
+        this.wakeUps = threads.newSignal();
         znodes.addSessionListener(_ -> {
             kept.values().forEach(each -> each.isDoubted = true);
             wakeUp();
@@ -122,13 +122,13 @@ public final class Ephemerals implements AutoCloseable {
     }
 
     private void wakeUp() {
-        wakeUps.ring();
+        wakeUps.raise();
     }
 
     private void run() {
-        Rota rota = new Rota(CHECKED_PER_ROUND);
+        RoundRobin rota = new RoundRobin(CHECKED_PER_ROUND);
         while (!isClosed) {
-            long seen = wakeUps.rings();
+            long seen = wakeUps.count();
             try {
                 round(rota.next(kept.values(), each -> each.isDoubted || each.state != HoldState.HELD));
             } catch (RuntimeException e) {

@@ -6,10 +6,10 @@ import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.rescue.RescueMode;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.zkrecovery.RescueMode;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -152,13 +152,13 @@ public final class WriterFence {
      *
      * @throws RetriableException the fence is not raised yet
      */
-    public Pledge pledge() {
+    public FenceToken pledge() {
         rescue.requireOff();
         int seen = version.get();
         if (seen == NOT_RAISED) {
             throw new RetriableException("node " + node + " has not raised its fence yet");
         }
-        return new Pledge(node, seen);
+        return new FenceToken(node, seen);
     }
 
     /**
@@ -166,7 +166,7 @@ public final class WriterFence {
      *
      * @throws SupersededException another instance of this node has started
      */
-    public Pledge renewedPledge() {
+    public FenceToken renewedPledge() {
         refresh();
         return pledge();
     }

@@ -27,22 +27,22 @@ final class PlatformThreads implements Threads {
         }
     }
 
-    private static final class LockBell implements Bell {
+    private static final class LockSignal implements Signal {
         private final Lock lock = new ReentrantLock();
-        private final Condition rung = lock.newCondition();
-        private final AtomicLong rings = new AtomicLong();
+        private final Condition raised = lock.newCondition();
+        private final AtomicLong count = new AtomicLong();
 
         @Override
-        public long rings() {
-            return rings.get();
+        public long count() {
+            return count.get();
         }
 
         @Override
-        public void ring() {
+        public void raise() {
             lock.lock();
             try {
-                rings.incrementAndGet();
-                rung.signalAll();
+                count.incrementAndGet();
+                raised.signalAll();
             } finally {
                 lock.unlock();
             }
@@ -53,10 +53,10 @@ final class PlatformThreads implements Threads {
             lock.lock();
             try {
                 long leftNs = timeout.toNanos();
-                while (rings.get() <= seen && leftNs > 0) {
-                    leftNs = rung.awaitNanos(leftNs);
+                while (count.get() <= seen && leftNs > 0) {
+                    leftNs = raised.awaitNanos(leftNs);
                 }
-                return rings.get() > seen;
+                return count.get() > seen;
             } finally {
                 lock.unlock();
             }
@@ -123,7 +123,7 @@ final class PlatformThreads implements Threads {
     }
 
     @Override
-    public Bell newBell() {
-        return new LockBell();
+    public Signal newSignal() {
+        return new LockSignal();
     }
 }

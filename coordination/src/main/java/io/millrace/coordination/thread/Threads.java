@@ -2,7 +2,7 @@ package io.millrace.coordination.thread;
 
 import java.util.function.Supplier;
 
-/** Where threads and bells come from. For any thread. */
+/** Where threads and signals come from. For any thread. */
 public interface Threads {
     /** The machine's own: daemon threads and its clock. */
     @SuppressWarnings("ClassInitializationDeadlock") // nothing else names PlatformThreads, so it is never initialized first
@@ -11,8 +11,8 @@ public interface Threads {
     /** Starts a thread with a name; it does not keep the process alive. */
     Task start(String name, Runnable body);
 
-    /** A bell that waits by the same clock as these threads. */
-    Bell newBell();
+    /** A signal that waits by the same clock as these threads. */
+    Signal newSignal();
 
     /** Starts a thread that costs little while it waits. Light threads take turns, so long work belongs in {@link #callHeavy}. */
     default Task startLight(String name, Runnable body) {

@@ -16,7 +16,7 @@ public final class Worker implements Executor, AutoCloseable {
 
     private final Threads threads;
     private final String name;
-    private final Bell work;
+    private final Signal work;
     // Guarded by this.
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private @Nullable Task thread;
@@ -25,7 +25,7 @@ public final class Worker implements Executor, AutoCloseable {
     public Worker(Threads threads, String name) {
         this.threads = threads;
         this.name = name;
-        this.work = threads.newBell();
+        this.work = threads.newSignal();
     }
 
     @Override
@@ -39,12 +39,12 @@ public final class Worker implements Executor, AutoCloseable {
                 thread = threads.start(name, this::run);
             }
         }
-        work.ring();
+        work.raise();
     }
 
     private void run() {
         while (true) {
-            long seen = work.rings();
+            long seen = work.count();
             Runnable task;
             synchronized (this) {
                 if (isClosed) {
@@ -83,7 +83,7 @@ public final class Worker implements Executor, AutoCloseable {
             tasks.clear();
             running = thread;
         }
-        work.ring();
+        work.raise();
         if (running != null) {
             running.interrupt();
         }

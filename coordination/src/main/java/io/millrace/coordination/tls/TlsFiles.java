@@ -217,7 +217,7 @@ public final class TlsFiles {
 
     private TrustManager @Nullable [] trust() throws GeneralSecurityException, IOException {
         if (settings.check() == Check.NONE) {
-            return new TrustManager[] {new BelieveAll()};
+            return new TrustManager[] {new TrustAll()};
         }
         if (settings.authorities() == null) {
             return null; // those of the Java that runs this

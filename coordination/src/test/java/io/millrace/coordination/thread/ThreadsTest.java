@@ -17,22 +17,22 @@ final class ThreadsTest {
 
     @Test
     void aRingBetweenLookAndWaitIsNotMissed() throws InterruptedException {
-        Bell bell = Threads.PLATFORM.newBell();
-        long seen = bell.rings();
-        bell.ring();
-        assertThat(bell.awaitBeyond(seen, LONG)).isTrue();
-        assertThat(bell.awaitBeyond(bell.rings(), Duration.ofMillis(1))).isFalse();
+        Signal signal = Threads.PLATFORM.newSignal();
+        long seen = signal.count();
+        signal.raise();
+        assertThat(signal.awaitBeyond(seen, LONG)).isTrue();
+        assertThat(signal.awaitBeyond(signal.count(), Duration.ofMillis(1))).isFalse();
     }
 
     @Test
     void aRingWakesEverybody() throws InterruptedException {
-        Bell bell = Threads.PLATFORM.newBell();
-        long seen = bell.rings();
+        Signal signal = Threads.PLATFORM.newSignal();
+        long seen = signal.count();
         CountDownLatch woken = new CountDownLatch(3);
         for (int i = 0; i < 3; i++) {
             Threads.PLATFORM.start("waits-" + i, () -> {
                 try {
-                    if (bell.awaitBeyond(seen, LONG)) {
+                    if (signal.awaitBeyond(seen, LONG)) {
                         woken.countDown();
                     }
                 } catch (InterruptedException e) {
@@ -40,17 +40,17 @@ final class ThreadsTest {
                 }
             });
         }
-        bell.ring();
+        signal.raise();
         assertThat(woken.await(120, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void anInterruptEndsTheWait() throws InterruptedException {
-        Bell bell = Threads.PLATFORM.newBell();
+        Signal signal = Threads.PLATFORM.newSignal();
         AtomicBoolean interrupted = new AtomicBoolean();
         Task task = Threads.PLATFORM.start("waits", () -> {
             try {
-                bell.awaitBeyond(bell.rings(), LONG);
+                signal.awaitBeyond(signal.count(), LONG);
             } catch (InterruptedException e) {
                 interrupted.set(true);
                 Thread.currentThread().interrupt();

@@ -7,8 +7,8 @@ import io.millrace.ingest.block.MessageRows;
 import io.millrace.ingest.block.PoisonException;
 import io.millrace.ingest.block.PolledRecords;
 import io.millrace.ingest.block.RecordDecoder;
-import io.millrace.ingest.block.SchemaDoubt;
 import io.millrace.ingest.block.SpareArrays;
+import io.millrace.ingest.block.UnknownSchemaPolicy;
 import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.block.VirtualColumns;
 import io.millrace.ingest.budget.ConsumerMemory;
@@ -344,7 +344,7 @@ final class BlockFiller {
         }
         String why = place(partition.topicPartition(), message)
                 + " waits, and is broken if the registry still lacks its schema after "
-                + SchemaDoubt.PATIENCE.toSeconds() + " s: " + unknown.getMessage();
+                + UnknownSchemaPolicy.PATIENCE.toSeconds() + " s: " + unknown.getMessage();
         log.record(why);
         partition.become(PartitionPhase.DECODER_UNAVAILABLE, why);
         partition.sleepUntil(timing.inNs(pause));

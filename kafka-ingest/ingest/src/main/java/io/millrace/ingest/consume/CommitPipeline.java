@@ -6,7 +6,7 @@ import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockSink;
@@ -91,7 +91,7 @@ final class CommitPipeline {
     private final ShardRules rules;
     private final Executor executor;
     /** Rung when the block in flight has its result. */
-    private final Bell done;
+    private final Signal done;
     private final Ticker ticker;
     private final Retry backoff;
     private final ConsumerLog log;
@@ -100,7 +100,7 @@ final class CommitPipeline {
     private volatile boolean closed;
     private volatile String obstacle = "";
 
-    CommitPipeline(BlockSink sink, TopicIds topicIds, ShardRules rules, Executor executor, Bell done, Ticker ticker,
+    CommitPipeline(BlockSink sink, TopicIds topicIds, ShardRules rules, Executor executor, Signal done, Ticker ticker,
             Retry backoff, ConsumerLog log) {
         this.sink = sink;
         this.topicIds = topicIds;
@@ -174,7 +174,7 @@ final class CommitPipeline {
         long endNs = ticker.nanoTime() + timeout.toNanos();
         try {
             while (true) {
-                long seen = done.rings();
+                long seen = done.count();
                 if (!isBusy()) {
                     return true;
                 }
@@ -208,7 +208,7 @@ final class CommitPipeline {
             flight.views.close();
             obstacle = "";
             flight.result = result;
-            done.ring();
+            done.raise();
         }
     }
 

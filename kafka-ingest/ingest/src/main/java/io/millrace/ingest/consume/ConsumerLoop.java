@@ -50,8 +50,8 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     private final Acquisition acquisition;
     private final BlockFiller filler;
     private final ConsumerMemory memory;
-    private final MemoryTurns turns;
-    private final Steering steering;
+    private final MemoryBackoff turns;
+    private final ConsumerControl steering;
     private final StateDisplay display;
     private final Retry blockBackoff;
     private long backOffUntilNs;
@@ -74,8 +74,8 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
                 owner);
         this.memory = new ConsumerMemory(setup.memory(), source::rouse);
         this.filler = new BlockFiller(setup.blocks(), setup.subscription(), timing, assignment, log, memory);
-        this.turns = new MemoryTurns(memory, source, assignment, filler, pipeline, timing.nowNs());
-        this.steering = new Steering(setup.subscription(), timing, setup.pauses(), assignment, acquisition, filler, log,
+        this.turns = new MemoryBackoff(memory, source, assignment, filler, pipeline, timing.nowNs());
+        this.steering = new ConsumerControl(setup.subscription(), timing, setup.pauses(), assignment, acquisition, filler, log,
                 seeks);
         this.display = new StateDisplay(timing, setup.pauses(), source, assignment, topicWatch, parking, log);
         this.blockBackoff = timing.newBackoff();

@@ -77,7 +77,7 @@ final class ConsumerThread implements Runnable {
         this.commits = new Worker(setup.threads(), name + "-commit");
         this.pipeline = new CommitPipeline(setup.blocks().sink(), setup.subscription().topicIds(),
                 setup.subscription().pins().rules(), commits,
-                setup.threads().newBell(),
+                setup.threads().newSignal(),
                 timing.ticker(), timing.newBackoff(), log);
         this.topicWatch = new TopicWatch(setup.subscription().topicIds(), setup.subscription().topics(), commits,
                 timing.ticker(),

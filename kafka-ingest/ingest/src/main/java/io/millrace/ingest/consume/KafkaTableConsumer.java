@@ -3,7 +3,7 @@ package io.millrace.ingest.consume;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.formats.input.RowDecoder;
@@ -49,7 +49,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
     private final RecordSources connection;
     private final SeekRequests seeks = new SeekRequests();
     private final List<Slot> slots = new ArrayList<>();
-    private final Bell watchStop;
+    private final Signal watchStop;
     private final Optional<LagWatch> lag;
     private final Optional<StallReport> stalls;
     private boolean isStarted;
@@ -146,7 +146,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
                         settings.flushInterval().plus(LAG_INTERVAL.multipliedBy(2))));
         this.stalls = connection.newView(settings.topics())
                 .map(view -> new StallReport(setup, view, () -> slots.getFirst().thread.rejoin()));
-        this.watchStop = environment.threads().newBell();
+        this.watchStop = environment.threads().newSignal();
     }
 
     static Supplier<RecordDecoder> decoders(Schema schema, KafkaTableSettings settings, FormatSettings base) {
@@ -330,7 +330,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
                 return;
             }
             isStopped = true;
-            watchStop.ring();
+            watchStop.raise();
             if (isStarted) {
                 slots.forEach(slot -> threads.add(slot.thread));
             }

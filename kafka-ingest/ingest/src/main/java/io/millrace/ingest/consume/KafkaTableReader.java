@@ -6,7 +6,7 @@ import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.ingest.block.PolledRecords;
 import io.millrace.ingest.block.RecordDecoder;
-import io.millrace.ingest.block.SchemaDoubt;
+import io.millrace.ingest.block.UnknownSchemaPolicy;
 import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.block.VirtualColumns;
 import io.millrace.ingest.connection.RefusedAnswers;
@@ -78,7 +78,7 @@ public final class KafkaTableReader implements AutoCloseable {
     /** Where to stop; a topic partition that is read to there is removed. */
     private final Map<TopicPartition, Long> ends = new HashMap<>();
     private final Schema schema;
-    private final SchemaDoubt doubt = new SchemaDoubt();
+    private final UnknownSchemaPolicy doubt = new UnknownSchemaPolicy();
     private long broken;
     private @Nullable SelectCommit positions;
 

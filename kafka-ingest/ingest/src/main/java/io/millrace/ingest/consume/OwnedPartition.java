@@ -4,7 +4,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.ingest.block.SchemaDoubt;
+import io.millrace.ingest.block.UnknownSchemaPolicy;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +44,7 @@ final class OwnedPartition {
     private long retriedAtNs;
     /** Of the last message that stopped a view; -1 for none. */
     private long suspectOffset = -1;
-    private SchemaDoubt schemaDoubt = new SchemaDoubt();
+    private UnknownSchemaPolicy schemaDoubt = new UnknownSchemaPolicy();
     private @Nullable Retry fencedBackoff;
     /** Unix time of the last decoded message, and of the last one handed over. */
     private long readMs = -1;
@@ -99,7 +99,7 @@ final class OwnedPartition {
         return fencedBackoff;
     }
 
-    SchemaDoubt schemaDoubt() {
+    UnknownSchemaPolicy schemaDoubt() {
         return schemaDoubt;
     }
 
@@ -167,7 +167,7 @@ final class OwnedPartition {
     void acquired(Versioned<LedgerState> state) {
         this.ledger = state;
         this.readOffset = state.value().nextOffset();
-        this.schemaDoubt = new SchemaDoubt(); // the log may be another one
+        this.schemaDoubt = new UnknownSchemaPolicy(); // the log may be another one
         this.upToDateMs = -1;
         this.readMs = -1;
         this.dispatchedMs = -1;

@@ -7,7 +7,7 @@ import org.apache.kafka.common.TopicPartition;
 /** What an operator has paused; shared by a table's consumers. For any thread; a consumer looks at each of its rounds. */
 final class PauseSwitch {
     private final Set<TopicPartition> partitions = ConcurrentHashMap.newKeySet();
-    private final Set<Steering> consumers = ConcurrentHashMap.newKeySet();
+    private final Set<ConsumerControl> consumers = ConcurrentHashMap.newKeySet();
     private volatile Commands commands = new Commands(0, 0, false, false);
 
     /**
@@ -34,11 +34,11 @@ final class PauseSwitch {
         return commands;
     }
 
-    void add(Steering consumer) {
+    void add(ConsumerControl consumer) {
         consumers.add(consumer);
     }
 
-    void remove(Steering consumer) {
+    void remove(ConsumerControl consumer) {
         consumers.remove(consumer);
     }
 

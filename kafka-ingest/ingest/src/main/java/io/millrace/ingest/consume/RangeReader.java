@@ -14,7 +14,7 @@ import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.source.KafkaConnection;
 import io.millrace.ingest.source.TopicIds;
 import io.millrace.ingest.source.ViewDeserializer;
-import io.millrace.storage.recovery.NotRebuildableException;
+import io.millrace.storage.partrepair.NotRebuildableException;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;

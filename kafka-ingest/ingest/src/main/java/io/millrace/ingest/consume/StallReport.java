@@ -4,9 +4,9 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.pin.ShardRule;
 import io.millrace.ingest.pin.TopicGrowth;
+import io.millrace.ingest.source.ObservedPartition;
 import io.millrace.ingest.source.OutsideView;
-import io.millrace.ingest.source.Sighting;
-import io.millrace.ingest.stall.Held;
+import io.millrace.ingest.stall.ConsumedPartition;
 import io.millrace.ingest.stall.OwnerWatch;
 import io.millrace.ingest.stall.Stall;
 import io.millrace.ingest.stall.StallWatch;
@@ -66,11 +66,11 @@ final class StallReport implements AutoCloseable {
     }
 
     void look(List<ConsumerStatus> consumers) {
-        Map<TopicPartition, Sighting> seen = new HashMap<>(sightings());
+        Map<TopicPartition, ObservedPartition> seen = new HashMap<>(sightings());
         ShardRule rule = setup.subscription().pins().rule();
         growth.look(seen.keySet(), rule);
         seen.keySet().removeIf(each -> rule.ignores(each.partition()));
-        Map<TopicPartition, Held> held = new HashMap<>();
+        Map<TopicPartition, ConsumedPartition> held = new HashMap<>();
         long changeCount = 0;
         for (ConsumerStatus consumer : consumers) {
             consumer.assignments().forEach(shown -> held.put(nameOf(shown), held(consumer, shown)));
@@ -99,7 +99,7 @@ final class StallReport implements AutoCloseable {
         return growth.warnings();
     }
 
-    private Map<TopicPartition, Sighting> sightings() {
+    private Map<TopicPartition, ObservedPartition> sightings() {
         try {
             // The first time, names are resolved and a login may be made.
             var seen = isConnected ? view.partitions() : setup.threads().callHeavy("kafka-watch", view::partitions);
@@ -116,14 +116,14 @@ final class StallReport implements AutoCloseable {
         return new TopicPartition(shown.topic(), shown.topicPartition());
     }
 
-    private static Held held(ConsumerStatus consumer, ConsumerStatus.Assignment shown) {
+    private static ConsumedPartition held(ConsumerStatus consumer, ConsumerStatus.Assignment shown) {
         String waitsIn = shown.phase() != PartitionPhase.RUNNING ? shown.phase().name()
                 : consumer.state() == ConsumerState.MEMORY_BOUND ? consumer.state().name() : "";
-        return new Held(consumer.index(), waitsIn,
+        return new ConsumedPartition(consumer.index(), waitsIn,
                 shown.committedOffset().orElse(-1), shown.nextOffset(), shown.lag().orElse(-1) == 0);
     }
 
-    private void publish(List<Stall> now, Map<TopicPartition, Held> held) {
+    private void publish(List<Stall> now, Map<TopicPartition, ConsumedPartition> held) {
         Set<TopicPartition> before = found.values()
                 .stream()
                 .flatMap(List::stream)
@@ -139,7 +139,7 @@ final class StallReport implements AutoCloseable {
         found = now.stream()
                 .map(stall -> new Found(stall, unixMs - stall.duration().toMillis()))
                 .collect(Collectors.groupingBy(each -> Optional.ofNullable(held.get(each.stall().partition()))
-                        .map(Held::consumerIndex)
+                        .map(ConsumedPartition::consumerIndex)
                         .orElse(0)));
     }
 
@@ -189,7 +189,7 @@ final class StallReport implements AutoCloseable {
         long doneOffset = own.doneOffset() >= 0 ? own.doneOffset() : Math.max(0, found.stall().position());
         OptionalLong lag = shown.lag();
         Optional<LogBounds> log = own.log();
-        if (end == Sighting.NO_END) {
+        if (end == ObservedPartition.NO_END) {
             if (own.lagMessages().orElse(0L) == 0) { // it is not known to be 0
                 lag = OptionalLong.empty();
                 log = Optional.empty();

@@ -21,17 +21,17 @@ import org.apache.kafka.common.utils.LogContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The long poll of a {@link Lookout} at one broker. Owned by the thread {@code kafka-lookout-<broker>}. */
+/** The long poll of a {@link IdleLogWatcher} at one broker. Owned by the thread {@code kafka-lookout-<broker>}. */
 final class BrokerWatch {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerWatch.class);
     static final String CLIENT_ID = "millrace-lookout";
     private static final int MAX_WAIT_MS = 1000;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    record Wish(LogEnd log, Alarm alarm) {}
+    record Wish(LogEnd log, LogSubscription alarm) {}
 
     /** Several tables may read one topic. */
-    private record Watched(LogEnd log, FetchRequest.PartitionData question, List<Alarm> alarms) {}
+    private record Watched(LogEnd log, FetchRequest.PartitionData question, List<LogSubscription> alarms) {}
 
     private final BrokerLink link;
     private final Node broker;
@@ -52,7 +52,7 @@ final class BrokerWatch {
 
     /** Asks once, and wakes the readers of the logs that have changed. */
     void poll(List<Wish> added) {
-        logs.values().forEach(watched -> watched.alarms().removeIf(Alarm::isOver));
+        logs.values().forEach(watched -> watched.alarms().removeIf(LogSubscription::isOver));
         logs.values().removeIf(watched -> watched.alarms().isEmpty());
         added.forEach(this::add);
         if (logs.isEmpty()) {
@@ -63,7 +63,7 @@ final class BrokerWatch {
         } catch (RuntimeException e) {
             LOG.debug("broker {} cannot be watched; its readers ask for themselves", broker, e);
             session.handleError(e);
-            logs.values().forEach(watched -> watched.alarms().forEach(Alarm::goOff));
+            logs.values().forEach(watched -> watched.alarms().forEach(LogSubscription::goOff));
         }
     }
 
@@ -88,7 +88,7 @@ final class BrokerWatch {
         FetchSessionHandler.Builder builder = session.newBuilder(logs.size(), false);
         logs.forEach((partition, watched) -> builder.add(partition, watched.question()));
         FetchSessionHandler.FetchRequestData data = builder.build();
-        FetchRequest.Builder request = new FetchRequest.Builder(Lookout.FIRST_VERSION_WITH_IDS,
+        FetchRequest.Builder request = new FetchRequest.Builder(IdleLogWatcher.FIRST_VERSION_WITH_IDS,
                 ApiKeys.FETCH.latestVersion(), FetchRequest.CONSUMER_REPLICA_ID, -1, MAX_WAIT_MS, 1, data.toSend())
                 .isolationLevel(isolation)
                 .metadata(data.metadata())
@@ -98,16 +98,16 @@ final class BrokerWatch {
         if (answer.throttleTimeMs() > 0) {
             throw new KafkaException("the broker throttles fetches");
         }
-        if (!session.handleResponse(answer, Lookout.FIRST_VERSION_WITH_IDS)) {
+        if (!session.handleResponse(answer, IdleLogWatcher.FIRST_VERSION_WITH_IDS)) {
             if (data.metadata().isFull()) {
                 throw new KafkaException("the broker refuses a new fetch session: " + answer.error());
             }
             return; // the next question starts a new session
         }
-        answer.responseData(session.sessionTopicNames(), Lookout.FIRST_VERSION_WITH_IDS).forEach((partition, told) -> {
+        answer.responseData(session.sessionTopicNames(), IdleLogWatcher.FIRST_VERSION_WITH_IDS).forEach((partition, told) -> {
             Watched watched = logs.get(partition);
             if (watched != null && hasChanged(watched.log().bounds(), told)) {
-                watched.alarms().forEach(Alarm::goOff);
+                watched.alarms().forEach(LogSubscription::goOff);
             }
         });
     }

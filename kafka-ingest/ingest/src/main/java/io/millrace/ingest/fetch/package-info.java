@@ -12,7 +12,7 @@
  *
  * <h2>Idle readers</h2>
  * A fetcher has its own connections, so a busy or stuck table delays no other. When nothing comes, it is closed, and the shared
- * {@link io.millrace.ingest.fetch.Lookout} tells when to fetch again.
+ * {@link io.millrace.ingest.fetch.IdleLogWatcher} tells when to fetch again.
  *
  * <h2>What happens, all of it in memory</h2>
  * <pre>

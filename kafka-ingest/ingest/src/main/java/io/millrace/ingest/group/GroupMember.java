@@ -1,6 +1,6 @@
 package io.millrace.ingest.group;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Retry;
@@ -30,7 +30,7 @@ public final class GroupMember {
     private final GroupRequests requests;
     private final MemberMailbox mailbox;
     private final MemberLoop loop;
-    private final Bell work = Threads.PLATFORM.newBell();
+    private final Signal work = Threads.PLATFORM.newSignal();
     private final Task thread;
     private volatile boolean isClosed;
 
@@ -48,7 +48,7 @@ public final class GroupMember {
         Retry backoff = brokers.newBackoff();
         try {
             while (!isClosed) {
-                long seen = work.rings();
+                long seen = work.count();
                 work.awaitBeyond(seen, step(backoff));
             }
         } catch (InterruptedException | InterruptException e) {
@@ -84,7 +84,7 @@ public final class GroupMember {
     /** Starts a rebalance. Does not wait. */
     public void rejoin() {
         mailbox.askToRejoin();
-        work.ring();
+        work.raise();
     }
 
     public boolean hasNews() {
@@ -96,7 +96,7 @@ public final class GroupMember {
         try {
             mailbox.deliver(listener);
         } finally {
-            work.ring();
+            work.raise();
         }
     }
 
@@ -107,7 +107,7 @@ public final class GroupMember {
     /** Best effort; does not wait. */
     public void commitLater(Map<TopicPartition, OffsetAndMetadata> offsets) {
         mailbox.offsets().putAll(offsets);
-        work.ring();
+        work.raise();
     }
 
     public void commit(Map<TopicPartition, OffsetAndMetadata> offsets, Duration timeout) {

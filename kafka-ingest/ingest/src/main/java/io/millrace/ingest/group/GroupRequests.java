@@ -2,7 +2,7 @@ package io.millrace.ingest.group;
 
 import io.millrace.ingest.connection.KnownBrokers;
 import io.millrace.ingest.connection.Lane;
-import io.millrace.ingest.fetch.Lookout;
+import io.millrace.ingest.fetch.IdleLogWatcher;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -105,7 +105,7 @@ final class GroupRequests {
     void requireTopicIds() {
         var answer = (ApiVersionsResponse) ask(Lane.QUESTIONS, new ApiVersionsRequest.Builder(), quick);
         var fetch = answer.apiVersion(ApiKeys.FETCH.id);
-        if (fetch == null || fetch.maxVersion() < Lookout.FIRST_VERSION_WITH_IDS) {
+        if (fetch == null || fetch.maxVersion() < IdleLogWatcher.FIRST_VERSION_WITH_IDS) {
             throw new OldBrokersException();
         }
     }

@@ -64,7 +64,7 @@ public final class TableSeek {
      * @param topics the table's topics and patterns
      * @throws UserException the order does not fit the topics, or Kafka or ZooKeeper fails; it says what was moved
      */
-    public List<Moved> run(List<String> topics, SeekOrder order) {
+    public List<Moved> run(List<String> topics, SeekCommand order) {
         List<Moved> moved = new ArrayList<>();
         try {
             for (Move move : plan(choose(topics, order), order.target())) {
@@ -87,7 +87,7 @@ public final class TableSeek {
                 : ". Already moved: " + moved.stream().map(each -> each.topic() + "-" + each.topicPartition()).toList();
     }
 
-    private List<TopicPartition> choose(List<String> topics, SeekOrder order) {
+    private List<TopicPartition> choose(List<String> topics, SeekCommand order) {
         if (group.isEmpty()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "kafka_group_name is empty, so the table has no position");
         }

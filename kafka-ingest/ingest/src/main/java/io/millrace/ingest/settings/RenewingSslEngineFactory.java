@@ -1,6 +1,6 @@
 package io.millrace.ingest.settings;
 
-import io.millrace.coordination.tls.BelieveAll;
+import io.millrace.coordination.tls.TrustAll;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -89,7 +89,7 @@ public final class RenewingSslEngineFactory implements SslEngineFactory {
     private static SSLContext unverified(@Nullable KeyStore own, Map<String, ?> configs) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys(own, configs), new TrustManager[] {new BelieveAll()}, null);
+            context.init(keys(own, configs), new TrustManager[] {new TrustAll()}, null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new KafkaException("TLS without verification cannot be set up", e);

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 /** An {@link OutsideView} on shared connections, which are made at the first question. */
 final class KafkaOutsideView implements OutsideView {
     private final List<String> topics;
-    private final Supplier<Survey> survey;
+    private final Supplier<LeaderMonitor> survey;
     private final Supplier<GroupQuestions> group;
     private final Predicate<String> isOwnInstance;
     /** Guarded by this. */
-    private Survey.@Nullable Subscription subscription;
+    private LeaderMonitor.@Nullable Subscription subscription;
     /** Kept, because it knows the coordinator. Replaced after a failure. */
     private volatile @Nullable GroupQuestions questions;
 
-    KafkaOutsideView(List<String> topics, Supplier<Survey> survey, Supplier<GroupQuestions> group,
+    KafkaOutsideView(List<String> topics, Supplier<LeaderMonitor> survey, Supplier<GroupQuestions> group,
             Predicate<String> isOwnInstance) {
         this.topics = List.copyOf(topics);
         this.survey = survey;
@@ -32,11 +32,11 @@ final class KafkaOutsideView implements OutsideView {
     }
 
     @Override
-    public Map<TopicPartition, Sighting> partitions() {
+    public Map<TopicPartition, ObservedPartition> partitions() {
         return subscriptionAt(survey.get()).sightings();
     }
 
-    private synchronized Survey.Subscription subscriptionAt(Survey current) {
+    private synchronized LeaderMonitor.Subscription subscriptionAt(LeaderMonitor current) {
         if (subscription == null || !subscription.isOf(current)) {
             close();
             subscription = current.subscribe(topics);

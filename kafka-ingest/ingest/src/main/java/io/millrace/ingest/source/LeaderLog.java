@@ -1,8 +1,8 @@
 package io.millrace.ingest.source;
 
-import io.millrace.ingest.connection.Canvass;
+import io.millrace.ingest.connection.BrokerPoll;
 import io.millrace.ingest.connection.KnownBrokers;
-import io.millrace.ingest.connection.Opinions;
+import io.millrace.ingest.connection.MetadataAnswers;
 import io.millrace.ingest.connection.PartitionLeader;
 import io.millrace.ingest.fetch.LogBounds;
 import java.time.Duration;
@@ -45,8 +45,8 @@ public record LeaderLog(LogBounds bounds, int leaderEpoch, boolean isUndisputed)
                 .flatMap(each -> each.replicaIds.stream())
                 .flatMap(id -> Stream.ofNullable(first.brokersById().get(id)))
                 .toList();
-        Canvass canvass = new Canvass(brokers, timeout);
-        Opinions opinions = canvass.metadata(replicas, question);
+        BrokerPoll canvass = new BrokerPoll(brokers, timeout);
+        MetadataAnswers opinions = canvass.metadata(replicas, question);
         PartitionLeader leader = opinions.leaders().get(partition);
         if (leader != null) {
             Map<TopicPartition, PartitionLeader> asked = Map.of(partition, leader);

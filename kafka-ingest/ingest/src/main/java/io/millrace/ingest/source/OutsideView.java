@@ -12,7 +12,7 @@ public interface OutsideView extends AutoCloseable {
      *
      * @throws RuntimeException the brokers' names cannot be resolved, or the security settings cannot be used
      */
-    Map<TopicPartition, Sighting> partitions();
+    Map<TopicPartition, ObservedPartition> partitions();
 
     /**
      * Asks the coordinator for the group's offsets; a topic partition without one is absent.

@@ -5,7 +5,7 @@ import io.millrace.ingest.connection.KnownBrokers;
 import io.millrace.ingest.connection.PartitionLeader;
 import io.millrace.ingest.connection.PooledLink;
 import io.millrace.ingest.fetch.FetchSessions;
-import io.millrace.ingest.fetch.Lookout;
+import io.millrace.ingest.fetch.IdleLogWatcher;
 import io.millrace.ingest.fetch.SideChannel;
 import java.time.Duration;
 import java.util.Map;
@@ -32,8 +32,8 @@ final class SharedBrokers implements AutoCloseable {
     private final Shared shared;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private record Shared(PooledLink link, Map<IsolationLevel, Lookout> lookouts, Map<IsolationLevel, Survey> surveys,
-            WakeTurns turns, int shareCount) {
+    private record Shared(PooledLink link, Map<IsolationLevel, IdleLogWatcher> lookouts, Map<IsolationLevel, LeaderMonitor> surveys,
+            StaggeredStart turns, int shareCount) {
         Shared plus(int shares) {
             return new Shared(link, lookouts, surveys, turns, shareCount + shares);
         }
@@ -62,7 +62,7 @@ final class SharedBrokers implements AutoCloseable {
 
     private static Shared open(Map<String, Object> key, AdminClientConfig config) {
         PooledLink link = new PooledLink(config); // outside the map's lock, because a login may take long
-        WakeTurns turns = new WakeTurns(WAKES_PER_CORE_SECOND * Runtime.getRuntime().availableProcessors(),
+        StaggeredStart turns = new StaggeredStart(WAKES_PER_CORE_SECOND * Runtime.getRuntime().availableProcessors(),
                 System.nanoTime());
         Shared shared = ALL.merge(key, new Shared(link, new ConcurrentHashMap<>(), new ConcurrentHashMap<>(), turns, 1),
                 (known, _) -> known.plus(1));
@@ -76,17 +76,17 @@ final class SharedBrokers implements AutoCloseable {
         return shared.link();
     }
 
-    WakeTurns turns() {
+    StaggeredStart turns() {
         return shared.turns();
     }
 
-    Lookout lookout(IsolationLevel isolation) {
-        return shared.lookouts().computeIfAbsent(isolation, _ -> new Lookout(link(), isolation));
+    IdleLogWatcher lookout(IsolationLevel isolation) {
+        return shared.lookouts().computeIfAbsent(isolation, _ -> new IdleLogWatcher(link(), isolation));
     }
 
     /** @throws KafkaException no name of the bootstrap list can be resolved */
-    Survey survey(IsolationLevel isolation, Supplier<AdminClientConfig> settings) {
-        Survey known = shared.surveys().get(isolation);
+    LeaderMonitor survey(IsolationLevel isolation, Supplier<AdminClientConfig> settings) {
+        LeaderMonitor known = shared.surveys().get(isolation);
         if (known != null) {
             return known;
         }
@@ -94,7 +94,7 @@ final class SharedBrokers implements AutoCloseable {
         long intervalMs = Math.clamp(config.getLong(AdminClientConfig.METADATA_MAX_AGE_CONFIG), SHORTEST_SURVEY_MS,
                 LONGEST_SURVEY_MS);
         // Made outside the map's lock, because it resolves names.
-        Survey made = new Survey(new KnownBrokers(link(), config, Survey.CLIENT_ID), isolation,
+        LeaderMonitor made = new LeaderMonitor(new KnownBrokers(link(), config, LeaderMonitor.CLIENT_ID), isolation,
                 Duration.ofMillis(intervalMs));
         return shared.surveys().computeIfAbsent(isolation, _ -> made);
     }
@@ -104,7 +104,7 @@ final class SharedBrokers implements AutoCloseable {
         return new SideChannel() {
             @Override
             public Optional<PartitionLeader> leader(TopicPartition partition) {
-                Survey survey = shared.surveys().get(isolation);
+                LeaderMonitor survey = shared.surveys().get(isolation);
                 return survey == null || isClosed.get() ? Optional.empty() : survey.leader(partition);
             }
 

@@ -1,6 +1,6 @@
 package io.millrace.ingest.source;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.ingest.connection.KnownBrokers;
 import io.millrace.ingest.connection.RefusedAnswers;
@@ -41,8 +41,8 @@ final class SharingRecordSource implements FetchingSource {
     private final KnownBrokers brokers;
     private final BrokerFetcher fetcher;
     private final OffsetLookup offsets;
-    private final Rest rest;
-    private final Bell news = Threads.PLATFORM.newBell();
+    private final IdlePolicy rest;
+    private final Signal news = Threads.PLATFORM.newSignal();
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private @Nullable GroupMember member;
     private @Nullable FetchingListener listener;
@@ -57,7 +57,7 @@ final class SharingRecordSource implements FetchingSource {
         SideChannel side = shared.sideChannel(isolation);
         this.fetcher = new BrokerFetcher(config, side);
         this.offsets = new OffsetLookup(brokers, isolation);
-        this.rest = new Rest(fetcher, shared.lookout(isolation), shared.turns(), this::ring,
+        this.rest = new IdlePolicy(fetcher, shared.lookout(isolation), shared.turns(), this::raise,
                 log -> member().isOutOfSync(log.partition(), log.broker().id())
                         || side.leader(log.partition()).filter(log::isOlderThan).isPresent());
     }
@@ -65,7 +65,7 @@ final class SharingRecordSource implements FetchingSource {
     @Override
     public void subscribe(Collection<String> topics, ConsumerRebalanceListener outer) {
         listener = new FetchingListener(fetcher, _ -> {}, outer);
-        member = new GroupMember(brokers, config, topics, this::ring);
+        member = new GroupMember(brokers, config, topics, this::raise);
     }
 
     private GroupMember member() {
@@ -96,7 +96,7 @@ final class SharingRecordSource implements FetchingSource {
     /** Only waits. What ends the rest is left to the next poll. */
     private void sleep(long endNs) throws InterruptedException {
         while (true) {
-            long seen = news.rings();
+            long seen = news.count();
             rest.endIfDue(member().hasNews());
             long leftNs = endNs - System.nanoTime();
             if (isWoken.getAndSet(false) || !rest.isResting() || leftNs <= 0) {
@@ -108,7 +108,7 @@ final class SharingRecordSource implements FetchingSource {
 
     private List<MessageRun> fetch(long endNs) throws InterruptedException {
         while (!Thread.interrupted()) {
-            long seen = news.rings();
+            long seen = news.count();
             if (member().hasNews()) {
                 rest.end();
                 member().deliver(Objects.requireNonNull(listener));
@@ -132,7 +132,7 @@ final class SharingRecordSource implements FetchingSource {
             }
             if (!fetcher.isWanted()) {
                 news.awaitBeyond(seen, Duration.ofMillis(leftMs));
-            } else if (news.rings() == seen) { // else the request may have used up the wake-up
+            } else if (news.count() == seen) { // else the request may have used up the wake-up
                 fetcher.await(fetcher.hasAskedAll() ? leftMs : Math.min(leftMs, RETRY_MS));
             }
         }
@@ -218,7 +218,7 @@ final class SharingRecordSource implements FetchingSource {
     @Override
     public void wakeup() {
         isWoken.set(true);
-        ring();
+        raise();
     }
 
     @Override
@@ -226,8 +226,8 @@ final class SharingRecordSource implements FetchingSource {
         wakeup();
     }
 
-    private void ring() {
-        news.ring();
+    private void raise() {
+        news.raise();
         fetcher.wakeup();
     }
 

@@ -1,8 +1,8 @@
 package io.millrace.ingest.stall;
 
 import io.millrace.ingest.group.Roster;
+import io.millrace.ingest.source.ObservedPartition;
 import io.millrace.ingest.source.OutsideView;
-import io.millrace.ingest.source.Sighting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,16 +46,16 @@ public final class StallWatch {
      * @param seen  the table's topic partitions, without the paused ones
      * @param nowMs of a clock that never goes back
      */
-    public List<Stall> look(Map<TopicPartition, Sighting> seen, Map<TopicPartition, Held> held, long nowMs) {
+    public List<Stall> look(Map<TopicPartition, ObservedPartition> seen, Map<TopicPartition, ConsumedPartition> held, long nowMs) {
         clocks.keySet().retainAll(seen.keySet());
         Map<TopicPartition, Long> ofGroup = askGroup(seen, held);
         seen.forEach((partition, sighting) -> advance(clocksOf(partition), sighting.endOffsetExclusive(),
                 held.get(partition),
                 ofGroup.getOrDefault(partition, -1L), nowMs));
         List<Stall> stalls = new ArrayList<>();
-        Map<TopicPartition, Sighting> unread = new HashMap<>();
+        Map<TopicPartition, ObservedPartition> unread = new HashMap<>();
         seen.forEach((partition, sighting) -> {
-            Held here = held.get(partition);
+            ConsumedPartition here = held.get(partition);
             if (here != null) {
                 judge(partition, sighting, here, nowMs).ifPresent(stalls::add);
             } else if (clocksOf(partition).unreadForMs(nowMs) >= patienceMs) {
@@ -74,10 +74,10 @@ public final class StallWatch {
         return clocks.computeIfAbsent(partition, _ -> new PartitionClocks());
     }
 
-    private Map<TopicPartition, Long> askGroup(Map<TopicPartition, Sighting> seen, Map<TopicPartition, Held> held) {
+    private Map<TopicPartition, Long> askGroup(Map<TopicPartition, ObservedPartition> seen, Map<TopicPartition, ConsumedPartition> held) {
         Set<TopicPartition> asked = new HashSet<>();
         seen.forEach((partition, sighting) -> {
-            Held here = held.get(partition);
+            ConsumedPartition here = held.get(partition);
             if ((here == null || here.committedOffset() < 0)
                     && clocksOf(partition).isBehind(sighting.endOffsetExclusive())) {
                 asked.add(partition);
@@ -91,7 +91,7 @@ public final class StallWatch {
         }
     }
 
-    private void advance(PartitionClocks clock, long end, @Nullable Held here, long groupOffset, long nowMs) {
+    private void advance(PartitionClocks clock, long end, @Nullable ConsumedPartition here, long groupOffset, long nowMs) {
         if (here == null || here.committedOffset() < 0) {
             clock.reachedInGroup(groupOffset);
         } else {
@@ -103,11 +103,11 @@ public final class StallWatch {
         }
         // A log whose end nobody tells may be growing. One that is shorter than the position is not being read either.
         boolean isDoubtful = here != null
-                && (end == Sighting.NO_END || !here.isRunning() && end < here.committedOffset());
+                && (end == ObservedPartition.NO_END || !here.isRunning() && end < here.committedOffset());
         clock.run(isDoubtful || clock.isBehind(end), nowMs);
     }
 
-    private Optional<Stall> judge(TopicPartition partition, Sighting sighting, Held here, long nowMs) {
+    private Optional<Stall> judge(TopicPartition partition, ObservedPartition sighting, ConsumedPartition here, long nowMs) {
         PartitionClocks clock = clocksOf(partition);
         if (clock.uncommittedForMs(nowMs) >= commitPatienceMs) {
             return Optional.of(stall(partition, sighting, clock.uncommittedForMs(nowMs),
@@ -115,26 +115,26 @@ public final class StallWatch {
         }
         Long busy = busyMs.get(here.consumerIndex());
         boolean waitsItsTurn = here.isRunning() && !here.isThoughtDone()
-                && sighting.endOffsetExclusive() != Sighting.NO_END
+                && sighting.endOffsetExclusive() != ObservedPartition.NO_END
                 && busy != null && nowMs - busy < patienceMs;
         long unreadMs = clock.unreadForMs(nowMs);
         return unreadMs < patienceMs * (waitsItsTurn ? TURN_FACTOR : 1) ? Optional.empty()
                 : Optional.of(stall(partition, sighting, unreadMs, whyUnread(sighting, here)));
     }
 
-    private static String whyUnread(Sighting sighting, Held here) {
+    private static String whyUnread(ObservedPartition sighting, ConsumedPartition here) {
         if (!here.isRunning()) {
             return "it waits in the state " + here.waitsIn() + "; see the exceptions";
         }
         return sighting.leader()
                 .map(node -> "broker " + node.id() + " at " + node.host() + ":" + node.port())
-                .map(leader -> sighting.endOffsetExclusive() == Sighting.NO_END
+                .map(leader -> sighting.endOffsetExclusive() == ObservedPartition.NO_END
                         ? "its leader, " + leader + ", does not tell where it ends"
                         : "the consumer does not read what its leader, " + leader + ", has")
                 .orElse("it has no leader");
     }
 
-    private List<Stall> judgeElsewhere(Map<TopicPartition, Sighting> unread, boolean isNothingHeld, long nowMs) {
+    private List<Stall> judgeElsewhere(Map<TopicPartition, ObservedPartition> unread, boolean isNothingHeld, long nowMs) {
         Set<TopicPartition> ofOthers = new HashSet<>();
         String cause;
         try {
@@ -164,7 +164,7 @@ public final class StallWatch {
         return stalls;
     }
 
-    private Stall stall(TopicPartition partition, Sighting sighting, long forMs, String cause) {
+    private Stall stall(TopicPartition partition, ObservedPartition sighting, long forMs, String cause) {
         return new Stall(partition, clocksOf(partition).committedOffset(), sighting.endOffsetExclusive(),
                 Duration.ofMillis(forMs), cause);
     }

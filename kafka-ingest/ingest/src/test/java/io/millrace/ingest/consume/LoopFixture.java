@@ -127,7 +127,7 @@ final class LoopFixture {
                 task.run();
             }
         };
-        this.pipeline = new CommitPipeline(sink, topicIds, pins.rules(), executor, new FakeBell(world.ticker()),
+        this.pipeline = new CommitPipeline(sink, topicIds, pins.rules(), executor, new FakeSignal(world.ticker()),
                 world.ticker(),
                 setup.timing().newBackoff(), log);
         TopicWatch topicWatch = new TopicWatch(topicIds, List.of(TOPIC), executor, world.ticker(),

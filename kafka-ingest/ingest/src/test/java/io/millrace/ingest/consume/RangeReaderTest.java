@@ -8,7 +8,7 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
 import io.millrace.ingest.source.TopicIds;
-import io.millrace.storage.recovery.NotRebuildableException;
+import io.millrace.storage.partrepair.NotRebuildableException;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;

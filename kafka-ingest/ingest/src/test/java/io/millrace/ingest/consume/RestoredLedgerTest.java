@@ -11,7 +11,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.consume.LoopFixture.World;
-import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.SeekTarget;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.ingest.settings.ErrorMode;
@@ -170,7 +170,7 @@ final class RestoredLedgerTest {
 
         assertThat(new TableSeek(restorer.ledgers, "group", world.kafka(), new FakeLogProbe(world.kafka()),
                 InstantSource.fixed(Instant.EPOCH))
-                .run(List.of(TOPIC), new SeekOrder(Optional.empty(), OptionalInt.of(0), new SeekTarget.At(5))))
+                .run(List.of(TOPIC), new SeekCommand(Optional.empty(), OptionalInt.of(0), new SeekTarget.At(5))))
                 .containsExactly(new TableSeek.Moved(TOPIC, 0, OptionalLong.empty(), 5));
         waiting.flush();
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.ingest.memory.BrokerCall;
@@ -45,8 +45,8 @@ final class SimulatedRecordSourceTest extends RecordSourceContract {
         }
 
         @Override
-        public Bell newBell() {
-            return new FakeBell(ticker);
+        public Signal newSignal() {
+            return new FakeSignal(ticker);
         }
     };
 

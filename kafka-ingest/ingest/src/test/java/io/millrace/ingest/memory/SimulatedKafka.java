@@ -16,7 +16,7 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /** The brokers. For any thread; its lock is not held while a listener or a blocking
- * method of {@link BrokerTransit} runs; bells are rung under it. */
+ * method of {@link BrokerTransit} runs; signals are rung under it. */
 public final class SimulatedKafka {
     private record Topic(String id, List<SimulatedLog> logs) {}
 
@@ -38,7 +38,7 @@ public final class SimulatedKafka {
      * A process that consumes as members of a group.
      *
      * @param instanceId names its members; each one's index is appended
-     * @param threads    gives the bells that polls wait for
+     * @param threads    gives the signals that polls wait for
      */
     public SimulatedRecordSources connect(String group, String instanceId, Threads threads, BrokerTransit transit) {
         SimulatedRecordSources process = new SimulatedRecordSources(this, group, instanceId, threads, transit);
@@ -289,7 +289,7 @@ public final class SimulatedKafka {
         synchronized (this) {
             all = List.copyOf(processes);
         }
-        all.forEach(SimulatedRecordSources::ring);
+        all.forEach(SimulatedRecordSources::raise);
     }
 
     synchronized void disconnect(SimulatedRecordSources process) {

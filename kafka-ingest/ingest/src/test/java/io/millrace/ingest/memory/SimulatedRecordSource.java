@@ -1,6 +1,6 @@
 package io.millrace.ingest.memory;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.ingest.fetch.ListedRun;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.memory.SimulatedGroup.News;
@@ -36,7 +36,7 @@ public final class SimulatedRecordSource implements RecordSource {
     private final SimulatedRecordSources process;
     private final String group;
     private final String instanceId;
-    private final Bell bell;
+    private final Signal signal;
     private final BrokerTransit transit;
     private volatile boolean isWoken;
     // Guarded by the lock of the brokers:
@@ -50,12 +50,12 @@ public final class SimulatedRecordSource implements RecordSource {
     private long closedNs;
 
     SimulatedRecordSource(SimulatedKafka kafka, SimulatedRecordSources process, String group, String instanceId,
-            Bell bell, BrokerTransit transit) {
+            Signal signal, BrokerTransit transit) {
         this.kafka = kafka;
         this.process = process;
         this.group = group;
         this.instanceId = instanceId;
-        this.bell = bell;
+        this.signal = signal;
         this.transit = transit;
         this.fetcher = new SimulatedFetcher(kafka, transit);
         this.polledNs = kafka.nowNs();
@@ -109,8 +109,8 @@ public final class SimulatedRecordSource implements RecordSource {
         closedNs = nowNs;
     }
 
-    void ring() {
-        bell.ring();
+    void raise() {
+        signal.raise();
     }
 
     /** What it has, by its own knowledge. */
@@ -170,7 +170,7 @@ public final class SimulatedRecordSource implements RecordSource {
 
     private ConsumerRecords<ByteBuffer, ByteBuffer> pollUntil(long endNs) {
         while (true) {
-            long rings = bell.rings();
+            long rings = signal.count();
             if (isWoken) {
                 isWoken = false;
                 return ConsumerRecords.empty();
@@ -189,7 +189,7 @@ public final class SimulatedRecordSource implements RecordSource {
                 return ConsumerRecords.empty();
             }
             try {
-                var _ = bell.awaitBeyond(rings, Duration.ofNanos(leftNs));
+                var _ = signal.awaitBeyond(rings, Duration.ofNanos(leftNs));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new InterruptException(e);
@@ -378,7 +378,7 @@ public final class SimulatedRecordSource implements RecordSource {
     @Override
     public void wakeup() {
         isWoken = true;
-        bell.ring();
+        signal.raise();
     }
 
     @Override

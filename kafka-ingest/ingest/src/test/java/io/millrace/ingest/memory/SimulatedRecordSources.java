@@ -48,7 +48,7 @@ public final class SimulatedRecordSources implements RecordSources, TopicIds {
     public SimulatedRecordSource open(int consumerIndex) {
         transit.request(BrokerCall.OPEN);
         SimulatedRecordSource source = new SimulatedRecordSource(kafka, this, group, instanceId(consumerIndex),
-                threads.newBell(), transit);
+                threads.newSignal(), transit);
         open.add(source);
         transit.reply(BrokerCall.OPEN);
         return source;
@@ -181,7 +181,7 @@ public final class SimulatedRecordSources implements RecordSources, TopicIds {
         }
     }
 
-    void ring() {
-        open.forEach(SimulatedRecordSource::ring);
+    void raise() {
+        open.forEach(SimulatedRecordSource::raise);
     }
 }

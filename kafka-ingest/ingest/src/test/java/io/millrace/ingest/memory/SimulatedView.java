@@ -1,8 +1,8 @@
 package io.millrace.ingest.memory;
 
 import io.millrace.ingest.group.Roster;
+import io.millrace.ingest.source.ObservedPartition;
 import io.millrace.ingest.source.OutsideView;
-import io.millrace.ingest.source.Sighting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,13 +17,13 @@ record SimulatedView(SimulatedKafka kafka, SimulatedRecordSources process, Strin
     private static final Optional<Node> LEADER = Optional.of(new Node(1, "simulated", 9092));
 
     @Override
-    public Map<TopicPartition, Sighting> partitions() {
+    public Map<TopicPartition, ObservedPartition> partitions() {
         synchronized (kafka) {
             return topics.stream()
                     .flatMap(topic -> kafka.partitions(topic).stream())
                     .collect(Collectors.toMap(partition -> partition,
-                            partition -> new Sighting(LEADER,
-                                    process.reachesBroker() ? kafka.end(partition) : Sighting.NO_END)));
+                            partition -> new ObservedPartition(LEADER,
+                                    process.reachesBroker() ? kafka.end(partition) : ObservedPartition.NO_END)));
         }
     }
 

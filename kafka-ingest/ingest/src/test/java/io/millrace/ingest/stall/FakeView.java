@@ -1,8 +1,8 @@
 package io.millrace.ingest.stall;
 
 import io.millrace.ingest.group.Roster;
+import io.millrace.ingest.source.ObservedPartition;
 import io.millrace.ingest.source.OutsideView;
-import io.millrace.ingest.source.Sighting;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,11 +22,11 @@ final class FakeView implements OutsideView {
     int questions;
 
     @Override
-    public Map<TopicPartition, Sighting> partitions() {
+    public Map<TopicPartition, ObservedPartition> partitions() {
         return ends.keySet()
                 .stream()
                 .collect(Collectors.toMap(each -> each,
-                        each -> new Sighting(Optional.of(new Node(2, "b", 9092)), ends.get(each))));
+                        each -> new ObservedPartition(Optional.of(new Node(2, "b", 9092)), ends.get(each))));
     }
 
     private void ask() {

@@ -2,7 +2,7 @@ package io.millrace.ingest.stall;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.ingest.source.Sighting;
+import io.millrace.ingest.source.ObservedPartition;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,12 +16,12 @@ final class StallWatchTest {
     private static final TopicPartition B = new TopicPartition("t", 1);
 
     private final FakeView view = new FakeView();
-    private final Map<TopicPartition, Held> held = new HashMap<>();
+    private final Map<TopicPartition, ConsumedPartition> held = new HashMap<>();
     private StallWatch watch = new StallWatch(view, Duration.ofSeconds(25), Duration.ofMillis(7500));
     private long nowMs;
 
     private void hold(TopicPartition partition, long committed, long read, long end) {
-        held.put(partition, new Held(0, "", committed, read, read == end));
+        held.put(partition, new ConsumedPartition(0, "", committed, read, read == end));
         view.ends.put(partition, end);
     }
 
@@ -93,13 +93,13 @@ final class StallWatchTest {
 
     @Test
     void aLeaderThatTellsNoEndIsAStallUnlessTheConsumerReads() {
-        assertThat(during(60, i -> hold(A, i, i, Sighting.NO_END))).isEmpty();
+        assertThat(during(60, i -> hold(A, i, i, ObservedPartition.NO_END))).isEmpty();
         assertThat(during(25)).contains("does not tell where it ends").doesNotContain("lag");
     }
 
     @Test
     void aLedgerThatCannotBeTakenIsAStallOnlyIfMessagesWait() {
-        held.put(A, new Held(0, "ACQUIRING", -1, 0, false));
+        held.put(A, new ConsumedPartition(0, "ACQUIRING", -1, 0, false));
         view.ends.put(A, 9L);
         view.offsets.put(A, 9L);
         assertThat(during(60)).isEmpty();

@@ -138,10 +138,10 @@ public final class EntityCodec {
                         role -> new Fields().with("name", role.getKey()).with("admin", role.getValue())));
     }
 
-    private static Holdings holdings(Fields fields) {
+    private static DirectGrants holdings(Fields fields) {
         Map<String, Boolean> roles = new TreeMap<>();
         fields.objects("roles").forEach(role -> roles.put(role.string("name"), role.booleanValue("admin")));
-        return new Holdings(Grants.of(each(fields.objects("grants"), EntityCodec::line)), roles);
+        return new DirectGrants(Grants.of(each(fields.objects("grants"), EntityCodec::line)), roles);
     }
 
     private static Fields encodeLine(GrantLine line) {

@@ -48,7 +48,7 @@ public final class Resolution {
             identity = new Identity.Stored(user.id(), user.name(), stored.tokenRoles());
             defaults = user.defaultRoles();
         }
-        Holdings own = holdings(identity);
+        DirectGrants own = holdings(identity);
         Set<String> byDefault = new TreeSet<>(own.roles().keySet());
         byDefault.removeIf(Predicate.not(defaults::contains));
         if (identity instanceof Identity.Stored stored) {
@@ -61,7 +61,7 @@ public final class Resolution {
         Grants grants = own.grants();
         Set<String> administered = administered(own).filter(current::contains).collect(Collectors.toSet());
         for (String name : enabled) {
-            Holdings held = directory.roles().get(name).orElseThrow().holdings();
+            DirectGrants held = directory.roles().get(name).orElseThrow().holdings();
             grants = grants.plus(held.grants());
             administered(held).forEach(administered::add);
         }
@@ -85,20 +85,20 @@ public final class Resolution {
     }
 
     /** With only those roles that exist. */
-    Holdings holdings(Identity identity) {
+    DirectGrants holdings(Identity identity) {
         return switch (identity) {
-            case Identity.Node _ -> Holdings.NONE.with(Grants.ALL);
-            case Identity.Configured user -> plus(Holdings.NONE.with(user.grants()), user.roles());
+            case Identity.Node _ -> DirectGrants.NONE.with(Grants.ALL);
+            case Identity.Configured user -> plus(DirectGrants.NONE.with(user.grants()), user.roles());
             case Identity.Stored user -> plus(require(user).holdings(), user.tokenRoles());
-            case Identity.Token user -> plus(Holdings.NONE, user.roles());
+            case Identity.Token user -> plus(DirectGrants.NONE, user.roles());
         };
     }
 
-    private Holdings plus(Holdings own, Set<String> roles) {
+    private DirectGrants plus(DirectGrants own, Set<String> roles) {
         Map<String, Boolean> all = new TreeMap<>(own.roles());
         roles.forEach(role -> all.putIfAbsent(role, false));
         all.keySet().removeIf(role -> directory.roles().get(role).isEmpty());
-        return new Holdings(own.grants(), all);
+        return new DirectGrants(own.grants(), all);
     }
 
     private StoredUser require(Identity.Stored identity) {
@@ -107,7 +107,7 @@ public final class Resolution {
                         identity.name() + ": User has been dropped"));
     }
 
-    private static Stream<String> administered(Holdings holdings) {
+    private static Stream<String> administered(DirectGrants holdings) {
         return holdings.roles().entrySet().stream().filter(Map.Entry::getValue).map(Map.Entry::getKey);
     }
 

@@ -3,9 +3,9 @@ package io.millrace.database.access;
 import java.util.UUID;
 
 /** Grants and settings under a name, as CREATE ROLE makes them. */
-public record Role(UUID id, String name, Holdings holdings, ProfileElements settings) implements Grantee {
+public record Role(UUID id, String name, DirectGrants holdings, ProfileElements settings) implements Grantee {
     @Override
-    public Role with(Holdings next) {
+    public Role with(DirectGrants next) {
         return new Role(id, name, next, settings);
     }
 

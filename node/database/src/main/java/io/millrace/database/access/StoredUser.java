@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * @param defaultDatabase empty for none
  * @param grantees        whom it may pass its rights on to
  */
-public record StoredUser(UUID id, String name, Holdings holdings, List<LoginMethod> methods, List<Host> hosts,
+public record StoredUser(UUID id, String name, DirectGrants holdings, List<LoginMethod> methods, List<Host> hosts,
         NameSet defaultRoles, String defaultDatabase, NameSet grantees, ProfileElements settings) implements Grantee {
     public StoredUser {
         methods = List.copyOf(methods);
@@ -23,12 +23,12 @@ public record StoredUser(UUID id, String name, Holdings holdings, List<LoginMeth
 
     /** As a CREATE USER without clauses makes it. */
     public static StoredUser empty(UUID id, String name) {
-        return new StoredUser(id, name, Holdings.NONE, List.of(LoginMethod.NO_PASSWORD),
+        return new StoredUser(id, name, DirectGrants.NONE, List.of(LoginMethod.NO_PASSWORD),
                 List.of(new Host(HostKind.ANY, "")), NameSet.ALL, "", NameSet.ALL, ProfileElements.NONE);
     }
 
     @Override
-    public StoredUser with(Holdings next) {
+    public StoredUser with(DirectGrants next) {
         // A role that is granted again is not a default one by itself.
         NameSet defaults = defaultRoles.isAll() ? defaultRoles
                 : new NameSet(false,

@@ -1,7 +1,7 @@
 package io.millrace.database.definer;
 
 import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Detours;
+import io.millrace.database.catalog.ForwardingTables;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.sql.access.Need;
@@ -24,8 +24,8 @@ public final class DefinerNeeds {
     public static void require(Principal definer, TableEntry view, Catalog catalog, List<String> columns) {
         ViewSources.of(view).ifPresent(source -> definer.require(toFeed(source)));
         boolean replacesRows = view.refresh().filter(refresh -> !refresh.isAppend()).isPresent();
-        Map<QualifiedName, List<String>> reaching = Detours.columnsWritten(view.name(), columns, catalog);
-        for (QualifiedName target : Detours.of(view.name(), catalog).stream().skip(1).toList()) {
+        Map<QualifiedName, List<String>> reaching = ForwardingTables.columnsWritten(view.name(), columns, catalog);
+        for (QualifiedName target : ForwardingTables.of(view.name(), catalog).stream().skip(1).toList()) {
             String database = Objects.requireNonNull(target.database());
             // What the target lacks is not written. The query may give it by SELECT *.
             List<String> written = Objects.requireNonNull(reaching.get(target))

@@ -63,7 +63,7 @@ public record ViewErrors(Principal writer, Catalog catalog) {
 
     private boolean couldWrite(TableEntry view) {
         try {
-            Borrowing.requireMayActAs(writer, view);
+            PrivilegeEscalation.requireMayActAs(writer, view);
             return true;
         } catch (UserException denial) {
             return false;

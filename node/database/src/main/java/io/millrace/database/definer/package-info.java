@@ -3,7 +3,7 @@
  *
  * <p>A definition stores the name of its definer, who is looked up whenever it runs ({@link io.millrace.database.definer.Definers}). So a
  * REVOKE holds for the next block, and the block fails: it is neither skipped nor dead-lettered. Two rules hold when a definition is
- * written: its author may act as the definer ({@link io.millrace.database.definer.Borrowing}), and the definer may do what the definition
+ * written: its author may act as the definer ({@link io.millrace.database.definer.PrivilegeEscalation}), and the definer may do what the definition
  * does ({@link io.millrace.database.definer.DefinerNeeds}).
  */
 @NullMarked

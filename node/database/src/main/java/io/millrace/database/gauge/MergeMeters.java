@@ -4,9 +4,9 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Histogram;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.storage.background.MergeHistory;
-import io.millrace.storage.background.Merges;
-import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.mergescheduler.MergeHistory;
+import io.millrace.storage.mergescheduler.Merges;
+import io.millrace.storage.mergescheduler.TableMerges;
 
 /** Metrics of the merges on this node. Any thread. */
 public final class MergeMeters {

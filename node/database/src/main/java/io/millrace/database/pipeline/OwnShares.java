@@ -1,6 +1,6 @@
 package io.millrace.database.pipeline;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.system.NodeFacts;
@@ -50,7 +50,7 @@ final class OwnShares {
     /** Notes each step until the result is closed. */
     AutoCloseable start() {
         Threads threads = tables.services().storage().context().threads();
-        Bell stop = threads.newBell();
+        Signal stop = threads.newSignal();
         var _ = threads.start("pipeline-history", () -> {
             try {
                 while (!stop.awaitBeyond(0, untilNextStep())) {
@@ -60,7 +60,7 @@ final class OwnShares {
                 Thread.currentThread().interrupt();
             }
         });
-        return stop::ring;
+        return stop::raise;
     }
 
     /** A little more, since a wait that ends early would note the same step twice. */

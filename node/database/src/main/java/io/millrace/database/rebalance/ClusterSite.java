@@ -18,7 +18,7 @@ import io.millrace.database.rebalance.RebalanceMessages.Survey;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.TablePlacements;
-import io.millrace.database.table.move.MoveOrder;
+import io.millrace.database.table.move.MoveRequest;
 import io.millrace.database.table.move.MoveWatch;
 import java.util.List;
 import java.util.Set;
@@ -63,7 +63,7 @@ final class ClusterSite implements RebalanceSite {
                 if (step.kind() == RebalanceStep.Kind.STRAYS) {
                     endEnforcement(step.table());
                 }
-                return move(step, new MoveOrder.Slots(Set.copyOf(step.slots())), watch);
+                return move(step, new MoveRequest.Slots(Set.copyOf(step.slots())), watch);
             }
             case PARTS, ALL_PARTS -> {
                 return moveParts(step, watch);
@@ -175,10 +175,10 @@ final class ClusterSite implements RebalanceSite {
         while (isAll || movedBytes < step.sizeBytes() - step.sizeBytes() / 10) {
             long leftBytes = step.sizeBytes() - movedBytes;
             long bytes = leftBytes > 2 * PARTS_PER_MOVE_BYTES
-                    ? move(step, new MoveOrder.WholeParts(PARTS_PER_MOVE_BYTES), watch)
+                    ? move(step, new MoveRequest.WholeParts(PARTS_PER_MOVE_BYTES), watch)
                     : 0;
             if (bytes == 0) {
-                bytes = move(step, new MoveOrder.WholeParts(isAll ? EVERYTHING_BYTES : leftBytes), watch);
+                bytes = move(step, new MoveRequest.WholeParts(isAll ? EVERYTHING_BYTES : leftBytes), watch);
             }
             if (bytes == 0) {
                 break;
@@ -191,10 +191,10 @@ final class ClusterSite implements RebalanceSite {
         return movedBytes;
     }
 
-    private long move(RebalanceStep step, MoveOrder.Rows rows, MoveWatch watch) {
+    private long move(RebalanceStep step, MoveRequest.Rows rows, MoveWatch watch) {
         return calls
                 .ask(calls.replicaOf(shard(step.from())),
-                        RebalanceMessages.move(new MoveOrder(step.table(), step.to(), rows)), watch)
+                        RebalanceMessages.move(new MoveRequest(step.table(), step.to(), rows)), watch)
                 .longValue("bytes");
     }
 

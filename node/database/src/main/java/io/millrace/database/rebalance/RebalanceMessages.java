@@ -2,7 +2,7 @@ package io.millrace.database.rebalance;
 
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
-import io.millrace.database.table.move.MoveOrder;
+import io.millrace.database.table.move.MoveRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -94,22 +94,22 @@ final class RebalanceMessages {
         return ask(Ask.COUNT).with("table", table.toString()).with("key", key).with("slotCount", slotCount);
     }
 
-    static Fields move(MoveOrder order) {
+    static Fields move(MoveRequest order) {
         Fields fields = ask(Ask.MOVE).with("table", order.table().toString()).with("to", order.toShard());
         return switch (order.rows()) {
-            case MoveOrder.Slots slots ->
+            case MoveRequest.Slots slots ->
                 fields.with("slots",
                         slots.slots().stream().sorted().map(String::valueOf).collect(Collectors.joining(",")));
-            case MoveOrder.WholeParts parts -> fields.with("bytes", parts.aboutBytes());
+            case MoveRequest.WholeParts parts -> fields.with("bytes", parts.aboutBytes());
         };
     }
 
-    static MoveOrder orderOf(Fields fields) {
-        return new MoveOrder(tableOf(fields), fields.string("to"), fields.has("slots")
-                ? new MoveOrder.Slots(Arrays.stream(fields.string("slots").split(",", -1))
+    static MoveRequest orderOf(Fields fields) {
+        return new MoveRequest(tableOf(fields), fields.string("to"), fields.has("slots")
+                ? new MoveRequest.Slots(Arrays.stream(fields.string("slots").split(",", -1))
                         .map(Integer::valueOf)
                         .collect(Collectors.toSet()))
-                : new MoveOrder.WholeParts(fields.longValue("bytes")));
+                : new MoveRequest.WholeParts(fields.longValue("bytes")));
     }
 
     static UUID tableOf(Fields fields) {

@@ -31,8 +31,8 @@ import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableSource;
-import io.millrace.storage.background.Landing;
 import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.DiskRoom;
@@ -105,7 +105,7 @@ record RebalanceWork(LiveTables tables, Supplier<Catalog> catalog, QueryResource
     private TableShare shareOf(TableEntry table) {
         if (table.kind().has(TableKind.Feature.OUTBOX)) {
             UUID outbox = Outbox.idOf(table.uuid());
-            return storage().replicas().find(outbox).isPresent() ? shareOf(outbox, Landing.LOCAL) : TableShare.NONE;
+            return storage().replicas().find(outbox).isPresent() ? shareOf(outbox, TargetDisk.LOCAL) : TableShare.NONE;
         }
         if (table.kind() == TableKind.FILE) { // its rows are not counted; each file stands for one
             List<DataFile> files = new FileTable(table, tables.services().server()).ownFiles();
@@ -119,7 +119,7 @@ record RebalanceWork(LiveTables tables, Supplier<Catalog> catalog, QueryResource
     }
 
     /** By the log, so parts that this node has not fetched yet count too. */
-    private TableShare shareOf(UUID table, Landing landing) {
+    private TableShare shareOf(UUID table, TargetDisk landing) {
         storage().merging().merges().find(table).orElseThrow(RebalanceWork::gone).sync(PATIENCE);
         TableReplica replica = storage().replicas().find(table).orElseThrow(RebalanceWork::gone);
         boolean isMutating = isMutating(replica); // first: when a mutation is over, its rows are gone

@@ -10,7 +10,7 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topology;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Watch;
@@ -59,7 +59,7 @@ public final class Rebalancer implements AutoCloseable {
     private final ReplicaContext context;
     private final JobZnode znode;
     private final ClusterSite site;
-    private final Bell changed;
+    private final Signal changed;
     private volatile @Nullable Task thread;
     private volatile boolean isClosed;
 
@@ -90,7 +90,7 @@ public final class Rebalancer implements AutoCloseable {
         this.context = storage.context();
         this.znode = new JobZnode(context.znodes());
         this.site = new ClusterSite(tables, catalog);
-        this.changed = context.threads().newBell();
+        this.changed = context.threads().newSignal();
         storage.calls().serve(RebalanceMessages.SERVICE, new RebalanceWork(tables, catalog, resources)::serve);
         meters.gauge("millrace_rebalance_running", "1 while the cluster is being rebalanced.", () -> shown(_ -> 1));
         meters.gauge("millrace_rebalance_left_bytes", "What the running rebalance has still to move; an estimate.",
@@ -161,7 +161,7 @@ public final class Rebalancer implements AutoCloseable {
         RebalanceJob job = znode.update(stored -> stored.filter(it -> it.isRunning() || it.id().equals(fresh.id()))
                 .map(it -> it.atRate(bytesPerSecond.orElse(it.bytesPerSecond())))
                 .or(() -> Optional.of(fresh))).orElseThrow();
-        changed.ring();
+        changed.raise();
         return job;
     }
 
@@ -225,9 +225,9 @@ public final class Rebalancer implements AutoCloseable {
     }
 
     private void run() {
-        try (Watch _ = znode.watch(changed::ring)) {
+        try (Watch _ = znode.watch(changed::raise)) {
             while (!isClosed && !storage.rescue().isOn()) {
-                long seen = changed.rings();
+                long seen = changed.count();
                 Duration pause = IDLE_LOOK;
                 try {
                     if (znode.read().filter(RebalanceJob::isRunning).isPresent()) {

@@ -18,7 +18,7 @@ import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.StagedInsert;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.replica.ReplicaChanges;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;

@@ -5,7 +5,7 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
@@ -40,7 +40,7 @@ final class RefreshTask {
     private record Definition(TableEntry entry, Catalog catalog) {}
 
     private final RefreshServices shared;
-    private final Bell bell;
+    private final Signal signal;
     private final Map<String, Watch> watches = new HashMap<>();
     private final AtomicLong requests = new AtomicLong();
     private volatile long servedRequests;
@@ -59,7 +59,7 @@ final class RefreshTask {
 
     RefreshTask(RefreshServices shared, TableEntry entry, Catalog catalog) {
         this.shared = shared;
-        this.bell = shared.node().threads().newBell();
+        this.signal = shared.node().threads().newSignal();
         this.definition = new Definition(entry, catalog);
         this.rest = Deadline.after(shared.node().ticker(), Duration.ZERO);
         this.isStopped = shared.tables()
@@ -72,7 +72,7 @@ final class RefreshTask {
 
     void follow(TableEntry entry, Catalog catalog) {
         definition = new Definition(entry, catalog);
-        bell.ring();
+        signal.raise();
     }
 
     TableEntry entry() {
@@ -81,7 +81,7 @@ final class RefreshTask {
 
     void request() {
         requests.incrementAndGet();
-        bell.ring();
+        signal.raise();
     }
 
     boolean hasRequest() {
@@ -90,7 +90,7 @@ final class RefreshTask {
 
     void setStopped(boolean stopped) {
         isStopped = stopped;
-        bell.ring();
+        signal.raise();
     }
 
     boolean isStopped() {
@@ -117,7 +117,7 @@ final class RefreshTask {
         isRemoved = isGone;
         isClosed = true;
         cancel(false);
-        bell.ring();
+        signal.raise();
     }
 
     RefreshView read() {
@@ -146,8 +146,8 @@ final class RefreshTask {
     void run() {
         Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofSeconds(2));
         try {
-            for (long seen = bell.rings(); !isClosed; seen = bell.rings()) {
-                bell.awaitBeyond(seen, tryStep(retry));
+            for (long seen = signal.count(); !isClosed; seen = signal.count()) {
+                signal.awaitBeyond(seen, tryStep(retry));
             }
             if (isRemoved) {
                 endAnyClaim();
@@ -197,7 +197,7 @@ final class RefreshTask {
         if (!watches.keySet().equals(view.paths())) {
             watches.values().forEach(Watch::close);
             watches.clear();
-            view.paths().forEach(path -> watches.put(path, shared.node().znodes().watch(path, bell::ring)));
+            view.paths().forEach(path -> watches.put(path, shared.node().znodes().watch(path, signal::raise)));
             return Duration.ZERO;
         }
         RefreshState state = view.state();

@@ -1,6 +1,6 @@
 package io.millrace.database.resource;
 
-import io.millrace.coordination.thread.PoolSeat;
+import io.millrace.coordination.thread.PoolSlot;
 import io.millrace.sql.table.WorkerPool;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -56,7 +56,7 @@ public final class QueryThreads {
 
         @Override
         public void offer(BooleanSupplier turn) {
-            threads.execute(() -> PoolSeat.occupy(QueryThreads.this::waiting, () -> serve(turn)));
+            threads.execute(() -> PoolSlot.occupy(QueryThreads.this::waiting, () -> serve(turn)));
         }
 
         private void serve(BooleanSupplier turn) {

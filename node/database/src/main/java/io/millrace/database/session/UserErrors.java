@@ -3,7 +3,7 @@ package io.millrace.database.session;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.rescue.RescueModeException;
+import io.millrace.coordination.zkrecovery.RescueModeException;
 import io.millrace.storage.rocks.DiskException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -1,6 +1,6 @@
 package io.millrace.database.statement;
 
-import io.millrace.coordination.rescue.RescueMode;
+import io.millrace.coordination.zkrecovery.RescueMode;
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;

@@ -16,7 +16,7 @@ import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
-import io.millrace.database.statement.need.Asking;
+import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.statement.need.StatementNeeds;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
@@ -126,7 +126,7 @@ public final class StatementRunner implements QueryService {
         Statement parsed = ToTimeCalls.renamed(call.text().parsed().statement(),
                 context.settings().get(QuerySettings.USE_LEGACY_TO_TIME));
         Statement statement = parsed instanceof DdlStatement ddl ? context.userFunctions().expand(ddl) : parsed;
-        StatementNeeds.check(statement, new Asking(context, catalog.catalog(), tables::collections));
+        StatementNeeds.check(statement, new RequestScope(context, catalog.catalog(), tables::collections));
         StatementSettings.requireAllowed(statement, context);
         RescueRule.check(statement, tables.services().storage().rescue(), context);
         showAnsweredInserts(statement, context);

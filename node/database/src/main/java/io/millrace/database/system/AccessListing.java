@@ -1,7 +1,7 @@
 package io.millrace.database.system;
 
+import io.millrace.database.access.DirectGrants;
 import io.millrace.database.access.Directory;
-import io.millrace.database.access.Holdings;
 import io.millrace.database.access.NameSet;
 import io.millrace.database.access.Principals;
 import io.millrace.database.access.RowPolicy;
@@ -31,7 +31,7 @@ public record AccessListing(Principals principals, Supplier<List<ListedUser>> co
     public static final String STORED = "replicated";
 
     /** A user or role with what was granted to it. */
-    public record Holder(String name, boolean isRole, Holdings holdings, NameSet defaultRoles) {}
+    public record Holder(String name, boolean isRole, DirectGrants holdings, NameSet defaultRoles) {}
 
     public Directory directory() {
         return principals.directory();
@@ -61,14 +61,14 @@ public record AccessListing(Principals principals, Supplier<List<ListedUser>> co
         if (viewer.isNode()) {
             return Optional.empty();
         }
-        Holdings own = switch (viewer.identity()) {
-            case Identity.Configured user -> Holdings.NONE.with(user.grants());
-            case Identity.Stored user -> directory().user(user).map(StoredUser::holdings).orElse(Holdings.NONE);
-            case Identity.Token _,Identity.Node _ -> Holdings.NONE;
+        DirectGrants own = switch (viewer.identity()) {
+            case Identity.Configured user -> DirectGrants.NONE.with(user.grants());
+            case Identity.Stored user -> directory().user(user).map(StoredUser::holdings).orElse(DirectGrants.NONE);
+            case Identity.Token _,Identity.Node _ -> DirectGrants.NONE;
         };
         Map<String, Boolean> roles = new TreeMap<>(own.roles());
         principals.grantedRoles(viewer).forEach(role -> roles.putIfAbsent(role, false));
-        return Optional.of(new Holder(viewer.user(), false, new Holdings(own.grants(), roles),
+        return Optional.of(new Holder(viewer.user(), false, new DirectGrants(own.grants(), roles),
                 new NameSet(false, viewer.rights().defaultRoles())));
     }
 

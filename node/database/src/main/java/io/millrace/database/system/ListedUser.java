@@ -1,6 +1,6 @@
 package io.millrace.database.system;
 
-import io.millrace.database.access.Holdings;
+import io.millrace.database.access.DirectGrants;
 import io.millrace.database.access.LoginMethod;
 import io.millrace.database.access.NameSet;
 import io.millrace.database.access.ProfileElements;
@@ -14,7 +14,7 @@ import java.util.UUID;
 
 /** What may be shown of a user, whether SQL or the configuration has made it. It has no password and no hash. */
 public record ListedUser(UUID id, String name, String storage, List<Login> logins, List<Host> hosts,
-        NameSet defaultRoles, String defaultDatabase, NameSet grantees, ProfileElements settings, Holdings holdings) {
+        NameSet defaultRoles, String defaultDatabase, NameSet grantees, ProfileElements settings, DirectGrants holdings) {
     public ListedUser {
         logins = List.copyOf(logins);
         hosts = List.copyOf(hosts);

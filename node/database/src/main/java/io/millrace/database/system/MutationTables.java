@@ -4,7 +4,7 @@ import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationEvent;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.storage.background.MergeHistory;
+import io.millrace.storage.mergescheduler.MergeHistory;
 import io.millrace.storage.table.PartIndex;
 import java.time.Instant;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.millrace.database.system;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.member.NodeInfo;
-import io.millrace.coordination.order.Orders;
+import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
@@ -82,7 +82,7 @@ public interface NodeFacts {
     List<ShardWarning> shardWarnings();
 
     /** Empty in rescue mode. */
-    Optional<Orders> orders();
+    Optional<ClusterQueue> orders();
 
     /** Without ZooKeeper, as it was seen last; empty if it never was. */
     Optional<Topology> topology();

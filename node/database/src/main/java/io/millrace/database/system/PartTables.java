@@ -3,8 +3,8 @@ package io.millrace.database.system;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.storage.detached.Backups;
 import io.millrace.storage.detached.DetachedParts;
+import io.millrace.storage.detached.FrozenParts;
 import io.millrace.storage.detached.PartFolder;
 import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.PartLayout;
@@ -91,7 +91,7 @@ final class PartTables {
             Optional<TableReplica> replica = node.replica(t.uuid());
             if (replica.isPresent() && !t.isDetached()) {
                 Set<String> frozen = scan.request().columns().contains("is_frozen")
-                        ? new Backups(storage.files(), t.uuid()).partNames()
+                        ? new FrozenParts(storage.files(), t.uuid()).partNames()
                         : Set.of();
                 new PartRows(t, node.storageOf(t), part -> storage.pathOf(part, node),
                         new PartitionValues(node, storage, t, scan), frozen, replica.get().storage().layout(),

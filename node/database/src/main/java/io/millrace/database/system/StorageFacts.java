@@ -2,9 +2,9 @@ package io.millrace.database.system;
 
 import io.millrace.coordination.zookeeper.ZooKeeperInspector;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.storage.background.MergeHistory;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.medium.LooseFiles;
+import io.millrace.storage.mergescheduler.MergeHistory;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.sweep.Sweeps;
 import io.millrace.storage.table.VisiblePart;

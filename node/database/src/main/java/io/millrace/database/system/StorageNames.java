@@ -8,7 +8,7 @@ import io.millrace.database.catalog.TableSetting;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.SqlText;
-import io.millrace.storage.background.Landing;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.tier.PolicyVolume;
 import io.millrace.storage.tier.StoragePolicies;
 import io.millrace.storage.tier.StoragePolicy;
@@ -42,8 +42,8 @@ public record StorageNames(TableEntry table, StoragePolicies configured) {
     }
 
     /** Where rows go that the table gets from a backup, another shard or another table. */
-    public Landing landing() {
-        return new Landing(policy().stream()
+    public TargetDisk landing() {
+        return new TargetDisk(policy().stream()
                 .flatMap(policy -> policy.disks().stream())
                 .flatMap(disk -> disk.cold().stream())
                 .toList());

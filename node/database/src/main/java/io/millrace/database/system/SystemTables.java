@@ -40,7 +40,7 @@ public final class SystemTables {
                         MutationTables.mutations(node, storage.merges()), PartTables.detachedParts(node, storage),
                         ZooKeeperTables.znodes(node, storage.zooKeeper()),
                         ZooKeeperTables.connection(storage.zooKeeper()),
-                        ReplicaTables.replicas(node), OrderTable.of(node), BackupTables.jobs(backups),
+                        ReplicaTables.replicas(node), ClusterQueueTable.of(node), BackupTables.jobs(backups),
                         BackupTables.log(backups),
                         ReplicationQueueTable.of(node),
                         ClustersTable.of(node), KafkaTables.consumers(node), KafkaTables.ledger(node),

@@ -14,8 +14,8 @@ import io.millrace.database.table.insert.ShardWrites;
 import io.millrace.database.table.insert.ShipmentIntake;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.sql.access.Principal;
-import io.millrace.storage.hold.Holding;
-import io.millrace.storage.recovery.BlockReplay;
+import io.millrace.storage.partrepair.BlockReplay;
+import io.millrace.storage.shardcommit.ParticipantCall;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Map;
@@ -52,7 +52,7 @@ public final class InsertPlans {
     /** From now on this node prepares the rows that writers of other shards have for it. */
     public void holdForOtherShards() {
         StorageServices storage = services.storage();
-        Holding.serve(storage.calls(), storage.inserter(),
+        ParticipantCall.serve(storage.calls(), storage.inserter(),
                 new ShipmentIntake(this::engineOf, services.server(), storage));
     }
 

@@ -19,7 +19,7 @@ import io.millrace.ingest.consume.RangeReader;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
-import io.millrace.storage.recovery.NotRebuildableException;
+import io.millrace.storage.partrepair.NotRebuildableException;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;

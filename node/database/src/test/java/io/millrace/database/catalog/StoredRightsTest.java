@@ -3,8 +3,8 @@ package io.millrace.database.catalog;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.database.definer.Borrowing;
-import io.millrace.database.statement.need.Asking;
+import io.millrace.database.definer.PrivilegeEscalation;
+import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.statement.need.StoredExpressions;
 import io.millrace.sql.access.Grants;
 import io.millrace.sql.access.Identity;
@@ -26,7 +26,7 @@ final class StoredRightsTest {
 
     private void store(String expression) {
         StoredExpressions.requireTables(SqlParser.parseExpression(expression),
-                new Asking(QueryContext.builder(ann).build(), Catalog.EMPTY, Map::of));
+                new RequestScope(QueryContext.builder(ann).build(), Catalog.EMPTY, Map::of));
     }
 
     @Test
@@ -46,9 +46,9 @@ final class StoredRightsTest {
         Catalog catalog = Catalogs.after("CREATE TABLE t (x UInt8) ENGINE = Null",
                 "CREATE MATERIALIZED VIEW of_node ENGINE = Null AS SELECT x FROM t WHERE x IN (SELECT x FROM side)");
         String side = "CREATE MATERIALIZED VIEW side ENGINE = %s DEFINER = ann AS SELECT x FROM t";
-        assertThatCode(() -> Borrowing.check(ann, Catalogs.step(catalog, side.formatted("Memory"))))
+        assertThatCode(() -> PrivilegeEscalation.check(ann, Catalogs.step(catalog, side.formatted("Memory"))))
                 .doesNotThrowAnyException();
         CatalogStep leading = Catalogs.step(catalog, side.formatted("Buffer('other', 't', 1, 1, 1, 1, 1, 1, 1)"));
-        assertThatThrownBy(() -> Borrowing.check(ann, leading)).hasMessageContaining("stands for other tables");
+        assertThatThrownBy(() -> PrivilegeEscalation.check(ann, leading)).hasMessageContaining("stands for other tables");
     }
 }

@@ -10,7 +10,7 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.rebalance.RebalanceJob.Progress;
 import io.millrace.database.rebalance.RebalanceJob.RemovedShard;
 import io.millrace.database.rebalance.RebalanceJob.State;
-import io.millrace.database.table.move.MoveOrder;
+import io.millrace.database.table.move.MoveRequest;
 import io.millrace.database.table.move.MoveWatch;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -192,8 +192,8 @@ final class RebalanceRunTest {
                 new Progress("n1", 1, 2, 3, 4, "planning", "why",
                         List.of(new RefusedTable("t", "no key", List.of("CREATE"))),
                         List.of(new RemovedShard("2", List.of("n2")))));
-        MoveOrder slots = new MoveOrder(table, "2", new MoveOrder.Slots(Set.of(3, 1)));
-        MoveOrder parts = new MoveOrder(table, "2", new MoveOrder.WholeParts(7));
+        MoveRequest slots = new MoveRequest(table, "2", new MoveRequest.Slots(Set.of(3, 1)));
+        MoveRequest parts = new MoveRequest(table, "2", new MoveRequest.WholeParts(7));
         RebalanceMessages.Survey survey = new RebalanceMessages.Survey(1, 2,
                 Map.of(table, new TableShare(3, 4, 5, 6, true)), Map.of(table, "no"));
         RebalanceMessages.SlotCounts counts = new RebalanceMessages.SlotCounts(Map.of(3, 9L), false);

@@ -2,7 +2,7 @@ package io.millrace.database.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordination.thread.PoolSeat;
+import io.millrace.coordination.thread.PoolSlot;
 import io.millrace.coordination.time.Ticker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -36,7 +36,7 @@ final class QueryThreadsTest {
         CompletableFuture<Boolean> hasOtherRun = new CompletableFuture<>();
         CompletableFuture<Boolean> isBack = new CompletableFuture<>();
         threads.forStatement(false).offer(() -> {
-            PoolSeat.vacateDuring(hasOtherRun::join);
+            PoolSlot.vacateDuring(hasOtherRun::join);
             return !isBack.complete(true);
         });
         threads.forStatement(false).offer(() -> !hasOtherRun.complete(true));

@@ -1,6 +1,6 @@
 package io.millrace.server.config;
 
-import io.millrace.database.access.Holdings;
+import io.millrace.database.access.DirectGrants;
 import io.millrace.database.access.NameSet;
 import io.millrace.database.access.ProfileElements;
 import io.millrace.database.access.credential.Origin;
@@ -40,7 +40,7 @@ public final class ListedUsers {
                 AccessListing.CONFIGURED, logins(user),
                 user.networks().origins().stream().map(ListedUsers::host).toList(),
                 NameSet.ALL, user.database().equals(Catalog.DEFAULT_DATABASE) ? "" : user.database(), NameSet.ALL,
-                new ProfileElements(profile.stream().toList(), List.of()), new Holdings(identity.grants(),
+                new ProfileElements(profile.stream().toList(), List.of()), new DirectGrants(identity.grants(),
                         identity.roles().stream().collect(Collectors.toMap(role -> role, _ -> false))));
     }
 

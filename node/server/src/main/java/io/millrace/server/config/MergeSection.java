@@ -1,7 +1,7 @@
 package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.storage.background.MergeLimits;
+import io.millrace.storage.mergescheduler.MergeLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.table.definition.AllowedHosts;
 import io.millrace.sql.settings.SettingValues;
-import io.millrace.storage.replica.ChoreLimits;
+import io.millrace.storage.replica.MaintenanceLimits;
 import io.millrace.storage.transfer.ClusterSecret;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -198,9 +198,9 @@ public record NodeConfig(
      * @param armed      what is armed from the start, in the form of NAME=ACTION[@WHEN]; not checked here
      * @param storeQuotaBytes how large the store may become; a write beyond it fails as on a full disk
      */
-    public record Test(boolean failpoints, List<String> armed, ChoreLimits chores, long storeQuotaBytes) {
+    public record Test(boolean failpoints, List<String> armed, MaintenanceLimits chores, long storeQuotaBytes) {
         /** As in production. */
-        public static final Test NONE = new Test(false, List.of(), ChoreLimits.DEFAULT, Long.MAX_VALUE);
+        public static final Test NONE = new Test(false, List.of(), MaintenanceLimits.DEFAULT, Long.MAX_VALUE);
 
         public Test {
             armed = List.copyOf(armed);

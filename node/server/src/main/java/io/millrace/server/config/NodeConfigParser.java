@@ -3,7 +3,7 @@ package io.millrace.server.config;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
 import io.millrace.coordination.shard.Shard;
-import io.millrace.storage.replica.ChoreLimits;
+import io.millrace.storage.replica.MaintenanceLimits;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -226,9 +226,9 @@ public final class NodeConfigParser {
             throw new ConfigException("test.arm needs test.failpoints to be true; on a node that is not for tests,"
                     + " remove the section test");
         }
-        ChoreLimits usual = ChoreLimits.DEFAULT;
+        MaintenanceLimits usual = MaintenanceLimits.DEFAULT;
         ConfigNode test = section.get();
-        return new NodeConfig.Test(isOn, armed, new ChoreLimits(
+        return new NodeConfig.Test(isOn, armed, new MaintenanceLimits(
                 Duration.ofMillis(test.value("chore_interval_ms")
                         .map(t -> number("test.chore_interval_ms", t, 10, 3_600_000))
                         .orElse(usual.interval().toMillis())),

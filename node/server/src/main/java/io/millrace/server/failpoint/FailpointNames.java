@@ -3,7 +3,7 @@ package io.millrace.server.failpoint;
 import io.millrace.coordination.commit.CommitFailpoints;
 import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.fence.FenceFailpoints;
-import io.millrace.coordination.order.OrderFailpoints;
+import io.millrace.coordination.oncluster.OnClusterFailpoints;
 import io.millrace.database.backup.restore.RestoreFailpoints;
 import io.millrace.database.backup.write.BackupFailpoints;
 import io.millrace.database.ddl.DdlFailpoints;
@@ -13,23 +13,23 @@ import io.millrace.database.table.kafka.ProduceFailpoints;
 import io.millrace.database.table.newfield.NewColumnFailpoints;
 import io.millrace.database.table.outbox.topic.OutboxFailpoints;
 import io.millrace.ingest.consume.ConsumerFailpoints;
-import io.millrace.storage.background.MergeFailpoints;
-import io.millrace.storage.background.MutationFailpoints;
-import io.millrace.storage.background.RelocationFailpoints;
 import io.millrace.storage.cut.CutFailpoints;
-import io.millrace.storage.hold.HoldFailpoints;
 import io.millrace.storage.load.LoadFailpoints;
+import io.millrace.storage.mergescheduler.MergeFailpoints;
+import io.millrace.storage.mergescheduler.MutationFailpoints;
+import io.millrace.storage.mergescheduler.RelocationFailpoints;
 import io.millrace.storage.move.MoveFailpoints;
 import io.millrace.storage.partition.HandoverFailpoints;
+import io.millrace.storage.partrepair.RepairFailpoints;
 import io.millrace.storage.quorum.QuorumFailpoints;
-import io.millrace.storage.rebuild.RebuildFailpoints;
-import io.millrace.storage.recovery.RecoveryFailpoints;
 import io.millrace.storage.replica.ReplicaFailpoints;
+import io.millrace.storage.shardcommit.ShardCommitFailpoints;
 import io.millrace.storage.store.ColdFailpoints;
 import io.millrace.storage.store.OpenFailpoints;
 import io.millrace.storage.store.PrepareFailpoints;
 import io.millrace.storage.store.StoreFailpoints;
 import io.millrace.storage.sweep.SweepFailpoints;
+import io.millrace.storage.zkrecovery.ZkRecoveryFailpoints;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -41,15 +41,15 @@ public final class FailpointNames {
     static final List<Class<?>> DECLARED = List.of(CommitFailpoints.class, FenceFailpoints.class,
             PrepareFailpoints.class, OpenFailpoints.class, StoreFailpoints.class, ReplicaFailpoints.class,
             MergeFailpoints.class, RelocationFailpoints.class, ColdFailpoints.class, SweepFailpoints.class,
-            HandoverFailpoints.class, QuorumFailpoints.class, HoldFailpoints.class,
-            RecoveryFailpoints.class,
+            HandoverFailpoints.class, QuorumFailpoints.class, ShardCommitFailpoints.class,
+            RepairFailpoints.class,
             MutationFailpoints.class, MoveFailpoints.class, LoadFailpoints.class,
             ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class, OutboxFailpoints.class,
             IcebergFailpoints.class,
             NewColumnFailpoints.class,
             CutFailpoints.class, BackupFailpoints.class, RestoreFailpoints.class,
-            RefreshFailpoints.class, OrderFailpoints.class,
-            RebuildFailpoints.class, StartFailpoints.class);
+            RefreshFailpoints.class, OnClusterFailpoints.class,
+            ZkRecoveryFailpoints.class, StartFailpoints.class);
 
     private static final SortedSet<String> ALL = find();
 

@@ -1,6 +1,6 @@
 package io.millrace.server.health;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Statements while the node starts: each waits a while for it to be ready, then is told what it waits for. Any thread. */
 public final class AwaitedQueries implements QueryService {
     private final Duration patience;
-    private final Bell changed = Threads.PLATFORM.newBell();
+    private final Signal changed = Threads.PLATFORM.newSignal();
     private volatile @Nullable QueryService service;
     private final Readiness readiness;
 
@@ -29,7 +29,7 @@ public final class AwaitedQueries implements QueryService {
 
     public void ready(QueryService queries) {
         service = queries;
-        changed.ring();
+        changed.raise();
     }
 
     /** New statements wait again, until the next {@link #ready}. */
@@ -56,7 +56,7 @@ public final class AwaitedQueries implements QueryService {
         Deadline deadline = Deadline.after(Ticker.SYSTEM, patience);
         try {
             do {
-                long seen = changed.rings();
+                long seen = changed.count();
                 QueryService queries = service;
                 if (queries != null) {
                     return queries;

@@ -4,7 +4,7 @@ import io.millrace.api.rpc.proto.DrainState;
 import io.millrace.api.rpc.proto.DrainStatus;
 import io.millrace.api.rpc.proto.DrainStep;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.database.catalog.Catalog;
@@ -13,9 +13,9 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.remote.FragmentService;
 import io.millrace.server.rpc.DrainControl;
-import io.millrace.storage.background.Merges;
 import io.millrace.storage.call.NodeCalls;
-import io.millrace.storage.hold.Holding;
+import io.millrace.storage.mergescheduler.Merges;
+import io.millrace.storage.shardcommit.ParticipantCall;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -32,14 +32,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class Drain implements DrainControl, AutoCloseable {
     /** The calls that any replica of the shard can serve. */
-    static final Set<String> REPLACEABLE = Set.of(FragmentService.NAME, Holding.SERVICE);
+    static final Set<String> REPLACEABLE = Set.of(FragmentService.NAME, ParticipantCall.SERVICE);
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
     private static final Duration BUSY_PAUSE = Duration.ofMillis(100);
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final String nodeName;
-    private final Bell changes = Threads.PLATFORM.newBell();
+    private final Signal changes = Threads.PLATFORM.newSignal();
     private volatile @Nullable DrainSteps steps;
     /** Of the last step; empty if it had none. Owned by the thread {@code drain}. */
     private String failure = "";
@@ -88,7 +88,7 @@ public final class Drain implements DrainControl, AutoCloseable {
         }
         isWanted = true;
         // What an earlier look has found may be older than the caller's last insert.
-        changes.ring();
+        changes.raise();
         status = inState(DrainState.DRAIN_STATE_RUNNING);
         if (thread == null) {
             thread = Threads.PLATFORM.start("drain", () -> run(opened));
@@ -98,7 +98,7 @@ public final class Drain implements DrainControl, AutoCloseable {
     @Override
     public synchronized void undo() {
         isWanted = false;
-        changes.ring();
+        changes.raise();
         if (thread != null) {
             status = inState(DrainState.DRAIN_STATE_RUNNING);
         }
@@ -111,7 +111,7 @@ public final class Drain implements DrainControl, AutoCloseable {
 
     private void run(Work opened) {
         try {
-            for (long seen = changes.rings();; seen = changes.rings()) {
+            for (long seen = changes.count();; seen = changes.count()) {
                 DrainStatus.Builder found = tryStep(opened);
                 if (!publish(found, seen)) {
                     return;
@@ -165,7 +165,7 @@ public final class Drain implements DrainControl, AutoCloseable {
 
     /** Returns whether the thread goes on. */
     private synchronized boolean publish(DrainStatus.Builder found, long seen) {
-        if (changes.rings() == seen) {
+        if (changes.count() == seen) {
             status = found;
             if (found.getState() == DrainState.DRAIN_STATE_NONE) {
                 thread = null;
@@ -187,7 +187,7 @@ public final class Drain implements DrainControl, AutoCloseable {
             isClosed = true;
             running = thread;
         }
-        changes.ring();
+        changes.raise();
         if (running != null && !running.join(STOP_TIMEOUT)) {
             LOG.info("The drain still waits for another server; it will end in the background");
         }

@@ -12,7 +12,7 @@ import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
-import io.millrace.storage.journal.RollbackWitness;
+import io.millrace.storage.journal.RollbackDetector;
 import io.millrace.storage.replica.TableReplica;
 import java.util.Collection;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether ZooKeeper is the one that this node's disk was written by, and not older: step 1 of {@code coordination.rescue}. Runs on
+ * Whether ZooKeeper is the one that this node's disk was written by, and not older: step 1 of {@code coordination.zkrecovery}. Runs on
  * whichever thread first uses a new connection.
  */
 public final class ClusterCheck implements Runnable {
@@ -34,7 +34,7 @@ public final class ClusterCheck implements Runnable {
     private final WriterFence fence;
     private final DdlLog log;
     private final ClusterMemory memory;
-    private final RollbackWitness witness;
+    private final RollbackDetector witness;
     private final Macros macros;
     private final String zooKeeper;
     private volatile @Nullable String joinedId;
@@ -42,7 +42,7 @@ public final class ClusterCheck implements Runnable {
     private volatile Supplier<Collection<TableReplica>> replicas = List::of;
 
     /** @param zooKeeper its servers and root, for messages */
-    public ClusterCheck(Znodes znodes, WriterFence fence, ClusterMemory memory, RollbackWitness witness, Catalog onDisk,
+    public ClusterCheck(Znodes znodes, WriterFence fence, ClusterMemory memory, RollbackDetector witness, Catalog onDisk,
             Macros macros,
             String zooKeeper) {
         this.znodes = znodes;

@@ -12,8 +12,8 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.ClusterSecret;
-import io.millrace.storage.transfer.DistrustException;
 import io.millrace.storage.transfer.PeerAddress;
+import io.millrace.storage.transfer.PeerAuthenticationException;
 import io.millrace.storage.transfer.TransferClient;
 import java.time.Duration;
 import java.util.Collections;
@@ -92,7 +92,7 @@ public record SecretCheck(Znodes znodes, String nodeName, String installationId,
                 if (address.isPresent() && client.isServedBy(address.get())) {
                     return true;
                 }
-            } catch (DistrustException e) {
+            } catch (PeerAuthenticationException e) {
                 refusal = "node " + node.name() + " and this one refuse each other: " + e.getMessage();
             }
         }

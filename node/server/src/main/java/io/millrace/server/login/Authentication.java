@@ -68,7 +68,7 @@ public final class Authentication {
         this.clock = clock;
         this.ticker = ticker;
         this.wrong = new WrongPasswords(ticker);
-        this.passwords = new SlowPasswords(new PasswordTurns(wrong));
+        this.passwords = new SlowPasswords(new PasswordThrottle(wrong));
         this.log = new RefusalLog(ticker);
         this.wrongTotal = meters.counter("millrace_wrong_passwords_total",
                 "Failed logins (wrong name, password, certificate, token or address) on any port.");

@@ -27,7 +27,7 @@ final class SlowPasswords {
     private static final Secret DECOY = new Password(Password.Kind.BCRYPT, "$2a$10$" + ".".repeat(53));
 
     private final SecretKeySpec key;
-    private final PasswordTurns turns;
+    private final PasswordThrottle turns;
     private final Remembered<Comparison> right = new Remembered<>();
     private final Remembered<Arrival> arrived = new Remembered<>();
     /** So that a client with an old password, which tries again and again, takes nobody's turn. */
@@ -55,7 +55,7 @@ final class SlowPasswords {
         }
     }
 
-    SlowPasswords(PasswordTurns turns) {
+    SlowPasswords(PasswordThrottle turns) {
         this.turns = turns;
         byte[] random = new byte[32];
         new SecureRandom().nextBytes(random);

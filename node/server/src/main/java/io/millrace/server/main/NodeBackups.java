@@ -38,7 +38,7 @@ final class NodeBackups {
     private @Nullable ArchiveTasks archiveTasks;
 
     /** Starts nothing yet. */
-    NodeBackups(Startup start, ClusterParts cluster) {
+    NodeBackups(Startup start, ClusterWiring cluster) {
         this.start = start;
         node = cluster.fence.node();
         history = new JobHistory(cluster.znodes);
@@ -54,7 +54,7 @@ final class NodeBackups {
     }
 
     /** Call it after all that a job uses is kept, so that jobs end before that is closed. */
-    void addStatements(StatementTasks tasks, TableParts parts, TableParts.Opened opened, LoggedDdl logged,
+    void addStatements(StatementTasks tasks, TableWiring parts, TableWiring.Opened opened, LoggedDdl logged,
             NodeInfo self) {
         StorageServices storage = parts.live.services().storage();
         BackupPlaces places = new BackupPlaces(() -> start.inForce().get().backups());

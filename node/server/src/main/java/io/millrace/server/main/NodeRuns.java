@@ -28,7 +28,7 @@ final class NodeRuns {
     private final Semaphore restarts = new Semaphore(0);
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     // Guarded by this.
-    private StartedPieces run = new StartedPieces();
+    private StartedComponents run = new StartedComponents();
     private boolean isStopping;
 
     NodeRuns(ConfigInForce inForce, MeterList meters, Readiness readiness, AwaitedQueries queries) {
@@ -39,12 +39,12 @@ final class NodeRuns {
     }
 
     /** The body of the thread. It lasts until {@link #beginStop}. */
-    void run(Consumer<StartedPieces> start) {
+    void run(Consumer<StartedComponents> start) {
         Runnable forgetFollowers = inForce.markFollowers();
         Runnable forgetGauges = meters.markGauges();
         try {
             do {
-                StartedPieces pieces = current();
+                StartedComponents pieces = current();
                 start.accept(pieces);
                 restarts.acquire();
                 if (isStopping()) {
@@ -65,19 +65,19 @@ final class NodeRuns {
         return isStopping;
     }
 
-    private synchronized StartedPieces current() {
+    private synchronized StartedComponents current() {
         return run;
     }
 
     private synchronized boolean next() {
         if (!isStopping) {
-            run = new StartedPieces();
+            run = new StartedComponents();
         }
         return !isStopping;
     }
 
     /** Returns at once, and new statements wait from then on. Nothing happens if that run is ending already. */
-    synchronized void restart(StartedPieces of) {
+    synchronized void restart(StartedComponents of) {
         if (!of.isStopping()) {
             LOG.info("ZooKeeper was rebuilt; this node starts again within its process");
             of.beginStop();
@@ -103,7 +103,7 @@ final class NodeRuns {
     }
 
     /** Ends the thread, and returns what is still to be closed. */
-    StartedPieces beginStop(Thread startup) {
+    StartedComponents beginStop(Thread startup) {
         synchronized (this) {
             isStopping = true;
             run.beginStop();

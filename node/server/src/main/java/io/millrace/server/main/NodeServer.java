@@ -66,12 +66,12 @@ final class NodeServer implements AutoCloseable {
     private final Readiness readiness;
     private final HttpServer http;
     private final TcpServer tcp;
-    private final StartedPieces started;
+    private final StartedComponents started;
     private final NodeRuns runs;
     private final Thread startup;
 
     private NodeServer(ConfigInForce inForce, Readiness readiness, HttpServer http, TcpServer tcp,
-            StartedPieces started, NodeRuns runs, Thread startup) {
+            StartedComponents started, NodeRuns runs, Thread startup) {
         this.inForce = inForce;
         this.readiness = readiness;
         this.http = http;
@@ -94,7 +94,7 @@ final class NodeServer implements AutoCloseable {
         NodeConfig config = inForce.get();
         LOG.info("Starting with {}", config);
         UsersWithoutPassword.tell(config.users());
-        StartedPieces started = new StartedPieces();
+        StartedComponents started = new StartedComponents();
         try {
             Path path = config.path();
             String installationId = Installation.id(path);
@@ -156,9 +156,9 @@ final class NodeServer implements AutoCloseable {
             started.keep(tcp);
             Map<String, Integer> sqlPorts = new HashMap<>(http.ports());
             sqlPorts.putAll(tcp.ports());
-            NodeParts.Doors doors = new NodeParts.Doors(authentication, sqlPorts, queries, armed);
+            NodeWiring.Doors doors = new NodeWiring.Doors(authentication, sqlPorts, queries, armed);
             NodeRuns runs = new NodeRuns(inForce, meters, readiness, queries);
-            Consumer<StartedPieces> run = pieces -> new NodeParts(new Startup(inForce, inForce.get(), store,
+            Consumer<StartedComponents> run = pieces -> new NodeWiring(new Startup(inForce, inForce.get(), store,
                     certificates, meters, failpoints, readiness, end, pieces, runs, audit), doors, schemas)
                     .start(servers, installationId, initial);
             return new NodeServer(inForce, readiness, http, tcp, started, runs, Thread.ofPlatform()
@@ -249,7 +249,7 @@ final class NodeServer implements AutoCloseable {
     public void close() {
         LOG.info("Stopping");
         readiness.stopping();
-        StartedPieces run = runs.beginStop(startup);
+        StartedComponents run = runs.beginStop(startup);
         Duration unfinished = inForce.get().availability().unfinished();
         tcp.stopAccepting(unfinished);
         http.close(unfinished);

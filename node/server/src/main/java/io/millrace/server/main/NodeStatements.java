@@ -2,7 +2,7 @@ package io.millrace.server.main;
 
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.RecentLevel;
-import io.millrace.coordination.order.OrderRunner;
+import io.millrace.coordination.oncluster.ClusterQueueRunner;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.ddl.CatalogHolder;
@@ -63,7 +63,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.ShowAccess;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SystemAction;
-import io.millrace.storage.background.Merges;
+import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
 import java.util.Set;
@@ -117,7 +117,7 @@ final class NodeStatements {
     }
 
     /** The order matters: special cases come first, and the DDL log takes what is left. */
-    void addChanges(ShardChanges changes, TemporaryTableDdl temporary, OrderRunner orders) {
+    void addChanges(ShardChanges changes, TemporaryTableDdl temporary, ClusterQueueRunner orders) {
         LoggedDdl logged = changes.logged();
         AlterParts parts = changes.parts();
         TargetTables targets = parts.targets();

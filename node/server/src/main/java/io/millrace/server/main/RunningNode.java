@@ -5,7 +5,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
-import io.millrace.coordination.order.Orders;
+import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
@@ -169,7 +169,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     }
 
     @Override
-    public Optional<Orders> orders() {
+    public Optional<ClusterQueue> orders() {
         return Optional.of(tables.services().storage().orders()).filter(_ -> rescueMessage().isEmpty());
     }
 

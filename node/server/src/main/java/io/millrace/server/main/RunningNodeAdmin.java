@@ -15,7 +15,7 @@ import io.millrace.database.table.definition.StorageServices;
 import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.KafkaTableConsumer;
-import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.server.rpc.AdminSource;
 import io.millrace.server.rpc.ConsumerView;
@@ -121,7 +121,7 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
     }
 
     @Override
-    public List<TableSeek.Moved> moveLedgers(TableRef table, SeekOrder order) {
+    public List<TableSeek.Moved> moveLedgers(TableRef table, SeekCommand order) {
         return new ControlConsumers(node::catalog, node.tables(), ticker).seek(entry(table).name(), order);
     }
 

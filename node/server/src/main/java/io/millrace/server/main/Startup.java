@@ -16,7 +16,7 @@ import io.millrace.storage.store.PartStore;
  * @param config as it was when the start began
  */
 record Startup(ConfigInForce inForce, NodeConfig config, PartStore store, NodeCertificates certificates,
-        MeterList meters, Failpoints failpoints, Readiness readiness, ProcessEnd end, StartedPieces started,
+        MeterList meters, Failpoints failpoints, Readiness readiness, ProcessEnd end, StartedComponents started,
         NodeRuns runs, AuditTrail audit) {
 
     /** The piece is closed when the node stops, before those that were kept earlier. */
@@ -33,7 +33,7 @@ record Startup(ConfigInForce inForce, NodeConfig config, PartStore store, NodeCe
         return started.isStopping();
     }
 
-    PatientStart patiently() {
-        return new PatientStart(Ticker.SYSTEM, this::isStopping, readiness::waitingFor);
+    StartRetry patiently() {
+        return new StartRetry(Ticker.SYSTEM, this::isStopping, readiness::waitingFor);
     }
 }

@@ -5,7 +5,7 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.tls.TlsSettings;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.storage.transfer.CallDoor;
+import io.millrace.storage.transfer.CallAcceptor;
 import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.TransferGuard;
@@ -43,7 +43,7 @@ final class TransferPorts implements AutoCloseable {
     }
 
     /** @throws ConfigException when a port cannot be bound; says which key to change */
-    static TransferPorts open(Startup start, String clusterId, TransferSource source, CallDoor door) {
+    static TransferPorts open(Startup start, String clusterId, TransferSource source, CallAcceptor door) {
         ConfigInForce inForce = start.inForce();
         NodeConfig config = inForce.get();
         if (config.secret().allowsNone() && !config.secret().credentials().isEmpty()) {

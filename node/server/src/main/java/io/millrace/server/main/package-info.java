@@ -11,8 +11,8 @@
  * 5. Open the tables of the stored catalog; follow the DDL log. The node is ready.
  * </pre>
  *
- * {@code NodeServer} does steps 1 and 2, and {@code NodeParts} the others: it joins the cluster ({@code ClusterParts}), starts storage
- * and replication ({@code StorageParts}), opens the catalog and the tables ({@code TableParts}), and serves statements.
+ * {@code NodeServer} does steps 1 and 2, and {@code NodeWiring} the others: it joins the cluster ({@code ClusterWiring}), starts storage
+ * and replication ({@code StorageWiring}), opens the catalog and the tables ({@code TableWiring}), and serves statements.
  * The broker is never waited for. Stop goes the other way round. After a recovery of ZooKeeper, {@code NodeRuns} stops and
  * repeats steps 3 to 5.
  *

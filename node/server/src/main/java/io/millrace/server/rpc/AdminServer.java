@@ -11,7 +11,7 @@ import io.millrace.api.rpc.proto.AdminGrpc;
 import io.millrace.database.rebalance.Rebalancer;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.login.Authentication;
-import io.millrace.server.rebuild.ZooKeeperRebuilds;
+import io.millrace.server.zkrecovery.ZkRecovery;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -81,7 +81,7 @@ public final class AdminServer implements AutoCloseable {
     public static AdminServer start(String host, int port, AdminSource source, Authentication authentication,
             CallRights rights, Optional<CurrentSslContext> tls, Optional<ArmedFailpoints> failpoints,
             Optional<Rebalancer> rebalancer,
-            Optional<ZooKeeperRebuilds> rebuilds, Optional<BackupService> backups) {
+            Optional<ZkRecovery> rebuilds, Optional<BackupService> backups) {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
             throw new ConfigException("The admin RPC cannot listen on '" + host

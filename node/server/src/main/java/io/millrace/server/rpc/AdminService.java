@@ -21,7 +21,7 @@ import io.millrace.api.rpc.proto.ResumeConsumptionResponse;
 import io.millrace.api.rpc.proto.SeekConsumptionRequest;
 import io.millrace.api.rpc.proto.SeekConsumptionResponse;
 import io.millrace.api.rpc.proto.TopicPartition;
-import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.SeekTarget;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.server.rpc.AdminSource.PartList;
@@ -113,7 +113,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     : Optional.empty();
             List<AssignmentView> here = request.hasOffset() ? assignedHere(table, scope) : List.of();
             if (here.isEmpty()) {
-                SeekOrder order = new SeekOrder(scope.map(TopicPartitionRef::topic),
+                SeekCommand order = new SeekCommand(scope.map(TopicPartitionRef::topic),
                         scope.stream().mapToInt(TopicPartitionRef::topicPartition).findFirst(), target);
                 return SeekMessages.response(source.nodeName(), source.moveLedgers(table, order));
             }

@@ -1,6 +1,6 @@
 package io.millrace.server.rpc;
 
-import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.TableSeek;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +43,7 @@ public interface AdminSource {
     void seekConsumption(TableRef table, TopicPartitionRef topicPartition, long offset);
 
     /** A seek that needs no consumer on this node. */
-    List<TableSeek.Moved> moveLedgers(TableRef table, SeekOrder order);
+    List<TableSeek.Moved> moveLedgers(TableRef table, SeekCommand order);
 
     /** Tables and views, detached ones included, by database and name. */
     List<TableView> tables(TableFilter filter);

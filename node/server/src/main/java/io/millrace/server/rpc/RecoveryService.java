@@ -8,18 +8,18 @@ import io.millrace.api.rpc.proto.RecoverOutcome;
 import io.millrace.api.rpc.proto.RecoverRequest;
 import io.millrace.api.rpc.proto.RecovererGrpc;
 import io.millrace.api.rpc.proto.RecoveryStatus;
-import io.millrace.server.rebuild.RebuildListener;
-import io.millrace.server.rebuild.RebuildRequest;
-import io.millrace.server.rebuild.ZooKeeperRebuilds;
+import io.millrace.server.zkrecovery.ZkRecovery;
+import io.millrace.server.zkrecovery.ZkRecoveryListener;
+import io.millrace.server.zkrecovery.ZkRecoveryRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** The service of {@code recovery.proto}. Stateless; for any thread. */
 final class RecoveryService extends RecovererGrpc.RecovererImplBase {
-    private final ZooKeeperRebuilds rebuilds;
+    private final ZkRecovery rebuilds;
 
-    RecoveryService(ZooKeeperRebuilds rebuilds) {
+    RecoveryService(ZkRecovery rebuilds) {
         this.rebuilds = rebuilds;
     }
 
@@ -28,7 +28,7 @@ final class RecoveryService extends RecovererGrpc.RecovererImplBase {
         // With a handler, events to a caller who has left are dropped, and the recovery goes on.
         ((ServerCallStreamObserver<RecoverEvent>) observer).setOnCancelHandler(() -> {});
         AdminService.answer("Recover", observer, () -> RecoverEvent.newBuilder()
-                .setOutcome(switch (rebuilds.run(new RebuildRequest(request.getApply(), request.getAddressesList(),
+                .setOutcome(switch (rebuilds.run(new ZkRecoveryRequest(request.getApply(), request.getAddressesList(),
                         Set.copyOf(request.getLeftOutList()),
                         Optional.of(request.getFrom()).filter(from -> !from.isEmpty())), new Events(observer))) {
                     case PLANNED -> RecoverOutcome.RECOVER_OUTCOME_PLANNED;
@@ -39,7 +39,7 @@ final class RecoveryService extends RecovererGrpc.RecovererImplBase {
                 .build());
     }
 
-    private record Events(StreamObserver<RecoverEvent> observer) implements RebuildListener {
+    private record Events(StreamObserver<RecoverEvent> observer) implements ZkRecoveryListener {
         @Override
         public void plan(List<NodeState> nodes, List<String> lines, List<String> warnings) {
             RecoverEvent.Builder event = RecoverEvent.newBuilder().addAllLines(lines).addAllWarnings(warnings);

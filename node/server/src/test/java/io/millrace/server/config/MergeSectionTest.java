@@ -6,8 +6,8 @@ import io.millrace.api.configfile.ConfigNode;
 import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.mergetree.MergeTreeRecipe;
-import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.mergescheduler.MergeLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import io.millrace.api.configfile.ConfigNode;
 import io.millrace.database.access.credential.Password;
 import io.millrace.server.main.ServerCommand;
 import io.millrace.sql.settings.QuerySettings;
-import io.millrace.storage.replica.ChoreLimits;
+import io.millrace.storage.replica.MaintenanceLimits;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,11 +37,11 @@ final class NodeConfigTest extends ConfigFixture {
     void failpointsAreOffUnlessTheConfigurationSaysTest() {
         assertThat(parse("").test()).isEqualTo(NodeConfig.Test.NONE);
         assertThat(parse("<test><failpoints>true</failpoints><arm>a=halt</arm><arm>b=error</arm></test>").test())
-                .isEqualTo(new NodeConfig.Test(true, List.of("a=halt", "b=error"), ChoreLimits.DEFAULT,
+                .isEqualTo(new NodeConfig.Test(true, List.of("a=halt", "b=error"), MaintenanceLimits.DEFAULT,
                         Long.MAX_VALUE));
         assertThat(parse("<test><kept_entries>7</kept_entries><max_hashes>9</max_hashes>"
                 + "<chore_interval_ms>50</chore_interval_ms></test>").test().chores())
-                .isEqualTo(new ChoreLimits(Duration.ofMillis(50), 7, 9));
+                .isEqualTo(new MaintenanceLimits(Duration.ofMillis(50), 7, 9));
         refused("<test><failpoints>yes</failpoints></test>", "test.failpoints", "yes");
         refused("<test><arm>a=halt</arm></test>", "test.arm", "test.failpoints");
         refused("<test><failpoint>true</failpoint></test>", "test.failpoint", "failpoints");

@@ -8,8 +8,8 @@ import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.millrace.api.http.Credentials;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.access.DirectGrants;
 import io.millrace.database.access.Directory;
-import io.millrace.database.access.Holdings;
 import io.millrace.database.access.LoginMethod;
 import io.millrace.database.access.NameSet;
 import io.millrace.database.access.ProfileElements;
@@ -208,7 +208,7 @@ final class AuthenticationTest {
     }
 
     private void store(String name, UserClauses.Host host, LoginMethod... methods) {
-        directory = directory.with(new StoredUser(UUID.randomUUID(), name, Holdings.NONE, List.of(methods),
+        directory = directory.with(new StoredUser(UUID.randomUUID(), name, DirectGrants.NONE, List.of(methods),
                 List.of(host), NameSet.ALL, "home", NameSet.ALL, ProfileElements.NONE));
     }
 

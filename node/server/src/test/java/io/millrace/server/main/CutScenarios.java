@@ -7,7 +7,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.storage.cut.CutFailpoints;
 import java.time.Duration;
 
-/** What {@link BackupsIT} shows of the instant of a backup. */
+/** What {@link FrozenPartsIT} shows of the instant of a backup. */
 record CutScenarios(ShardedCluster cluster) {
     private static final String PAUSE = CutFailpoints.AFTER_LEDGERS;
 

@@ -22,7 +22,7 @@ import io.millrace.server.tcp.WireClient;
 import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.ClusterSecret;
 import io.millrace.storage.transfer.ClusterSecret.Credentials;
-import io.millrace.storage.transfer.DistrustException;
+import io.millrace.storage.transfer.PeerAuthenticationException;
 import io.millrace.storage.transfer.RefusedException;
 import io.millrace.storage.transfer.TransferClient;
 import io.millrace.values.error.UserException;
@@ -415,7 +415,7 @@ final class DoorsIT {
             TransferClient client = new TransferClient(clusterIds.get(node), TIMEOUT, TIMEOUT, guard);
             client.fetchState(client.address(addresses.get(node)).orElseThrow(), UUID.randomUUID());
             return "an answer for a table that is nowhere";
-        } catch (DistrustException e) {
+        } catch (PeerAuthenticationException e) {
             return String.valueOf(e.getMessage());
         } catch (RefusedException e) {
             return e.reason() == RefusedException.Reason.NOT_HERE ? "served" : String.valueOf(e.getMessage());

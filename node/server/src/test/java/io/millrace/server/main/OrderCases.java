@@ -4,7 +4,7 @@ import static io.millrace.server.main.RightsRig.denied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import io.millrace.coordination.order.OrderFailpoints;
+import io.millrace.coordination.oncluster.OnClusterFailpoints;
 import io.millrace.database.backup.write.BackupFailpoints;
 import io.millrace.database.ddl.DdlFailpoints;
 import java.time.Duration;
@@ -97,7 +97,7 @@ record OrderCases(RightsRig rig) {
 
     /** The other statement runs after this one is checked, and before its order is logged. */
     private String overtaken(String user, String statement, String other) throws Exception {
-        return heldAt(OrderFailpoints.BEFORE_LOG, () -> rig.as(user).http(statement), () -> rig.admin(other));
+        return heldAt(OnClusterFailpoints.BEFORE_LOG, () -> rig.as(user).http(statement), () -> rig.admin(other));
     }
 
     private String heldAt(String failpoint, Callable<String> held, Meanwhile meanwhile) throws Exception {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.millrace.database.table.iceberg.IcebergFailpoints;
-import io.millrace.storage.rebuild.RebuildFailpoints;
+import io.millrace.storage.zkrecovery.ZkRecoveryFailpoints;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +105,7 @@ final class RebuildIT {
     private static void failAt(String failpoint, String... arguments) {
         AdminRun.of(node("a"), "failpoint", "arm", failpoint + "=error").expect(0);
         AdminRun run = recover(arguments);
-        if (failpoint.equals(RebuildFailpoints.AFTER_ID) && run.status() == 0) {
+        if (failpoint.equals(ZkRecoveryFailpoints.AFTER_ID) && run.status() == 0) {
             run.expect(0, "rebuilt already"); // the node has noticed the complete tree before it told of the error
         } else {
             run.expect(1, failpoint);
@@ -162,8 +162,8 @@ final class RebuildIT {
         TestNode a = start("a");
         recover().expect(0, "--from embedded");
         recover("--from", "/elsewhere").expect(1, "is not in ZooKeeper at");
-        failAt(RebuildFailpoints.AFTER_CLOSING_OLD, "--apply", "--from", "embedded");
-        failAt(RebuildFailpoints.AFTER_WRITE, "--apply", "--from", "embedded");
+        failAt(ZkRecoveryFailpoints.AFTER_CLOSING_OLD, "--apply", "--from", "embedded");
+        failAt(ZkRecoveryFailpoints.AFTER_WRITE, "--apply", "--from", "embedded");
         recover("--apply", "--from", "embedded").expect(0, "are copied from the embedded ZooKeeper", "Node a is ready");
 
         start("b").await(ROWS, "[1,2,3]");
@@ -200,8 +200,8 @@ final class RebuildIT {
         start("b", zooKeeper.keys("/mistyped"));
         recover("--apply", address("b")).expect(1, "Node b is configured with another ZooKeeper");
         start("b");
-        AdminRun.of(node("a"), "failpoint", "arm", RebuildFailpoints.AFTER_STOP + "=pause:600000").expect(0);
-        AdminRun.of(node("a"), "failpoint", "arm", RebuildFailpoints.AFTER_SAVE + "=error").expect(0);
+        AdminRun.of(node("a"), "failpoint", "arm", ZkRecoveryFailpoints.AFTER_STOP + "=pause:600000").expect(0);
+        AdminRun.of(node("a"), "failpoint", "arm", ZkRecoveryFailpoints.AFTER_SAVE + "=error").expect(0);
         CompletableFuture<AdminRun> first = CompletableFuture.supplyAsync(() -> recover("--apply", address("b")));
         LostZooKeeperIT.awaitReadiness(node("c"), "rescue mode");
         assertThat(node("c").ask("user=ann", ROWS)).as("the policy holds in rescue mode").isEqualTo("[]");
@@ -212,10 +212,10 @@ final class RebuildIT {
             second = AdminRun.of(node("c"), "recover", address("b"));
         } while (second.status() == 0 && !first.isDone()); // c may have noticed the loss by itself
         second.expect(1, "Another recovery is running on node a");
-        AdminRun.of(node("a"), "failpoint", "disarm", RebuildFailpoints.AFTER_STOP).expect(0);
-        first.get().expect(1, "is saved in", RebuildFailpoints.AFTER_SAVE);
-        for (String failpoint : List.of(RebuildFailpoints.AFTER_CLAIM,
-                RebuildFailpoints.AFTER_WRITE, RebuildFailpoints.AFTER_ID)) {
+        AdminRun.of(node("a"), "failpoint", "disarm", ZkRecoveryFailpoints.AFTER_STOP).expect(0);
+        first.get().expect(1, "is saved in", ZkRecoveryFailpoints.AFTER_SAVE);
+        for (String failpoint : List.of(ZkRecoveryFailpoints.AFTER_CLAIM,
+                ZkRecoveryFailpoints.AFTER_WRITE, ZkRecoveryFailpoints.AFTER_ID)) {
             failAt(failpoint, "--apply", address("b"));
         }
         // Without b's address: b may be adopting the complete tree just now, and then gets another port.
@@ -251,7 +251,7 @@ final class RebuildIT {
         zooKeeper.restore(older);
         start("a");
 
-        failAt(RebuildFailpoints.AFTER_CLEAR, "--apply", "--without", "b");
+        failAt(ZkRecoveryFailpoints.AFTER_CLEAR, "--apply", "--without", "b");
         recover("--apply", "--without", "b").expect(0, "left out", "All 2 nodes are ready",
                 "A REVOKE or DROP USER that only b had applied", "Iceberg tables of default.lake");
         assertThat(node("a").ask("SELECT v FROM map")).as("from the tree that the first attempt has saved")

@@ -115,7 +115,7 @@ final class ShardedCluster implements AutoCloseable {
 
     /** Runs {@code millrace admin} against a node. */
     AdminRun admin(String name, String... arguments) {
-        String address = new PatientStart(Ticker.SYSTEM, () -> false, _ -> {})
+        String address = new StartRetry(Ticker.SYSTEM, () -> false, _ -> {})
                 .untilDone("connecting", () -> Members.live(znodes))
                 .stream()
                 .filter(node -> node.name().equals(name))

@@ -14,13 +14,13 @@ import io.millrace.coordination.tls.TlsSettings.Check;
 import io.millrace.coordination.tls.TlsSettings.Names;
 import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.transfer.CallAcceptor;
 import io.millrace.storage.transfer.CallClient;
-import io.millrace.storage.transfer.CallDoor;
 import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.ClusterSecret;
 import io.millrace.storage.transfer.ClusterSecret.Credentials;
-import io.millrace.storage.transfer.DistrustException;
 import io.millrace.storage.transfer.PeerAddress;
+import io.millrace.storage.transfer.PeerAuthenticationException;
 import io.millrace.storage.transfer.ServedFile;
 import io.millrace.storage.transfer.TableState;
 import io.millrace.storage.transfer.TransferClient;
@@ -128,7 +128,7 @@ final class TransferDoorIT {
         if (expected.equals("parts")) {
             assertThat(ask(door, guest).parts().getFirst()).hasSize(100_000);
         } else {
-            assertThatThrownBy(() -> ask(door, guest)).isInstanceOf(DistrustException.class)
+            assertThatThrownBy(() -> ask(door, guest)).isInstanceOf(PeerAuthenticationException.class)
                     .hasMessageContaining(expected);
         }
     }
@@ -162,7 +162,7 @@ final class TransferDoorIT {
         if (expected.equals("parts")) {
             assertThat(ask(door, guest).parts().getFirst()).hasSize(100_000);
         } else {
-            assertThatThrownBy(() -> ask(door, guest)).isInstanceOf(DistrustException.class)
+            assertThatThrownBy(() -> ask(door, guest)).isInstanceOf(PeerAuthenticationException.class)
                     .hasMessageContaining(expected);
         }
     }
@@ -175,7 +175,7 @@ final class TransferDoorIT {
         Optional<TlsFiles> user = tls(authority, authority, "user");
         TransferGuard door = new TransferGuard(known("a/1?"), node, Optional.empty(), node);
         assertThatThrownBy(() -> ask(door, new ClientGuard(known("-"), user, false)))
-                .isInstanceOf(DistrustException.class)
+                .isInstanceOf(PeerAuthenticationException.class)
                 .hasMessageContaining("a client's certificate");
         assertThat(ask(door, new ClientGuard(known("-"), node, false)).parts()).isNotEmpty();
         assertThat(ask(door, new ClientGuard(known("a/1"), user, false)).parts()).isNotEmpty();
@@ -193,7 +193,7 @@ final class TransferDoorIT {
             TransferClient client = new TransferClient("c", TIMEOUT, TIMEOUT, guest);
             for (int i = 0; i < 20; i++) {
                 assertThatThrownBy(() -> client.fetchState(peer, UUID.randomUUID()))
-                        .isInstanceOf(DistrustException.class);
+                        .isInstanceOf(PeerAuthenticationException.class);
             }
         }
     }
@@ -241,7 +241,7 @@ final class TransferDoorIT {
         Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         callee.serve("echo", call -> call.send(call.receive(deadline)));
         TransferGuard door = new TransferGuard(known("a/1"), tls(authority, authority, "good"),
-                Optional.of(new CallDoor("i", callee)));
+                Optional.of(new CallAcceptor("i", callee)));
         try (TransferServer server = TransferServer.start("127.0.0.1", 0, "c", SOURCE, TIMEOUT, door);
                 CallClient client = new CallClient("c",
                         new ClientGuard(known("a/1"), tls(authority, authority, "good"), false));

@@ -11,7 +11,7 @@ import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.PartitionPhase;
-import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.ReplicaSummary;
@@ -113,7 +113,7 @@ public final class FakeAdminSource implements AdminSource {
     }
 
     @Override
-    public List<TableSeek.Moved> moveLedgers(TableRef table, SeekOrder order) {
+    public List<TableSeek.Moved> moveLedgers(TableRef table, SeekCommand order) {
         failIfAsked();
         requireKafka(table);
         changes.add("move " + table + " " + order.topic().orElse("*") + " " + order.target());

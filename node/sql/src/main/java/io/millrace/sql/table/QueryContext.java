@@ -186,8 +186,8 @@ public final class QueryContext implements FunctionContext {
     /** As many as {@code max_threads} allows. Ask when the query runs, not while it is planned. */
     public Workers workers() {
         long most = made.isOnOneThread ? 1 : settings.get(QuerySettings.MAX_THREADS).orElse(0);
-        int cores = made.crew.coreCount();
-        return new Workers(made.crew, most <= 0 ? cores : (int) Math.min(most, cores), made.allowance);
+        int cores = made.taskGroup.coreCount();
+        return new Workers(made.taskGroup, most <= 0 ? cores : (int) Math.min(most, cores), made.allowance);
     }
 
     /** For a query with a function that only the query's own thread may call. Say so while it is planned. */
@@ -391,7 +391,7 @@ public final class QueryContext implements FunctionContext {
         private Map<String, TableSource> temporaryTables = Map.of();
         private UserFunctions userFunctions = UserFunctions.NONE;
         private Allowance allowance = Allowance.unlimited();
-        private Crew crew = new Crew(WorkerPool.NONE);
+        private TaskGroup taskGroup = new TaskGroup(WorkerPool.NONE);
         private boolean isOnOneThread;
         private boolean mayReadAhead = true;
         private boolean showsRowsBeforeLimit;
@@ -403,7 +403,7 @@ public final class QueryContext implements FunctionContext {
         }
 
         public Builder workerPool(WorkerPool value) {
-            this.crew = new Crew(value);
+            this.taskGroup = new TaskGroup(value);
             return this;
         }
 

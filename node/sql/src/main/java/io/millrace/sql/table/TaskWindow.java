@@ -15,12 +15,12 @@ final class TaskWindow<T> implements Workers.Results<T> {
     /** Inputs and results that wait take at most this part of the query's memory. */
     private static final int MEMORY_PART = 8;
 
-    private final Crew.Job job;
+    private final TaskGroup.Job job;
     private final int threadCount;
     private final Allowance allowance;
     private final Supplier<@Nullable Supplier<T>> source;
     private final ToLongFunction<T> sizeBytes;
-    private final Deque<Crew.Task<T>> window = new ArrayDeque<>();
+    private final Deque<TaskGroup.Task<T>> window = new ArrayDeque<>();
     private long inputBytes;
     /** Of the largest result of late. */
     private long resultBytes;
@@ -29,7 +29,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
     /** It is thrown after the results of all tasks before it. */
     private @Nullable RuntimeException sourceFailure;
 
-    TaskWindow(Crew.Job job, int threadCount, Allowance allowance, Supplier<@Nullable Supplier<T>> source,
+    TaskWindow(TaskGroup.Job job, int threadCount, Allowance allowance, Supplier<@Nullable Supplier<T>> source,
             ToLongFunction<T> sizeBytes) {
         this.job = job;
         this.threadCount = threadCount;
@@ -41,7 +41,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
     @Override
     public @Nullable T next() {
         refill();
-        Crew.Task<T> task = window.pollFirst();
+        TaskGroup.Task<T> task = window.pollFirst();
         if (task == null) {
             if (sourceFailure != null) {
                 throw sourceFailure;
@@ -63,7 +63,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
             return;
         }
         long mostBytes = Math.min(allowance.limitBytes() / MEMORY_PART, allowance.freeBytes() / 2);
-        List<Crew.Task<T>> added = new ArrayList<>();
+        List<TaskGroup.Task<T>> added = new ArrayList<>();
         try {
             while (!isSourceOver && window.size() < most
                     && (window.isEmpty() || Math.max(inputBytes, window.size() * resultBytes) < mostBytes)) {
@@ -71,7 +71,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
                 if (work == null) {
                     isSourceOver = true;
                 } else {
-                    Crew.Task<T> task = job.newTask(work, sizeBytes);
+                    TaskGroup.Task<T> task = job.newTask(work, sizeBytes);
                     inputBytes += task.inputBytes();
                     window.add(task);
                     added.add(task);

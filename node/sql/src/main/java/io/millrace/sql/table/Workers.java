@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * when memory is short.
  */
 public final class Workers {
-    private final Crew crew;
+    private final TaskGroup taskGroup;
     private final int threadCount;
     private final Allowance query;
 
@@ -57,8 +57,8 @@ public final class Workers {
         }
     }
 
-    Workers(Crew crew, int threadCount, Allowance query) {
-        this.crew = crew;
+    Workers(TaskGroup taskGroup, int threadCount, Allowance query) {
+        this.taskGroup = taskGroup;
         this.threadCount = threadCount;
         this.query = query;
     }
@@ -73,8 +73,8 @@ public final class Workers {
      * start, and the error of the lowest number is thrown.
      */
     public void forEach(int count, IntConsumer task) {
-        Crew.Job job = crew.newJob(threadCount, Allowance.currentOr(query));
-        List<Crew.Task<Integer>> tasks = new ArrayList<>();
+        TaskGroup.Job job = taskGroup.newJob(threadCount, Allowance.currentOr(query));
+        List<TaskGroup.Task<Integer>> tasks = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int number = i;
             tasks.add(job.newTask(() -> {
@@ -99,7 +99,7 @@ public final class Workers {
      */
     public <T> Results<T> inOrder(Supplier<@Nullable Supplier<T>> tasks, ToLongFunction<T> sizeBytes) {
         Allowance caller = Allowance.currentOr(query);
-        return new TaskWindow<>(crew.newJob(threadCount, caller), threadCount, caller, tasks, sizeBytes);
+        return new TaskWindow<>(taskGroup.newJob(threadCount, caller), threadCount, caller, tasks, sizeBytes);
     }
 
     /** The same for inputs that are known beforehand. The task of each is made on the caller's thread, when its turn comes. */

@@ -1,6 +1,6 @@
 package io.millrace.storage.call;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -30,7 +30,7 @@ final class CallEnd implements PeerCall {
 
     /** What the other side has said. It exists before the way there does. Never blocks. */
     static final class Inbox implements CallWire {
-        private final Bell bell;
+        private final Signal signal;
         // Guarded by this.
         private final Deque<byte[]> messages = new ArrayDeque<>();
         private final List<Runnable> whenBroken = new ArrayList<>();
@@ -41,10 +41,10 @@ final class CallEnd implements PeerCall {
         private long unreadBytes;
         private boolean isSending;
         private boolean isClosed;
-        private @Nullable Farewell over;
+        private @Nullable CallOutcome over;
 
-        Inbox(Bell bell) {
-            this.bell = bell;
+        Inbox(Signal signal) {
+            this.signal = signal;
         }
 
         @Override
@@ -58,9 +58,9 @@ final class CallEnd implements PeerCall {
                 }
             }
             if (isFlooded) {
-                end(Farewell.lost("the other node sent more than " + WINDOW_BYTES + " bytes ahead"));
+                end(CallOutcome.lost("the other node sent more than " + WINDOW_BYTES + " bytes ahead"));
             }
-            bell.ring();
+            signal.raise();
         }
 
         @Override
@@ -68,11 +68,11 @@ final class CallEnd implements PeerCall {
             synchronized (this) {
                 unreadBytes -= costBytes;
             }
-            bell.ring();
+            signal.raise();
         }
 
         @Override
-        public void end(Farewell farewell) {
+        public void end(CallOutcome farewell) {
             List<Runnable> actions;
             synchronized (this) {
                 if (over != null) {
@@ -82,7 +82,7 @@ final class CallEnd implements PeerCall {
                 actions = List.copyOf(whenBroken);
                 whenBroken.clear();
             }
-            bell.ring();
+            signal.raise();
             actions.forEach(Runnable::run);
         }
 
@@ -107,7 +107,7 @@ final class CallEnd implements PeerCall {
                     "A message of " + message.length + " bytes for node " + peer
                             + " exceeds the limit of " + MAX_MESSAGE_BYTES + " bytes. Use smaller blocks");
         }
-        for (long seen = inbox.bell.rings(); !beginSending(message); seen = inbox.bell.rings()) {
+        for (long seen = inbox.signal.count(); !beginSending(message); seen = inbox.signal.count()) {
             await(seen, LONG_WAIT);
         }
         try {
@@ -116,7 +116,7 @@ final class CallEnd implements PeerCall {
             synchronized (inbox) {
                 inbox.isSending = false;
             }
-            inbox.bell.ring();
+            inbox.signal.raise();
         }
     }
 
@@ -137,7 +137,7 @@ final class CallEnd implements PeerCall {
     @Override
     public Optional<byte[]> poll(Deadline deadline) {
         while (true) {
-            long seen = inbox.bell.rings();
+            long seen = inbox.signal.count();
             Optional<byte[]> message = take();
             if (message.isPresent() || deadline.isPassed()) {
                 return message;
@@ -172,7 +172,7 @@ final class CallEnd implements PeerCall {
 
     private void await(long seen, Duration timeout) {
         try {
-            inbox.bell.awaitBeyond(seen, timeout);
+            inbox.signal.awaitBeyond(seen, timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new PeerLostException("interrupted while waiting for node " + peer, e);
@@ -195,21 +195,21 @@ final class CallEnd implements PeerCall {
 
     @Override
     public void close() {
-        close(Farewell.lost("the call was closed by the other node"));
+        close(CallOutcome.lost("the call was closed by the other node"));
     }
 
-    void close(Farewell farewell) {
+    void close(CallOutcome farewell) {
         synchronized (inbox) {
             if (inbox.isClosed) {
                 return;
             }
             inbox.isClosed = true;
-            inbox.over = Farewell.lost("the call with node " + peer + " is closed");
+            inbox.over = CallOutcome.lost("the call with node " + peer + " is closed");
             inbox.messages.clear();
             inbox.queuedBytes = 0;
             inbox.whenBroken.clear();
         }
-        inbox.bell.ring();
+        inbox.signal.raise();
         out.end(farewell);
     }
 }

@@ -11,5 +11,5 @@ public interface CallWire {
     /** The reader has taken messages of that cost (step 3). */
     void taken(int costBytes);
 
-    void end(Farewell farewell);
+    void end(CallOutcome farewell);
 }

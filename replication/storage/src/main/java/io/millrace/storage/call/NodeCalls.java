@@ -78,7 +78,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
     @Override
     public PeerCall open(NodeInfo callee, String service, Deadline deadline) {
         CallRequest request = new CallRequest(node, service, ddlIndex.getAsLong(), deadline.remainingNs() / 1_000_000);
-        CallEnd.Inbox inbox = new CallEnd.Inbox(threads.newBell());
+        CallEnd.Inbox inbox = new CallEnd.Inbox(threads.newSignal());
         return new CallEnd(callee.name(), inbox,
                 callee.name().equals(node) ? accept(request, inbox)
                         : network.connect(callee, request, inbox, deadline));
@@ -91,7 +91,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
      * @return gets what the caller sends, and never blocks
      */
     public CallWire accept(CallRequest request, CallWire back) {
-        CallEnd.Inbox inbox = new CallEnd.Inbox(threads.newBell());
+        CallEnd.Inbox inbox = new CallEnd.Inbox(threads.newSignal());
         CallEnd call = new CallEnd(request.caller(), inbox, back);
         start(request, inbox, call).ifPresent(why -> call.close(refusal(why)));
         return inbox;
@@ -110,7 +110,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
             return Optional.of("already serves " + MAX_CALLS + " calls of '" + request.service() + "'");
         }
         served.put(inbox, threads.start("call-" + request.service(), () -> {
-            Farewell farewell = Farewell.lost("node " + node + " failed; see its log");
+            CallOutcome farewell = CallOutcome.lost("node " + node + " failed; see its log");
             try {
                 farewell = run(request, service, inbox, call);
             } finally {
@@ -126,28 +126,28 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
         served.remove(inbox);
     }
 
-    private Farewell run(CallRequest request, Service service, CallEnd.Inbox inbox, CallEnd call) {
+    private CallOutcome run(CallRequest request, Service service, CallEnd.Inbox inbox, CallEnd call) {
         try {
             Optional<String> closed = awaitGates(request, inbox); // step 2
             if (closed.isPresent()) {
                 return refusal(closed.get());
             }
             service.handler().accept(call); // step 3
-            return Farewell.lost("node " + node + " has ended the call");
+            return CallOutcome.lost("node " + node + " has ended the call");
         } catch (UserException e) {
-            return Farewell.of(e);
+            return CallOutcome.of(e);
         } catch (RetriableException e) {
-            return Farewell.retriable(String.valueOf(e.getMessage()));
+            return CallOutcome.retriable(String.valueOf(e.getMessage()));
         } catch (PeerLostException e) {
-            return Farewell.lost("node " + node + " gave up: " + e.getMessage());
+            return CallOutcome.lost("node " + node + " gave up: " + e.getMessage());
         } catch (RuntimeException e) {
             LOG.error("A call of '{}' from node {} failed", request.service(), request.caller(), e);
-            return Farewell.lost("node " + node + " failed: " + e);
+            return CallOutcome.lost("node " + node + " failed: " + e);
         }
     }
 
-    private Farewell refusal(String why) {
-        return Farewell.retriable("node " + node + " " + why);
+    private CallOutcome refusal(String why) {
+        return CallOutcome.retriable("node " + node + " " + why);
     }
 
     /** @return why the call cannot be served */
@@ -197,7 +197,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
             isClosed = true;
             running = new LinkedHashMap<>(served);
         }
-        running.keySet().forEach(inbox -> inbox.end(Farewell.lost("node " + node + " is stopping")));
+        running.keySet().forEach(inbox -> inbox.end(CallOutcome.lost("node " + node + " is stopping")));
         Deadline deadline = Deadline.after(ticker, STOP_TIMEOUT);
         try {
             for (Task task : running.values()) {

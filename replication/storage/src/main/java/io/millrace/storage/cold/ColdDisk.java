@@ -21,18 +21,18 @@ public final class ColdDisk implements AutoCloseable {
     private final Optional<CacheSpace> cacheSpace;
     private final Threads threads;
     private final ColdCounts counts;
-    private final DiskLine line;
+    private final DiskRequests line;
     private final Optional<FileCache> cache;
     private final DiskBlocks blocks;
 
     /** @param objects empty for a disk that is not configured */
-    ColdDisk(String name, Optional<ObjectStore> objects, Optional<CacheSpace> cacheSpace, Patience patience,
+    ColdDisk(String name, Optional<ObjectStore> objects, Optional<CacheSpace> cacheSpace, ColdTimeouts patience,
             ColdMemory memory, Meters meters, Threads threads, Ticker ticker) {
         this.name = name;
         this.cacheSpace = cacheSpace;
         this.threads = threads;
         this.counts = ColdCounts.in(meters);
-        this.line = new DiskLine(name, objects, patience, threads, ticker, counts);
+        this.line = new DiskRequests(name, objects, patience, threads, ticker, counts);
         this.cache = cacheSpace.map(space -> FileCache.open(space, counts));
         this.blocks = new DiskBlocks(cache, new Downloads(line, cache, memory.downloadBytes(), threads, ticker),
                 memory);
@@ -44,7 +44,7 @@ public final class ColdDisk implements AutoCloseable {
      * @param objects closed with the disk
      */
     public static ColdDisk open(String name, ObjectStore objects, Optional<CacheSpace> cache, Meters meters) {
-        return new ColdDisk(name, Optional.of(objects), cache, Patience.USUAL, ColdMemory.ofHeap(), meters,
+        return new ColdDisk(name, Optional.of(objects), cache, ColdTimeouts.USUAL, ColdMemory.ofHeap(), meters,
                 Threads.PLATFORM, Ticker.SYSTEM);
     }
 
@@ -55,7 +55,7 @@ public final class ColdDisk implements AutoCloseable {
 
     public static ColdDisk open(String name, ObjectStore objects, Optional<CacheSpace> cache, Threads threads,
             Ticker ticker) {
-        return new ColdDisk(name, Optional.of(objects), cache, Patience.USUAL, ColdMemory.ofHeap(), Meters.NONE,
+        return new ColdDisk(name, Optional.of(objects), cache, ColdTimeouts.USUAL, ColdMemory.ofHeap(), Meters.NONE,
                 threads, ticker);
     }
 
@@ -125,7 +125,7 @@ public final class ColdDisk implements AutoCloseable {
         return new ColdFile(this, key, part, sizeBytes, keptTail);
     }
 
-    DiskLine line() {
+    DiskRequests line() {
         return line;
     }
 

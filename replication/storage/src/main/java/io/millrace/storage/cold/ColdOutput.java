@@ -17,7 +17,7 @@ final class ColdOutput implements PartOutput {
     /** An interrupted request ends at once, unless it is looking up a name. */
     private static final Duration REQUEST_ENDS_WITHIN = Duration.ofMinutes(1);
 
-    private final DiskLine line;
+    private final DiskRequests line;
     private final ColdCounts counts;
     private final Threads threads;
     private final String key;
@@ -30,7 +30,7 @@ final class ColdOutput implements PartOutput {
     private boolean isCommitted;
     private boolean isClosed;
 
-    ColdOutput(DiskLine line, ColdCounts counts, Threads threads, String key, long expectedBytes) {
+    ColdOutput(DiskRequests line, ColdCounts counts, Threads threads, String key, long expectedBytes) {
         line.requirePresent();
         this.line = line;
         this.counts = counts;

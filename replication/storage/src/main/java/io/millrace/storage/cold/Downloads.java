@@ -1,7 +1,7 @@
 package io.millrace.storage.cold;
 
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
@@ -46,7 +46,7 @@ final class Downloads {
 
     final class Download {
         private final Order order;
-        private final Bell ended = threads.newBell();
+        private final Signal ended = threads.newSignal();
         private final BitSet readBlocks = new BitSet();
         private int readerCount;
         private long usedNs;
@@ -71,7 +71,7 @@ final class Downloads {
         }
     }
 
-    private final DiskLine line;
+    private final DiskRequests line;
     private final Optional<FileCache> cache;
     private final long budgetBytes;
     private final Threads threads;
@@ -87,7 +87,7 @@ final class Downloads {
     private long spentBytes;
     private int runningCount;
 
-    Downloads(DiskLine line, Optional<FileCache> cache, long budgetBytes, Threads threads, Ticker ticker) {
+    Downloads(DiskRequests line, Optional<FileCache> cache, long budgetBytes, Threads threads, Ticker ticker) {
         this.line = line;
         this.cache = cache;
         this.budgetBytes = budgetBytes;
@@ -289,7 +289,7 @@ final class Downloads {
             synchronized (this) {
                 runningCount--;
             }
-            download.ended.ring();
+            download.ended.raise();
             startSome();
         }
     }

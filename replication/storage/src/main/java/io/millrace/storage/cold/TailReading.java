@@ -12,19 +12,19 @@ final class TailReading {
     private static final int FIRST_BYTES = 64 << 10;
     private static final int MOST_BYTES = 1 << 30;
 
-    private final DiskLine line;
+    private final DiskRequests line;
     private final String key;
     private final long sizeBytes;
     private byte[] end = new byte[0];
 
-    private TailReading(DiskLine line, String key, long sizeBytes) {
+    private TailReading(DiskRequests line, String key, long sizeBytes) {
         this.line = line;
         this.key = key;
         this.sizeBytes = sizeBytes;
     }
 
     /** @throws CorruptionException when it is damaged, or not the part's */
-    static byte[] read(DiskLine line, String key, PartId part, long sizeBytes) {
+    static byte[] read(DiskRequests line, String key, PartId part, long sizeBytes) {
         return new TailReading(line, key, sizeBytes).of(part);
     }
 

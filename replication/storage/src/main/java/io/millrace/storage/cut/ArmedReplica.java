@@ -1,7 +1,7 @@
 package io.millrace.storage.cut;
 
 import io.millrace.coordination.log.IndexedEntry;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.storage.replica.LogStop;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.ReplicaSummary;
@@ -17,8 +17,8 @@ final class ArmedReplica implements LogStop {
     private final TableReplica replica;
     private final MarkerWatch marker;
     private final CapturedFiles files;
-    private final Bell ends;
-    private final Trail trail = new Trail();
+    private final Signal ends;
+    private final LedgerHistory trail = new LedgerHistory();
     /** Of the replica's owner: whether the marker was seen before the last reading of the log began. */
     private boolean hadSeenMarker;
     /** Of the replica's owner. */
@@ -27,7 +27,7 @@ final class ArmedReplica implements LogStop {
     private volatile @Nullable String miss;
 
     /** @param ends rung when it has captured, or never will */
-    ArmedReplica(TableReplica replica, MarkerWatch marker, CapturedFiles files, Bell ends) {
+    ArmedReplica(TableReplica replica, MarkerWatch marker, CapturedFiles files, Signal ends) {
         this.replica = replica;
         this.marker = marker;
         this.files = files;
@@ -78,7 +78,7 @@ final class ArmedReplica implements LogStop {
 
     private void end() {
         disarm();
-        ends.ring();
+        ends.raise();
     }
 
     /** Whether it is worth waiting for. */
@@ -93,7 +93,7 @@ final class ArmedReplica implements LogStop {
     }
 
     /** Only after {@link #capture} has given one. */
-    Trail trail() {
+    LedgerHistory trail() {
         return trail;
     }
 

@@ -49,7 +49,7 @@ public final class CutAttempt implements AutoCloseable {
     private final String id;
     private final Map<WantedLog, LogCut> logs = new HashMap<>();
     private final List<Callee> callees = new CopyOnWriteArrayList<>();
-    private final Trail trail = new Trail();
+    private final LedgerHistory trail = new LedgerHistory();
     private final AtomicBoolean mayHaveMarker = new AtomicBoolean();
     private @Nullable Marked marked;
 
@@ -171,7 +171,7 @@ public final class CutAttempt implements AutoCloseable {
     public Map<LedgerKey, LedgerState> ledgers() {
         Marked at = Objects.requireNonNull(marked, "the marker");
         boolean isAnyLater = at.after().ledgers().values().stream().anyMatch(seen -> seen.writtenTxn() > at.txn());
-        Map<LedgerKey, Trail.Step> steps = isAnyLater ? trail.lastSteps(context.znodes()) : Map.of();
+        Map<LedgerKey, LedgerHistory.Step> steps = isAnyLater ? trail.lastSteps(context.znodes()) : Map.of();
         Map<LedgerKey, LedgerState> ledgers = new LinkedHashMap<>();
         at.after()
                 .ledgers()

@@ -35,7 +35,7 @@ sealed interface CutMessage {
     record Missed(UUID table, String why) implements CutMessage {}
 
     /** Ends the answer to {@link Arm}, and that to {@link Collect}. */
-    record Done(Trail trail) implements CutMessage {}
+    record Done(LedgerHistory trail) implements CutMessage {}
 
     default byte[] encode() {
         ByteWriter out = new ByteWriter(256);
@@ -95,7 +95,7 @@ sealed interface CutMessage {
             case 2 -> new Collect();
             case 3 -> new Piece(capture(in), in.u8() != 0);
             case 4 -> new Missed(UUID.fromString(in.text()), in.text());
-            case 5 -> new Done(Trail.read(in));
+            case 5 -> new Done(LedgerHistory.read(in));
             default -> throw new CorruptionException("a message about a cut has the unknown kind " + kind);
         };
         in.expectEnd();

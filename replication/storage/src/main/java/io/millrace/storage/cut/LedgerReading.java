@@ -43,7 +43,7 @@ record LedgerReading(Map<LedgerKey, Seen> ledgers) {
      *
      * @throws RetriableException the ledger is new, so where it began is not known
      */
-    LedgerState advanced(LedgerKey key, Trail.@Nullable Step step) {
+    LedgerState advanced(LedgerKey key, LedgerHistory.@Nullable Step step) {
         Seen seen = ledgers.get(key);
         if (seen == null) {
             throw new RetriableException("the ledger of " + key + " was created just then");

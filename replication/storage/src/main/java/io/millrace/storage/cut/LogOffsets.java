@@ -25,7 +25,7 @@ public final class LogOffsets {
     private final Znodes znodes;
     private final LogReader reader;
     private final LedgerReading before;
-    private final Trail trail = new Trail();
+    private final LedgerHistory trail = new LedgerHistory();
     private long index;
     private long txn;
     private boolean isTruncated;
@@ -64,7 +64,7 @@ public final class LogOffsets {
             return TableOffsets.unknown("the table's log was truncated meanwhile");
         }
         try {
-            Map<LedgerKey, Trail.Step> steps = trail.lastSteps(znodes);
+            Map<LedgerKey, LedgerHistory.Step> steps = trail.lastSteps(znodes);
             Map<LedgerKey, LedgerState> ledgers = new HashMap<>();
             steps.forEach((key, step) -> ledgers.put(key, LedgerStates.of(step.position(), "log")));
             before.ledgers().keySet().forEach(key -> ledgers.put(key, before.advanced(key, steps.get(key))));

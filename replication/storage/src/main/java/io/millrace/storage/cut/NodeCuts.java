@@ -2,7 +2,7 @@ package io.millrace.storage.cut;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerCalls;
@@ -68,7 +68,7 @@ public final class NodeCuts implements HeldCuts {
         }
         MarkerWatch marker = new MarkerWatch(context.znodes(), cutId);
         CapturedFiles files = new CapturedFiles(context.store());
-        Bell ends = context.threads().newBell();
+        Signal ends = context.threads().newSignal();
         List<ArmedReplica> armed = tables.stream()
                 .flatMap(table -> replicas.find(table).stream())
                 .map(replica -> new ArmedReplica(replica, marker, files, ends))
@@ -76,7 +76,7 @@ public final class NodeCuts implements HeldCuts {
         try {
             held.put(cutId, files);
             armed.forEach(each -> each.replica().addStop(each)); // step 1
-            call.send(new CutMessage.Done(new Trail()).encode());
+            call.send(new CutMessage.Done(new LedgerHistory()).encode());
             if (next(call, () -> {}) instanceof CutMessage.Collect) {
                 context.failpoints().reach(CutFailpoints.BEFORE_CAPTURES);
                 awaitCaptures(armed, ends); // step 4
@@ -131,12 +131,12 @@ public final class NodeCuts implements HeldCuts {
         }
     }
 
-    private void awaitCaptures(List<ArmedReplica> armed, Bell ends) {
+    private void awaitCaptures(List<ArmedReplica> armed, Signal ends) {
         Deadline deadline = Deadline.after(context.ticker(), CAPTURE_PATIENCE);
         armed.forEach(each -> each.replica().lookSoon());
         try {
             for (ArmedReplica each : armed) {
-                for (long seen = ends.rings(); each.mayStillCapture() && !deadline.isPassed(); seen = ends.rings()) {
+                for (long seen = ends.count(); each.mayStillCapture() && !deadline.isPassed(); seen = ends.count()) {
                     ends.awaitBeyond(seen, LOOK_EVERY);
                 }
             }
@@ -147,7 +147,7 @@ public final class NodeCuts implements HeldCuts {
     }
 
     private static void report(List<ArmedReplica> armed, PeerCall call) {
-        Trail trail = new Trail();
+        LedgerHistory trail = new LedgerHistory();
         for (ArmedReplica each : armed) {
             each.capture().ifPresentOrElse(capture -> {
                 trail.addAll(each.trail());

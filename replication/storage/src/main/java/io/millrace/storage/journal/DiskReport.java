@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All that one node's store says about the cluster, except for the catalog. {@code storage.rebuild.DiskSurvey} makes it.
+ * All that one node's store says about the cluster, except for the catalog. {@code storage.zkrecovery.DiskSurvey} makes it.
  *
  * @param intents the oldest first
  * @param floor   by path: how far each ledger was in the records that were trimmed

@@ -8,7 +8,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.shard.Topologies;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.ZnodeName;
@@ -51,7 +51,7 @@ public final class JournalKeeper implements AutoCloseable {
     private final JournalLimits limits;
     private final Supplier<Set<String>> ownZnodes;
     private final Threads threads;
-    private final Bell wakes;
+    private final Signal wakes;
     private final MirrorReader reader;
     private Mirror mirror;
     /** Of the mirror, and of later looks. */
@@ -86,8 +86,8 @@ public final class JournalKeeper implements AutoCloseable {
         this.clock = clock;
         this.limits = limits;
         this.threads = threads;
-        this.wakes = threads.newBell();
-        this.reader = new MirrorReader(znodes, wakes::ring);
+        this.wakes = threads.newSignal();
+        this.reader = new MirrorReader(znodes, wakes::raise);
         Optional<Mirror> last = journal.mirror();
         this.isAfterRebuild = last.filter(old -> !old.clusterId().equals(clusterId)).isPresent();
         this.mirror = new Mirror(clusterId, last.map(old -> formerIds(old, clusterId)).orElse(List.of()), 0,
@@ -113,7 +113,7 @@ public final class JournalKeeper implements AutoCloseable {
         thread = threads.start("journal", () -> {
             try {
                 while (!isStopping && !fence.rescue().isOn()) {
-                    long rings = wakes.rings();
+                    long rings = wakes.count();
                     doWork();
                     var _ = isStopping || wakes.awaitBeyond(rings, limits.look());
                 }
@@ -213,11 +213,11 @@ public final class JournalKeeper implements AutoCloseable {
     private void lookAtLedgers() {
         List<String> all = List.copyOf(ledgers.keySet());
         Set<String> paths = new TreeSet<>(moving.keySet());
-        for (int i = 0; i < all.size() && paths.size() < RollbackWitness.LOOKED_AT; i++) {
+        for (int i = 0; i < all.size() && paths.size() < RollbackDetector.LOOKED_AT; i++) {
             nextLedger = (nextLedger + 1) % all.size();
             paths.add(all.get(nextLedger));
         }
-        SortedMap<String, LedgerState> read = RollbackWitness.read(znodes, paths);
+        SortedMap<String, LedgerState> read = RollbackDetector.read(znodes, paths);
         read.forEach(this::noteIfMoved);
         LedgerStates.advance(ledgers, read);
         if (!stored.equals(moving)) {
@@ -230,7 +230,7 @@ public final class JournalKeeper implements AutoCloseable {
         LedgerState before = ledgers.get(path);
         if (before != null && LedgerStates.ORDER.compare(now, before) > 0) {
             moving.putLast(path, now);
-            if (moving.size() > RollbackWitness.LOOKED_AT / 2) {
+            if (moving.size() > RollbackDetector.LOOKED_AT / 2) {
                 moving.pollFirstEntry();
             }
         }
@@ -252,7 +252,7 @@ public final class JournalKeeper implements AutoCloseable {
     @Override
     public void close() {
         isStopping = true;
-        wakes.ring();
+        wakes.raise();
         Task running = thread;
         try {
             if (running == null || running.join(STOP_TIMEOUT)) {

@@ -1,5 +1,5 @@
 /**
- * What a disk remembers, so that ZooKeeper can be {@linkplain io.millrace.storage.rebuild rebuilt}.
+ * What a disk remembers, so that ZooKeeper can be {@linkplain io.millrace.storage.zkrecovery rebuilt}.
  *
  * <h2>Terms</h2>
  * The <i>tail</i> of a replica is the log entries that it has applied lately. An <i>intent</i> is a transaction that this node has sent,
@@ -25,7 +25,7 @@
  * is synced.
  * <li>Write the tail in the batch of the applied index. That also syncs the intents before it.
  * <li>Read the mirror at the start, every three minutes, and within seconds of a change that is not a block. Every two seconds, read some
- * ledgers for the {@link io.millrace.storage.journal.RollbackWitness}.
+ * ledgers for the {@link io.millrace.storage.journal.RollbackDetector}.
  * <li>Trim a span when it is ten minutes old, the mirror is newer, and every shard has had a live node for ten minutes. Beyond 64 MiB,
  * trim the oldest in any case. Raise the floor in the same batch.
  * </ol>

@@ -1,7 +1,7 @@
 package io.millrace.storage.load;
 
-import io.millrace.storage.background.Landing;
 import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.replica.TableReplica;
 
 /**
@@ -10,4 +10,4 @@ import io.millrace.storage.replica.TableReplica;
  * @param name   for messages
  * @param recipe reads and writes its parts; the rule is not used
  */
-public record LoadTarget(String name, TableReplica replica, MergeRecipe recipe, Landing landing) {}
+public record LoadTarget(String name, TableReplica replica, MergeRecipe recipe, TargetDisk landing) {}

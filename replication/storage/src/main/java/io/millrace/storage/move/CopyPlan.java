@@ -4,8 +4,8 @@ import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.background.Landing;
 import io.millrace.storage.merge.MergePolicy;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.storage.table.PartIndex;
@@ -77,7 +77,7 @@ final class CopyPlan implements AutoCloseable {
         }
 
         Optional<String> coldDisk() {
-            return Landing.coldDiskOf(sources.stream().map(PartRecord::fact).toList());
+            return TargetDisk.coldDiskOf(sources.stream().map(PartRecord::fact).toList());
         }
 
         long rowCount() {

@@ -1,7 +1,7 @@
 package io.millrace.storage.move;
 
 import io.millrace.coordination.failure.CorruptionException;
-import io.millrace.coordination.fence.Pledge;
+import io.millrace.coordination.fence.FenceToken;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.storage.part.BlockCompression;
@@ -52,7 +52,7 @@ sealed interface MoveMessage {
     /** The receiver fetches those that it lacks, and answers with {@link Pledged}. */
     record Hold(String holder, List<PartRecord> copies) implements MoveMessage {}
 
-    record Pledged(Pledge pledge) implements MoveMessage {}
+    record Pledged(FenceToken pledge) implements MoveMessage {}
 
     /** The move is committed. Answered by {@link End}. */
     record Apply() implements MoveMessage {}
@@ -136,7 +136,7 @@ sealed interface MoveMessage {
                     IntStream.range(0, in.count())
                             .mapToObj(_ -> PartRecord.decode(in.sized()))
                             .collect(Collectors.toList()));
-            case 10 -> new Pledged(new Pledge(in.text(), in.i32()));
+            case 10 -> new Pledged(new FenceToken(in.text(), in.i32()));
             case 11 -> new Apply();
             case 12 -> new Begin(in.text(), in.i64(), Optional.of(in.text()));
             default -> throw new CorruptionException("a message of a move has the unknown kind " + kind);

@@ -1,9 +1,9 @@
 package io.millrace.storage.move;
 
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.storage.background.Landing;
-import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.mergescheduler.TableMerges;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
@@ -21,7 +21,7 @@ import java.util.function.Function;
  * @param sortKeys of blocks with the columns of the recipe's layout
  */
 public record MovedTable(String name, TableReplica replica, TableMerges merges, MergeRecipe recipe,
-        Function<Block, SortKey> sortKeys, Landing landing) {
+        Function<Block, SortKey> sortKeys, TargetDisk landing) {
 
     int schemaVersion() {
         return recipe.layout().schemaVersion();

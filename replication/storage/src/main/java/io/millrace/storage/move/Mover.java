@@ -1,10 +1,10 @@
 package io.millrace.storage.move;
 
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.fence.Pledge;
+import io.millrace.coordination.fence.FenceToken;
 import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.PartFact;
-import io.millrace.coordination.order.Orders;
+import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
@@ -50,7 +50,7 @@ final class Mover implements AutoCloseable {
     private final String token;
     private final CopyPlan plan;
     private final PlacementTurn placement;
-    private final Orders orders;
+    private final ClusterQueue orders;
     private Deadline nextLook;
     private Deadline nextReport;
     private long untoldBytes;
@@ -70,7 +70,7 @@ final class Mover implements AutoCloseable {
         this.token = ReplicaChanges.MOVE_TOKEN_PREFIX + context.node().partIds().get();
         this.plan = new CopyPlan(table, rows, () -> { report(0); allowance.nextBatch(); });
         this.placement = new PlacementTurn(context, table, route, rows);
-        this.orders = new Orders(context.node().znodes(), context.node().fence());
+        this.orders = new ClusterQueue(context.node().znodes(), context.node().fence());
         this.nextLook = context.deadline(Duration.ZERO);
         this.nextReport = nextLook;
     }
@@ -292,7 +292,7 @@ final class Mover implements AutoCloseable {
 
     private boolean tryCommit(Receivers receivers, MoveCommit commit, ZnodeOp noNewOrder) {
         List<PartRecord> copies = plan.copies();
-        List<ZnodeOp> others = new ArrayList<>(receivers.hold(copies).stream().map(Pledge::check).toList()); // step 4
+        List<ZnodeOp> others = new ArrayList<>(receivers.hold(copies).stream().map(FenceToken::check).toList()); // step 4
         context.reach(MoveFailpoints.AFTER_PLEDGES);
         others.add(placement.commitOp());
         MoveCommit.Guard guard = commit.guard(plan.parts(), noNewOrder);

@@ -2,7 +2,7 @@ package io.millrace.storage.move;
 
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.fence.Pledge;
+import io.millrace.coordination.fence.FenceToken;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
@@ -230,7 +230,7 @@ final class Receiver {
                 .stream()
                 .filter(copy -> !copies.contains(copy.partId()))
                 .forEach(copy -> fetch(hold.holder(), copy.fact()));
-        Pledge pledge = node.fence().pledge();
+        FenceToken pledge = node.fence().pledge();
         table.requireAsBefore(); // a table that is opened again raises the fence, and then deletes what was prepared
         hasPledged = true;
         call.send(new MoveMessage.Pledged(pledge).encode());

@@ -1,7 +1,7 @@
 package io.millrace.storage.move;
 
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.fence.Pledge;
+import io.millrace.coordination.fence.FenceToken;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
@@ -117,7 +117,7 @@ final class Receivers implements AutoCloseable {
     }
 
     /** Step 4. Waits until every live replica of the target has these copies. One that has died looks alive for a while. */
-    List<Pledge> hold(List<PartRecord> copies) {
+    List<FenceToken> hold(List<PartRecord> copies) {
         MoveMessage hold = new MoveMessage.Hold(holder.peer(), copies);
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofSeconds(1));
         Deadline deadline = null;
@@ -125,7 +125,7 @@ final class Receivers implements AutoCloseable {
         while (true) {
             holder.send(hold.encode());
             tellOthers(hold);
-            List<Pledge> pledges = Stream
+            List<FenceToken> pledges = Stream
                     .concat(List.copyOf(others.values()).stream().flatMap(call -> answerOf(call).stream()),
                             Stream.of(answerOfHolder()))
                     .map(answer -> answer.as(MoveMessage.Pledged.class).pledge())

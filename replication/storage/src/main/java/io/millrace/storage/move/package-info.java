@@ -14,7 +14,7 @@
  * <li>Call the receivers. Each checks its schema and its free space.</li>
  * <li>Copy in rounds. The mover reads the rows with all mutations applied, and streams them to the holder. The other receivers fetch the
  * copies from the holder. Copies that stand no more are dropped and made again. The holder uploads the copy of a cold part, if the table's
- * {@link io.millrace.storage.background.Landing} says so, and the others read only its tail.</li>
+ * {@link io.millrace.storage.mergescheduler.TargetDisk} says so, and the others read only its tail.</li>
  * <li>For slots: when little is left, freeze the placement, so that writers wait, and copy the rest.</li>
  * <li>Each receiver confirms that it has all copies, and pledges.</li>
  * <li>Apply the source's log to its end. If the copies still stand for all rows, commit one transaction: the copies in the target's log;

@@ -4,7 +4,7 @@ import io.millrace.coordination.commit.JointCommit;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
-import io.millrace.coordination.order.Errand;
+import io.millrace.coordination.oncluster.ClusterTask;
 import io.millrace.coordination.table.Tables;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.values.error.ErrorCode;
@@ -60,7 +60,7 @@ final class Handover {
     void commit(JointCommit.Entries... changes) {
         command.node().failpoints().reach(HandoverFailpoints.AFTER_CHOICE);
         command.allowance().checkRunning();
-        if (!command.jointCommit(home, token).commit(List.of(changes), Errand.marks(), command.deadline())) { // step 3
+        if (!command.jointCommit(home, token).commit(List.of(changes), ClusterTask.marks(), command.deadline())) { // step 3
             throw overtaken();
         }
     }

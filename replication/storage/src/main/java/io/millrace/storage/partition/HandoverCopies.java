@@ -6,7 +6,6 @@ import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.background.Landing;
 import io.millrace.storage.detached.PartFolder;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.PartInput;
@@ -15,6 +14,7 @@ import io.millrace.storage.merge.MergePolicy;
 import io.millrace.storage.merge.MergeProgress;
 import io.millrace.storage.merge.PartMerger;
 import io.millrace.storage.merge.SortedRows;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.part.ManifestCodec;
 import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartLayout;
@@ -64,7 +64,7 @@ final class HandoverCopies implements AutoCloseable {
         if (groups.size() == 1 || groups.size() == parts.size()) {
             return write(parts.getFirst().fact().tablePartition(),
                     parts.stream().mapToLong(part -> part.fact().sizeBytes()).sum(),
-                    Landing.coldDiskOf(parts.stream().map(VisiblePart::fact).toList()),
+                    TargetDisk.coldDiskOf(parts.stream().map(VisiblePart::fact).toList()),
                     parts.stream().map(part -> rowsOf(source, part)).toList());
         }
         List<VisiblePart> interim = new ArrayList<>();

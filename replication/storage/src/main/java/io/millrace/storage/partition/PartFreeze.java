@@ -5,7 +5,7 @@ import io.millrace.coordination.log.TableLog;
 import io.millrace.storage.cut.DiskGaps;
 import io.millrace.storage.cut.DiskOffsets;
 import io.millrace.storage.cut.LogOffsets;
-import io.millrace.storage.detached.Backups;
+import io.millrace.storage.detached.FrozenParts;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.TableStorage;
 import java.nio.file.Path;
@@ -81,9 +81,9 @@ record PartFreeze(CommandContext command, PartitionTable table, PartChoice choic
     }
 
     private void link(PartSnapshot held, String origin, Optional<String> offsets) {
-        Path folder = new Backups(command.files(), table.replica().tableId()).freeze(name,
+        Path folder = new FrozenParts(command.files(), table.replica().tableId()).freeze(name,
                 table.label(held.parts(), origin), definition,
-                offsets.map(text -> new Backups.Offsets(choice.partition(), text)));
+                offsets.map(text -> new FrozenParts.Offsets(choice.partition(), text)));
         LOG.info("Froze {} parts of {} in {}", held.parts().size(), table.name(), folder);
     }
 }

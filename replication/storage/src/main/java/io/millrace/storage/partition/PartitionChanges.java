@@ -6,9 +6,9 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.order.Errand;
-import io.millrace.storage.detached.Backups;
+import io.millrace.coordination.oncluster.ClusterTask;
 import io.millrace.storage.detached.DetachedParts;
+import io.millrace.storage.detached.FrozenParts;
 import io.millrace.storage.detached.PartFolder;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.table.PartSnapshot;
@@ -46,7 +46,7 @@ public final class PartitionChanges {
     }
 
     public void detach(PartChoice choice) {
-        long start = Errand.upTo(command.sync(table));
+        long start = ClusterTask.upTo(command.sync(table));
         List<PartFact> gone = new ArrayList<>();
         List<PartFact> some;
         do {
@@ -95,7 +95,7 @@ public final class PartitionChanges {
     }
 
     public void attach(PartChoice choice) {
-        var _ = Errand.upTo(command.sync(table)); // an order may go on after any handover, which uses up its folders
+        var _ = ClusterTask.upTo(command.sync(table)); // an order may go on after any handover, which uses up its folders
         for (List<CheckedFolder> batch : batches(CheckedFolder.check(folders(choice), table, origin()))) {
             Handover handover = new Handover(command, table);
             try (HandoverCopies copies = handover.copiesFor(table)) {
@@ -137,7 +137,7 @@ public final class PartitionChanges {
     }
 
     private static void requireOneHandover(PartitionTable source, int partCount) {
-        if (Errand.isRunning() && partCount > MAX_PARTS) { // a crash between two handovers would double rows
+        if (ClusterTask.isRunning() && partCount > MAX_PARTS) { // a crash between two handovers would double rows
             throw new UserException(ErrorCode.LIMIT_EXCEEDED, "ATTACH PARTITION FROM copies at most " + MAX_PARTS
                     + " parts ON CLUSTER, and " + source.name() + " has " + partCount
                     + ". Copy one partition at a time, or OPTIMIZE the source first");
@@ -212,7 +212,7 @@ public final class PartitionChanges {
                             .limit(MAX_PARTS)
                             .forEach(part -> copyOf.put(part.partId(), copies.copy(table, List.of(part))));
                 }
-                long start = Errand.upTo(command.sync(table));
+                long start = ClusterTask.upTo(command.sync(table));
                 List<PartFact> some = command.retry(() -> tryMove(handover, firstParts(choice, start), target,
                         parts -> copies.adding(parts.stream().map(copier).toList())));
                 handover.finish(target, table);
@@ -251,7 +251,7 @@ public final class PartitionChanges {
     }
 
     /**
-     * See {@link Backups#freeze}.
+     * See {@link FrozenParts#freeze}.
      *
      * @param offsets empty if no Kafka table feeds the table
      */
@@ -260,7 +260,7 @@ public final class PartitionChanges {
     }
 
     public void unfreeze(PartChoice choice, String name) {
-        new Backups(command.files(), table.replica().tableId()).unfreeze(name, choice::hasFolder);
+        new FrozenParts(command.files(), table.replica().tableId()).unfreeze(name, choice::hasFolder);
     }
 
     private String origin() {

@@ -6,11 +6,11 @@ import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.storage.background.Landing;
-import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.detached.PartFolder;
 import io.millrace.storage.detached.PartLabel;
 import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.mergescheduler.TableMerges;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * @param recipe  reads its parts; the rule is not used
  */
 public record PartitionTable(String name, TableReplica replica, TableMerges merges, MergeRecipe recipe,
-        RowAdapter adapter, Landing landing) {
+        RowAdapter adapter, TargetDisk landing) {
     /** The chosen parts of the set that begin at or before this block, in order. */
     List<PartFact> parts(PartChoice choice, long lastBlock) {
         return replica.storage()

@@ -11,7 +11,7 @@
  * <h2>Steps of a handover</h2>
  * <ol>
  * <li>Write the copies and record them as prepared. Their sources must be local, and must have had all mutations. The copy of
- * a cold part is uploaded, if the target's {@link io.millrace.storage.background.Landing} says so.</li>
+ * a cold part is uploaded, if the target's {@link io.millrace.storage.mergescheduler.TargetDisk} says so.</li>
  * <li>Read the structure versions, apply the log to its end, and choose the parts that leave. If one has no copy, go back to step 1.
  * Put the parts to attach or detach into a folder that is named after the token.</li>
  * <li>Commit the entries of both tables and the receipt in one transaction. If a version has moved, go back to step 2.</li>

@@ -27,7 +27,7 @@ public final class TableQuorum {
     private final ReplicaContext context;
     private final QuorumMarks marks;
     private final Copies copies;
-    private final Turns turns;
+    private final SerialInserts turns;
     /** The epochs in which the blocks of earlier owners were found to have their copies, by the ledger's path. */
     private final Map<String, Long> checkedEpochs = new ConcurrentHashMap<>();
 
@@ -39,7 +39,7 @@ public final class TableQuorum {
         this.context = replica.changes().context();
         this.marks = new QuorumMarks(context.znodes(), replica.path());
         this.copies = new Copies(replica, context);
-        this.turns = new Turns(replica, marks, copies, context.ticker());
+        this.turns = new SerialInserts(replica, marks, copies, context.ticker());
     }
 
     String name() {
@@ -58,7 +58,7 @@ public final class TableQuorum {
         return marks;
     }
 
-    Turns turns() {
+    SerialInserts turns() {
         return turns;
     }
 

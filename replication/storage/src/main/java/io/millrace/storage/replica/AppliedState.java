@@ -2,7 +2,7 @@ package io.millrace.storage.replica;
 
 import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.TableLog;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.storage.journal.Journal;
 import io.millrace.storage.journal.TailPiece;
 import io.millrace.storage.store.MetaSpace;
@@ -31,7 +31,7 @@ final class AppliedState {
     private final MetaSpace space;
     private final MetaSpace published;
     private final Journal journal;
-    private final Bell changed;
+    private final Signal changed;
     /** The part set's change count that {@link #progress} belongs to. Written after it. */
     private volatile long changeCount;
     private volatile Progress progress;
@@ -42,7 +42,7 @@ final class AppliedState {
     record Moment(Progress progress, List<PartRecord> parts) {}
 
     /** @param changed rung after each change */
-    AppliedState(PartStore store, TableStorage storage, Bell changed) {
+    AppliedState(PartStore store, TableStorage storage, Signal changed) {
         this.storage = storage;
         this.space = store.space(SPACE);
         this.published = store.space(PUBLISHED_SPACE);
@@ -77,7 +77,7 @@ final class AppliedState {
             isAdvancing = false;
         }
         changeCount = storage.index().changeCount();
-        changed.ring();
+        changed.raise();
     }
 
     /** A change after which the replica is as far as before: parts come or go here alone. */

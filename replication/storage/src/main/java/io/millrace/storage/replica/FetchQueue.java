@@ -3,7 +3,7 @@ package io.millrace.storage.replica;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
@@ -54,7 +54,7 @@ final class FetchQueue implements AutoCloseable {
     private static final int TAIL_THREADS = 4;
 
     /** The fetches of one kind that no thread holds, and what wakes their threads. */
-    private record Lane(boolean isCold, WaitingFetches waiting, Bell work) {}
+    private record Lane(boolean isCold, WaitingFetches waiting, Signal work) {}
 
     private final ReplicaContext context;
     private final Peers peers;
@@ -74,8 +74,8 @@ final class FetchQueue implements AutoCloseable {
         this.context = context;
         this.peers = new Peers(context);
         this.speeds = new PeerSpeeds(context.ticker());
-        this.files = new Lane(false, new WaitingFetches(), context.threads().newBell());
-        this.tails = new Lane(true, new WaitingFetches(), context.threads().newBell());
+        this.files = new Lane(false, new WaitingFetches(), context.threads().newSignal());
+        this.tails = new Lane(true, new WaitingFetches(), context.threads().newSignal());
         start("fetch-", threadCount, files);
     }
 
@@ -104,7 +104,7 @@ final class FetchQueue implements AutoCloseable {
         if (part.isCold() && hasTailThreads.compareAndSet(false, true)) {
             start("fetch-tail-", TAIL_THREADS, tails);
         }
-        laneOf(part).work().ring();
+        laneOf(part).work().raise();
     }
 
     /** The part is not wanted any more; what has come of it goes. */
@@ -279,7 +279,7 @@ final class FetchQueue implements AutoCloseable {
     /** Waits for a fetch that is due; null when the queue is closed. */
     private @Nullable Fetch take(Lane lane) {
         while (!isClosed) {
-            long seen = lane.work().rings();
+            long seen = lane.work().count();
             Duration pause;
             synchronized (this) {
                 Optional<Fetch> due = next(lane);
@@ -435,8 +435,8 @@ final class FetchQueue implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        files.work().ring();
-        tails.work().ring();
+        files.work().raise();
+        tails.work().raise();
         for (Task thread : threads) {
             thread.interrupt();
             try {

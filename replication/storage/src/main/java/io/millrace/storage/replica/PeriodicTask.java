@@ -1,6 +1,6 @@
 package io.millrace.storage.replica;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 public final class PeriodicTask implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    private final Bell stop;
+    private final Signal stop;
     private final Task thread;
     private volatile boolean isStopping;
 
@@ -20,7 +20,7 @@ public final class PeriodicTask implements AutoCloseable {
      */
     public PeriodicTask(ReplicaContext context, String threadName, String activity, Duration interval,
             Consumer<BooleanSupplier> round) {
-        this.stop = context.threads().newBell();
+        this.stop = context.threads().newSignal();
         this.thread = context.threads().start(threadName, () -> {
             try {
                 repeat(interval, round);
@@ -50,7 +50,7 @@ public final class PeriodicTask implements AutoCloseable {
     /** Waits at most this long for the round to end. */
     public void stop(Duration timeout) {
         isStopping = true;
-        stop.ring();
+        stop.raise();
         try {
             thread.join(timeout);
         } catch (InterruptedException e) {

@@ -136,7 +136,7 @@ public final class Replicas implements AutoCloseable {
 
     /** Opens a table's replica, which then follows the table's log by itself, as soon as ZooKeeper answers. */
     public TableReplica open(ReplicaSpec spec) {
-        TableReplica replica = new TableReplica(spec, context, fetches, new LookPace(tables::size));
+        TableReplica replica = new TableReplica(spec, context, fetches, new PollInterval(tables::size));
         Running running = new Running(replica, context.faults());
         if (tables.putIfAbsent(spec.tableId(), running) != null) {
             throw new IllegalStateException("table " + spec.tableId() + " is open already");

@@ -14,10 +14,10 @@ import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.replica.ReplicaState;
-import io.millrace.coordination.rescue.RescueModeException;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.zkrecovery.RescueModeException;
 import io.millrace.storage.journal.TailPiece;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.store.StoredPart;
@@ -48,10 +48,10 @@ public final class TableReplica {
     private final TableLog log;
     private final LogReader reader;
     private final ReplicaRegistry registry;
-    private final Bell wakes;
+    private final Signal wakes;
     /** How often it had rung when the owner last began to look. */
     private long wakesSeen;
-    private final Bell applied;
+    private final Signal applied;
     private final AppliedState state;
     private final StateClone clone;
     private final PartInbox inbox;
@@ -60,9 +60,9 @@ public final class TableReplica {
     private final FirstFill firstFill;
     private final PartLosses losses;
     private final ReplicaPresence presence;
-    private final LookPace pace;
+    private final PollInterval pace;
     private final LogComparison comparison;
-    private final LogStanding standing;
+    private final LogReachability standing;
     private final List<LogStop> stops = new CopyOnWriteArrayList<>();
 
     // Written by the owner thread alone.
@@ -70,15 +70,15 @@ public final class TableReplica {
     private volatile String lastError = "";
     private volatile long logReadAtMs;
 
-    TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches, LookPace pace) {
+    TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches, PollInterval pace) {
         this.pace = pace;
         this.spec = spec;
         this.context = context;
         this.fetches = fetches;
         this.storage = TableStorage.open(context.store(), spec.tableId(), spec.layout(), context.clock(),
                 context.partIds());
-        this.wakes = context.threads().newBell();
-        this.applied = context.threads().newBell();
+        this.wakes = context.threads().newSignal();
+        this.applied = context.threads().newSignal();
         this.state = new AppliedState(context.store(), storage, applied);
         this.clone = new StateClone(state, fetches, context.failpoints());
         this.inbox = new PartInbox(state, loggedAtMs -> context.meters().replicate
@@ -92,7 +92,7 @@ public final class TableReplica {
         this.presence = new ReplicaPresence(spec, context, registry, log);
         this.losses = new PartLosses(spec, context);
         this.comparison = new LogComparison(spec, context.znodes(), state);
-        this.standing = new LogStanding(spec, context, comparison, () -> phase);
+        this.standing = new LogReachability(spec, context, comparison, () -> phase);
         context.store().damageReports().listen(spec.tableId(), part -> {
             context.meters().damaged.increment();
             inbox.damaged(part);
@@ -157,7 +157,7 @@ public final class TableReplica {
         return new ReplicaSummary(at, now.appliedIndex(), now.stateHash(), reason, storage.knownPartCount(), lastError);
     }
 
-    public LogStanding standing() {
+    public LogReachability standing() {
         return standing;
     }
 
@@ -184,7 +184,7 @@ public final class TableReplica {
     public boolean awaitApplied(long logIndex, Deadline deadline) {
         lookSoon();
         while (true) {
-            long seen = applied.rings();
+            long seen = applied.count();
             if (state.progress().appliedIndex() >= logIndex) {
                 return true;
             }
@@ -202,7 +202,7 @@ public final class TableReplica {
 
     /** Makes the owner look at once. */
     void wake() {
-        wakes.ring();
+        wakes.raise();
     }
 
     /** It counts for every reading of the log that ends after this call. */
@@ -255,12 +255,12 @@ public final class TableReplica {
     }
 
     boolean isIdle() {
-        return pace.isIdle() && wakes.rings() == wakesSeen;
+        return pace.isIdle() && wakes.count() == wakesSeen;
     }
 
     /** @return how much was done; 0 = idle */
     int doWork() {
-        wakesSeen = wakes.rings();
+        wakesSeen = wakes.count();
         pace.setIdle(false);
         try {
             int done = inbox.takeArrived()
@@ -451,7 +451,7 @@ public final class TableReplica {
         }
         LOG.info("Replica of {}: {} -> {}: {}", spec.path(), phase, to, why);
         phase = to;
-        applied.ring();
+        applied.raise();
     }
 
     /** On the owner thread, as its last act. */

@@ -51,7 +51,7 @@
  * log certainly does not name it, or names it no more; where whoever committed it has given up without knowing the outcome, the
  * owner thread raises the fence, so that nothing of it is still to come, and waits until the state is of the log's end of then.
  *
- * <p>A replica follows only the log that it has applied so far; see {@code LogComparison} and {@link io.millrace.coordination.rescue}.
+ * <p>A replica follows only the log that it has applied so far; see {@code LogComparison} and {@link io.millrace.coordination.zkrecovery}.
  *
  * <h2>Cold parts</h2> Of a cold part, step 3 fetches the tail, from its disk and on threads of its own. No replica is asked for such a
  * part or gives it, so it is never unavailable or lost. While neither its tail nor a whole cover is here, the replica is not {@linkplain
@@ -60,7 +60,7 @@
  * <h2>Damaged parts</h2> Whoever meets a damage, reading, serving or scrubbing (see {@link
  * io.millrace.storage.replica.Scrub}), makes the owner thread record the part as known, which takes it out of what queries
  * see, and queue it to be fetched. While no replica gives a good copy the table's last error names the part, and the queue has
- * it; it is asked for until one comes, or {@code storage.recovery} replaces it. When all replicas say, several times in a row,
+ * it; it is asked for until one comes, or {@code storage.partrepair} replaces it. When all replicas say, several times in a row,
  * that they have no good copy, and it cannot be made again, it is reported as lost.
  *
  * <h2>After a crash</h2>

@@ -3,7 +3,7 @@ package io.millrace.storage.store;
 import io.millrace.coordination.failure.FaultHandler;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.storage.medium.PartDirectory;
@@ -32,7 +32,7 @@ public final class PartDeletion {
     /** No more than the store has parts. */
     private final Queue<StoredPart> waiting = new ConcurrentLinkedQueue<>();
     /** Null while no thread runs. */
-    private volatile @Nullable Bell work;
+    private volatile @Nullable Signal work;
 
     PartDeletion(PartStore store) {
         this.store = store;
@@ -40,11 +40,11 @@ public final class PartDeletion {
 
     /** Starts the thread. It ends after {@link #stop}. */
     public Task start(Threads threads, FaultHandler faults) {
-        Bell bell = threads.newBell();
-        work = bell;
+        Signal signal = threads.newSignal();
+        work = signal;
         return threads.start("delete-parts", () -> {
             try {
-                run(bell);
+                run(signal);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException | Error e) {
@@ -54,28 +54,28 @@ public final class PartDeletion {
     }
 
     public void stop() {
-        Bell bell = work;
+        Signal signal = work;
         work = null;
-        if (bell != null) {
-            bell.ring();
+        if (signal != null) {
+            signal.raise();
         }
     }
 
-    private void run(Bell bell) throws InterruptedException {
-        for (long seen = bell.rings(); work != null; seen = bell.rings()) {
-            bell.awaitBeyond(seen, deleteWaiting() ? IDLE : RETRY_PAUSE);
+    private void run(Signal signal) throws InterruptedException {
+        for (long seen = signal.count(); work != null; seen = signal.count()) {
+            signal.awaitBeyond(seen, deleteWaiting() ? IDLE : RETRY_PAUSE);
         }
         deleteWaiting();
     }
 
     /** Hands the part to the thread. Returns false if there is none. */
     boolean defer(StoredPart part) {
-        Bell bell = work;
-        if (bell != null) {
+        Signal signal = work;
+        if (signal != null) {
             waiting.add(part);
-            bell.ring();
+            signal.raise();
         }
-        return bell != null;
+        return signal != null;
     }
 
     private boolean deleteWaiting() {

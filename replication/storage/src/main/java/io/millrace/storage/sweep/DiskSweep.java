@@ -13,8 +13,8 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.object.ObjectStore;
-import io.millrace.storage.rebuild.Succession;
 import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.zkrecovery.ClusterSuccessor;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,7 +142,7 @@ final class DiskSweep {
                     .orElse(null) instanceof ClusterRoot.Live own)) {
                 throw new RetriableException("ZooKeeper is being recovered or moved");
             }
-            List<String> former = Succession.formerIds(context.znodes());
+            List<String> former = ClusterSuccessor.formerIds(context.znodes());
             return Stream.concat(Stream.of(own.id()), former.stream())
                     .distinct()
                     .map(id -> new FolderUsers(id, own.id(), former))

@@ -2,8 +2,8 @@ package io.millrace.storage.tier;
 
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.storage.background.Relocation;
-import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.mergescheduler.Relocation;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.values.allowance.Allowance;

@@ -7,9 +7,9 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.storage.background.ExecutorTurn;
-import io.millrace.storage.background.Relocation;
-import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.mergescheduler.ExecutorTurn;
+import io.millrace.storage.mergescheduler.Relocation;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartEvents;
@@ -94,8 +94,8 @@ final class TieredTable {
     }
 
     /** From what the last look has learned, so it reads nothing. */
-    Crowding.Offer offer(long nowSeconds) {
-        return new Crowding.Offer(moveFactor(),
+    DiskPressure.Offer offer(long nowSeconds) {
+        return new DiskPressure.Offer(moveFactor(),
                 index.partitions()
                         .stream()
                         .flatMap(partition -> candidates(partition, part -> Optional.ofNullable(times.get(part)))

@@ -2,11 +2,11 @@ package io.millrace.storage.tier;
 
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.storage.background.Merges;
-import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.mergescheduler.Merges;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.DiskRoom;
@@ -37,7 +37,7 @@ public final class Tiers implements AutoCloseable {
     private final DiskMoves moves;
     private final Map<UUID, TieredTable> tables = new ConcurrentHashMap<>();
     private final Set<UUID> stopped = ConcurrentHashMap.newKeySet();
-    private final Bell closing;
+    private final Signal closing;
     /** Owned by the thread. */
     private Deadline nextCrowding;
     private volatile boolean isClosed;
@@ -49,7 +49,7 @@ public final class Tiers implements AutoCloseable {
         this.merges = merges;
         this.policies = policies;
         this.moves = new DiskMoves(context, policies.maxBytesPerSecond(), meters);
-        this.closing = context.threads().newBell();
+        this.closing = context.threads().newSignal();
         this.nextCrowding = Deadline.after(context.ticker(), Duration.ZERO);
     }
 
@@ -125,7 +125,7 @@ public final class Tiers implements AutoCloseable {
 
     private void run() {
         try {
-            long seen = closing.rings();
+            long seen = closing.count();
             while (!isClosed) {
                 if (!doWork()) {
                     closing.awaitBeyond(seen, INTERVAL);
@@ -159,8 +159,8 @@ public final class Tiers implements AutoCloseable {
     private void crowdOut() {
         List<TieredTable> all = List.copyOf(tables.values());
         DiskRoom room = context.store().room();
-        Crowding disk = new Crowding(room.freeBytes(), room.totalBytes());
-        List<Crowding.Offer> offers = all.stream()
+        DiskPressure disk = new DiskPressure(room.freeBytes(), room.totalBytes());
+        List<DiskPressure.Offer> offers = all.stream()
                 .filter(table -> disk.isBelow(table.moveFactor()) && !isStopped(table.id()))
                 .map(table -> table.offer(nowSeconds()))
                 .toList();
@@ -174,7 +174,7 @@ public final class Tiers implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        closing.ring();
+        closing.raise();
         Task running = thread;
         try {
             if (running != null && !running.join(STOP_TIMEOUT)) {

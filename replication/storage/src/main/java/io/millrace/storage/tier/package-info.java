@@ -1,5 +1,5 @@
 /**
- * Decides which disk each part belongs on, and has it moved there. {@code storage.background} does the move. Nothing here is durable.
+ * Decides which disk each part belongs on, and has it moved there. {@code storage.mergescheduler} does the move. Nothing here is durable.
  *
  * <h2>Terms</h2>
  * A <i>policy</i> is a list of <i>volumes</i>, and a volume is a list of disks. Every local disk means the data directory. A part is
@@ -7,7 +7,7 @@
  *
  * <h2>A round of the thread</h2>
  * <ul>
- * <li>{@link io.millrace.storage.tier.Crowding} chooses the parts that are crowded out, among those of all tables.</li>
+ * <li>{@link io.millrace.storage.tier.DiskPressure} chooses the parts that are crowded out, among those of all tables.</li>
  * <li>{@link io.millrace.storage.tier.TierChoice} chooses the due parts that have settled, for each table partition.</li>
  * <li>The replica whose turn it is moves them, one at a time.</li>
  * </ul>

@@ -26,7 +26,7 @@ public final class CallClient implements CallNetwork, AutoCloseable {
 
     private final String clusterId;
     private final ClientGuard guard;
-    private final Complaints complaints = new Complaints();
+    private final PeerWarnings complaints = new PeerWarnings();
     private final Set<CallerConnection> open = ConcurrentHashMap.newKeySet();
     /** By the callee's instance id, the last used first. Guarded by itself. Connections leave when they are old. */
     private final Map<String, Deque<CallerConnection>> idle = new HashMap<>();
@@ -53,7 +53,7 @@ public final class CallClient implements CallNetwork, AutoCloseable {
             connection = introduce(node, new PeerConnector(clusterId, timeout, timeout, guard).connect(address), pool);
         } catch (IOException | RefusedException e) {
             String message = "node " + node.name() + " cannot be reached at " + address + ": " + e.getMessage();
-            if (e instanceof DistrustException) {
+            if (e instanceof PeerAuthenticationException) {
                 complaints.tell(node.name(), "The " + message);
             }
             throw new PeerLostException(message, e);

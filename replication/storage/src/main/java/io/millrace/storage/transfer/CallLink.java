@@ -1,7 +1,7 @@
 package io.millrace.storage.transfer;
 
+import io.millrace.storage.call.CallOutcome;
 import io.millrace.storage.call.CallWire;
-import io.millrace.storage.call.Farewell;
 import io.millrace.storage.call.PeerCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -100,7 +100,7 @@ abstract class CallLink {
         }
 
         @Override
-        public void end(Farewell farewell) {
+        public void end(CallOutcome farewell) {
             if (current.compareAndSet(this, null)) {
                 byte[] body = farewell.encode();
                 write(new Header(Frames.END, number, 0, body.length), body, 0);
@@ -148,7 +148,7 @@ abstract class CallLink {
             case Frames.PIECE -> call.readPiece(inbox, header, body);
             case Frames.TAKEN -> inbox.taken(header.value());
             case Frames.END -> {
-                Farewell farewell = Farewell.decode(bytes(header, body));
+                CallOutcome farewell = CallOutcome.decode(bytes(header, body));
                 if (current.compareAndSet(call, null)) {
                     freed();
                     inbox.end(farewell);
@@ -173,7 +173,7 @@ abstract class CallLink {
         Call call = current.getAndSet(null);
         CallWire inbox = call == null ? null : call.inbox;
         if (inbox != null) {
-            inbox.end(Farewell.lost(why));
+            inbox.end(CallOutcome.lost(why));
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.millrace.storage.transfer;
 
+import io.millrace.storage.call.CallOutcome;
 import io.millrace.storage.call.CallRequest;
 import io.millrace.storage.call.CallWire;
-import io.millrace.storage.call.Farewell;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -69,7 +69,7 @@ final class CallerConnection extends CallLink {
         String why = whyLost;
         if (why != null) {
             // The reader may have ended before it could know of this call.
-            back.end(Farewell.lost(why));
+            back.end(CallOutcome.lost(why));
         }
         return call;
     }

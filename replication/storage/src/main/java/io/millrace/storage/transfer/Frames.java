@@ -95,7 +95,7 @@ final class Frames {
             if (type == REFUSED) {
                 byte reason = payload.get();
                 if (reason == NOT_PROVEN) {
-                    throw new DistrustException(text(payload), null);
+                    throw new PeerAuthenticationException(text(payload), null);
                 }
                 throw refused(reason, text(payload));
             }

@@ -32,7 +32,7 @@ public interface PartTransfers {
      *
      * @return the part as the peer described it; the file then has all its bytes
      * @throws RefusedException the peer does not have it
-     * @throws DistrustException the two do not believe each other to be of one cluster
+     * @throws PeerAuthenticationException the two do not believe each other to be of one cluster
      * @throws IOException the connection broke or stalled, or the peer sent nonsense; what came is in the file
      * @throws io.millrace.coordination.failure.RetriableException the file cannot be written now
      */

@@ -38,10 +38,10 @@ final class PeerConnector {
         return (int) stallTimeout.toMillis();
     }
 
-    /** @throws DistrustException when one does not believe the other */
+    /** @throws PeerAuthenticationException when one does not believe the other */
     Socket connect(PeerAddress peer) throws IOException, RefusedException {
         if (!peer.isSecure() && !guard.allowsPlain()) {
-            throw new DistrustException(
+            throw new PeerAuthenticationException(
                     "the node at " + peer + " has no port with TLS, and this node requires TLS. Set"
                             + " interserver_https_port there; or interserver_http_port here until"
                             + " then",
@@ -59,7 +59,7 @@ final class PeerConnector {
         }
         socket.close();
         if (!secret.allowsNone()) {
-            throw new DistrustException("the node at " + peer
+            throw new PeerAuthenticationException("the node at " + peer
                     + " has no cluster secret, so no part is fetched from it. Give it the same"
                     + " interserver_http_credentials as this node, after its upgrade; until then, set allow_empty on"
                     + " this node", null);
@@ -84,7 +84,7 @@ final class PeerConnector {
 
     private Socket secured(Socket plain, PeerAddress peer) throws IOException, RefusedException {
         TlsFiles tls = guard.tls()
-                .orElseThrow(() -> new DistrustException("the node at " + peer
+                .orElseThrow(() -> new PeerAuthenticationException("the node at " + peer
                         + " serves parts only over TLS, and this node has no TLS: set interserver_https_port here",
                         null));
         SSLSocket socket = (SSLSocket) tls.context()
@@ -100,13 +100,13 @@ final class PeerConnector {
         }
     }
 
-    private static DistrustException distrusted(PeerAddress peer, SSLException e) {
+    private static PeerAuthenticationException distrusted(PeerAddress peer, SSLException e) {
         Throwable cause = e;
         while (cause.getCause() != null) {
             cause = cause.getCause();
         }
         String why = e.getMessage() + (cause.equals(e) ? "" : " (" + cause.getMessage() + ")");
-        return new DistrustException("the node at " + peer + " and this one do not accept each other's certificates: "
+        return new PeerAuthenticationException("the node at " + peer + " and this one do not accept each other's certificates: "
                 + why + ". Both must be valid now, and signed by an authority in the other's caConfig (openSSL)", e);
     }
 
@@ -140,7 +140,7 @@ final class PeerConnector {
         @Nullable
         Credentials known = shared < 0 || shared >= mine.size() ? null : mine.get(shared);
         if (known == null || !ClusterSecret.isCode(code, known, Side.SERVER, challenge)) {
-            throw new DistrustException(
+            throw new PeerAuthenticationException(
                     "the node at " + peer
                             + " failed to prove that it has the cluster secret. Check which process listens there",
                     null);

@@ -31,7 +31,7 @@ public final class TransferClient implements PartTransfers {
     private final PeerConnector connector;
     private final PeerConnector impatient;
     private final KeptConnections kept = new KeptConnections();
-    private final Complaints complaints = new Complaints();
+    private final PeerWarnings complaints = new PeerWarnings();
 
     /** As of a cluster without certificates and secret. */
     public TransferClient(String clusterId, Duration connectTimeout, Duration stallTimeout) {
@@ -75,7 +75,7 @@ public final class TransferClient implements PartTransfers {
             begun.connection().keepOrClose();
             complaints.settled(peer.toString());
             return answer;
-        } catch (DistrustException e) {
+        } catch (PeerAuthenticationException e) {
             complaints.tell(peer.toString(), "Cannot fetch parts from " + peer + ": " + e.getMessage());
             throw e;
         }
@@ -151,13 +151,13 @@ public final class TransferClient implements PartTransfers {
     /**
      * Whether the peer and this node accept each other. False if it does not answer as a node of this cluster.
      *
-     * @throws DistrustException one refuses the other
+     * @throws PeerAuthenticationException one refuses the other
      */
-    public boolean isServedBy(PeerAddress peer) throws DistrustException {
+    public boolean isServedBy(PeerAddress peer) throws PeerAuthenticationException {
         try {
             fetchState(peer, new UUID(0, 0)); // every release answers this, though no table has the id
             return true;
-        } catch (DistrustException e) {
+        } catch (PeerAuthenticationException e) {
             throw e;
         } catch (RefusedException e) {
             return e.reason() == RefusedException.Reason.NOT_HERE;

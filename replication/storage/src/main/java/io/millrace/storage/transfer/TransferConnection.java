@@ -44,20 +44,20 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final TransferSource source;
     private final Executor checks;
     private final TransferGuard guard;
-    private final Introduction introduction;
+    private final SecretHandshake introduction;
     private final Duration introductionTimeout;
-    private final Complaints complaints;
+    private final PeerWarnings complaints;
     private final ConnectionPlaces places;
     private boolean hasAsked;
 
     TransferConnection(String clusterId, TransferSource source, Executor checks, TransferGuard guard,
-            Duration introductionTimeout, Complaints complaints, ConnectionPlaces places) {
+            Duration introductionTimeout, PeerWarnings complaints, ConnectionPlaces places) {
         this.places = places;
         this.clusterId = clusterId;
         this.source = source;
         this.checks = checks;
         this.guard = guard;
-        this.introduction = new Introduction(guard.secretNow().get());
+        this.introduction = new SecretHandshake(guard.secretNow().get());
         this.introductionTimeout = introductionTimeout;
         this.complaints = complaints;
     }
@@ -88,9 +88,9 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
             return;
         }
         String asked = frame.readCharSequence(idLength, StandardCharsets.UTF_8).toString();
-        Optional<RescueDoor> rescue = guard.door()
-                .flatMap(CallDoor::rescue)
-                .filter(_ -> asked.equals(RescueDoor.CLUSTER)
+        Optional<RescueAcceptor> rescue = guard.door()
+                .flatMap(CallAcceptor::rescue)
+                .filter(_ -> asked.equals(RescueAcceptor.CLUSTER)
                         && (type == Frames.HELLO || type == Frames.PROOF || type == Frames.OPEN_CALLS));
         if (!asked.equals(clusterId) && rescue.isEmpty()) {
             refuse(ctx, Frames.WRONG_CLUSTER, "the node there does not belong to cluster " + asked);
@@ -122,7 +122,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     private void prove(ChannelHandlerContext ctx, ByteBuf codes) {
-        Introduction.Shared shared = introduction.prove(codes);
+        SecretHandshake.Shared shared = introduction.prove(codes);
         if (shared == null) {
             distrust(ctx, "has another secret (interserver_http_credentials) than");
             return;
@@ -144,7 +144,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return ctx.channel().remoteAddress() instanceof InetSocketAddress address ? address.getHostString() : "";
     }
 
-    private void serve(ChannelHandlerContext ctx, byte type, ByteBuf frame, Optional<RescueDoor> rescue)
+    private void serve(ChannelHandlerContext ctx, byte type, ByteBuf frame, Optional<RescueAcceptor> rescue)
             throws SSLException {
         if (!introduction.isTrusted()) {
             distrust(ctx, "sends no secret (interserver_http_credentials) to");
@@ -180,7 +180,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return tls == null || guard.isOfNode((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
     }
 
-    private void openCalls(ChannelHandlerContext ctx, CallDoor door, Optional<RescueDoor> rescue, byte[] shown) {
+    private void openCalls(ChannelHandlerContext ctx, CallAcceptor door, Optional<RescueAcceptor> rescue, byte[] shown) {
         if (rescue.isPresent() && !rescue.get().opensFor(shown)) {
             refuse(ctx, Frames.FAILED, "the node there has an empty data directory, or that of another cluster");
         } else if (rescue.isEmpty() && !door.opensFor(shown)) {
@@ -189,7 +189,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
             refuse(ctx, Frames.FAILED, "it has " + ConnectionPlaces.FOR_CALLS + " connections for calls already");
         } else {
             ctx.writeAndFlush(frame(ctx, Frames.CALLS_OPEN, 0));
-            CalleeConnection.takeOver(ctx.channel(), rescue.map(RescueDoor::calls).orElse(door.calls()));
+            CalleeConnection.takeOver(ctx.channel(), rescue.map(RescueAcceptor::calls).orElse(door.calls()));
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param ownAsClient what this node shows to others, if its clients have certificates of the same authorities. Whoever proves no secret
  *                  must then have a certificate that is as much a server's as this one
  */
-public record TransferGuard(Supplier<ClusterSecret> secretNow, Optional<TlsFiles> tls, Optional<CallDoor> door,
+public record TransferGuard(Supplier<ClusterSecret> secretNow, Optional<TlsFiles> tls, Optional<CallAcceptor> door,
         Optional<TlsFiles> ownAsClient) {
     /** A plain port, open to everybody. */
     public static final TransferGuard NONE = new TransferGuard(() -> ClusterSecret.NONE, Optional.empty());
@@ -24,7 +24,7 @@ public record TransferGuard(Supplier<ClusterSecret> secretNow, Optional<TlsFiles
         this(secretNow, tls, Optional.empty());
     }
 
-    public TransferGuard(Supplier<ClusterSecret> secretNow, Optional<TlsFiles> tls, Optional<CallDoor> door) {
+    public TransferGuard(Supplier<ClusterSecret> secretNow, Optional<TlsFiles> tls, Optional<CallAcceptor> door) {
         this(secretNow, tls, door, Optional.empty());
     }
 

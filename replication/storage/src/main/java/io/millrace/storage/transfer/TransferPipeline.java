@@ -24,7 +24,7 @@ final class TransferPipeline extends ChannelInitializer<SocketChannel> {
     private final Duration idleTimeout;
     private final Duration introductionTimeout;
     private final ConnectionPlaces places = new ConnectionPlaces();
-    private final Complaints complaints = new Complaints();
+    private final PeerWarnings complaints = new PeerWarnings();
 
     TransferPipeline(String clusterId, TransferSource source, Executor checks, TransferGuard guard,
             Duration idleTimeout) {
@@ -52,7 +52,7 @@ final class TransferPipeline extends ChannelInitializer<SocketChannel> {
             TlsFiles tls = guard.tls().get();
             SslHandler handler = new SslHandler(tls.serverEngine(Check.STRICT));
             handler.setHandshakeTimeoutMillis(introductionTimeout.toMillis());
-            channel.pipeline().addLast(new LastWord(handler)).addLast(handler).addLast(new ChunkedWriteHandler());
+            channel.pipeline().addLast(new LingeringClose(handler)).addLast(handler).addLast(new ChunkedWriteHandler());
         }
         channel.pipeline()
                 .addLast(new LengthFieldBasedFrameDecoder(Frames.HEADER_BYTES + Frames.MAX_REQUEST_BYTES, 6, 4))

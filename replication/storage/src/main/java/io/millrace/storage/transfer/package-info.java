@@ -28,7 +28,7 @@
  * 20 HAS_COPY   cluster id (u16 + UTF-8) | table id, 16 bytes | first block i64 | last block i64 | replica (UTF-8); format level 4
  * 21 COPY       u8: 1 if that replica holds all rows of the blocks; 0 if it still does not after about 50 ms
  * 30 OPEN_CALLS cluster id (u16 + UTF-8) | the server's instance id (UTF-8); format level 7
- *               with the cluster id "rescue": an address and keys, separated by spaces (RescueDoor)
+ *               with the cluster id "rescue": an address and keys, separated by spaces (RescueAcceptor)
  * 31 CALLS_OPEN nothing. From now on the connection carries one call after the other, in these frames alone. Each begins with
  *               call number u32 | value u32; a frame of an earlier call is dropped. Within the bodies numbers are little-endian,
  *               and a text is i32 + UTF-8

@@ -37,6 +37,6 @@ final class NodeCallsTest extends CallsContract {
     void requestAndFarewellHaveTheDocumentedBytes() {
         assertThat(HexFormat.of().formatHex(new CallRequest("a", "rd", 5, 256).encode()))
                 .isEqualTo("0100000061" + "020000007264" + "0500000000000000" + "0001000000000000");
-        assertThat(HexFormat.of().formatHex(Farewell.retriable("x").encode())).isEqualTo("feffffff" + "0100000078");
+        assertThat(HexFormat.of().formatHex(CallOutcome.retriable("x").encode())).isEqualTo("feffffff" + "0100000078");
     }
 }

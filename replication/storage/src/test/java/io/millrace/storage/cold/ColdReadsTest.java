@@ -39,8 +39,8 @@ class ColdReadsTest {
     private static final long COLUMN_BYTES = (long) GRANULES * CHUNK_BYTES;
     private static final RandomFile WRITTEN = RandomFile.even(new Random(1), 20, GRANULES, CHUNK_BYTES);
     /** The usual limits, with fewer glances. */
-    private static final Patience PATIENCE = new Patience(Patience.USUAL.firstSilence(), Patience.USUAL.secondSilence(),
-            Patience.USUAL.probePause(), Duration.ofSeconds(1));
+    private static final ColdTimeouts PATIENCE = new ColdTimeouts(ColdTimeouts.USUAL.firstSilence(), ColdTimeouts.USUAL.secondSilence(),
+            ColdTimeouts.USUAL.probePause(), Duration.ofSeconds(1));
 
     @TempDir
     private Path directory;
@@ -205,7 +205,7 @@ class ColdReadsTest {
                 time.sleep(delay);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw DiskLine.failure("interrupted");
+                throw DiskRequests.failure("interrupted");
             }
         });
     }
@@ -267,7 +267,7 @@ class ColdReadsTest {
     void probesGoOnAfterAnUnexpectedFailure() throws InterruptedException {
         ColdFile file = open(0);
         bucket.beforeEach((_, _) -> {
-            throw file.disk().isAway() ? new IllegalStateException("of the client") : DiskLine.failure("refused");
+            throw file.disk().isAway() ? new IllegalStateException("of the client") : DiskRequests.failure("refused");
         });
         assertFails(() -> scan(file, 1), "refused");
         time.sleep(Duration.ofMillis(1500));
@@ -284,7 +284,7 @@ class ColdReadsTest {
         ColdFile file = open(0);
         BiConsumer<String, String> refuseMissing = (_, key) -> {
             if (!bucket.keys().contains(key)) {
-                throw DiskLine.failure("S3 answers 403");
+                throw DiskRequests.failure("S3 answers 403");
             }
         };
         bucket.beforeEach(refuseMissing);
@@ -303,7 +303,7 @@ class ColdReadsTest {
         ColdFile file = open(0);
         bucket.beforeEach((_, key) -> {
             if (key.equals(WRITTEN.key())) {
-                throw DiskLine.failure("S3 answers 403");
+                throw DiskRequests.failure("S3 answers 403");
             }
         });
         assertFails(() -> scan(file, 1), "S3 answers 403");

@@ -1,6 +1,6 @@
 package io.millrace.storage.cold;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
@@ -59,16 +59,16 @@ final class VirtualTime implements Threads, Ticker {
     }
 
     @Override
-    public Bell newBell() {
+    public Signal newSignal() {
         AtomicLong rings = new AtomicLong();
-        return new Bell() {
+        return new Signal() {
             @Override
-            public long rings() {
+            public long count() {
                 return rings.get();
             }
 
             @Override
-            public void ring() {
+            public void raise() {
                 change(rings::incrementAndGet);
             }
 
@@ -81,13 +81,13 @@ final class VirtualTime implements Threads, Ticker {
 
     @Override
     public Task start(String name, Runnable body) {
-        Bell ended = newBell();
+        Signal ended = newSignal();
         change(() -> threadCount++);
         Thread thread = Thread.ofVirtual().name(name).start(() -> {
             try {
                 body.run();
             } finally {
-                ended.ring();
+                ended.raise();
                 change(() -> threadCount--);
             }
         });
@@ -104,7 +104,7 @@ final class VirtualTime implements Threads, Ticker {
 
             @Override
             public boolean isAlive() {
-                return ended.rings() == 0;
+                return ended.count() == 0;
             }
         };
     }

@@ -41,7 +41,7 @@ class CutMessageTest {
 
     @Test
     void messagesAreThoseOfTheGoldenFile() throws IOException {
-        Trail trail = new Trail();
+        LedgerHistory trail = new LedgerHistory();
         trail.note(
                 entry(40, new CommitScope(2, List.of(new LedgerPosition(new LedgerKey("g", "t", 1), 3, "id", 12, 0, 1,
                         new Counters(12, 12, 0, 0, 0, 0), "01", 5)), Optional.empty())));

@@ -9,13 +9,13 @@ import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.MutationEvent;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.memory.MultiFault;
-import io.millrace.storage.background.Landing;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.merge.Mutator;
 import io.millrace.storage.merge.SortedRows;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.move.KeyValueRecipe;
 import io.millrace.storage.move.KeyValueRecipe.Row;
 import io.millrace.storage.move.MoveCluster;
@@ -193,7 +193,7 @@ final class PartLoadTest implements LoadReport {
         assertThat(cluster.node("b2").rows()).extracting(Row::key).containsExactlyInAnyOrder(0L, 1L, 2L, 5L);
         cluster.awaitJustLoggedObjectsNeeded();
 
-        cluster.landing = Landing.LOCAL;
+        cluster.landing = TargetDisk.LOCAL;
         var _ = load(saved);
         assertThat(loader.disks()).filteredOn(disk -> disk.endsWith("@default")).hasSize(4);
     }

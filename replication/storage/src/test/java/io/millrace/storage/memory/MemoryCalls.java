@@ -2,9 +2,9 @@ package io.millrace.storage.memory;
 
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.storage.call.CallOutcome;
 import io.millrace.storage.call.CallRequest;
 import io.millrace.storage.call.CallWire;
-import io.millrace.storage.call.Farewell;
 import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.call.PeerLostException;
 import java.util.HashMap;
@@ -117,9 +117,9 @@ public final class MemoryCalls {
         void cut() {
             isCut = true;
             links.remove(this);
-            back.end(Farewell.lost("the connection to node " + callee + " is lost"));
+            back.end(CallOutcome.lost("the connection to node " + callee + " is lost"));
             if (forth != null) {
-                forth.end(Farewell.lost("the connection to node " + caller + " is lost"));
+                forth.end(CallOutcome.lost("the connection to node " + caller + " is lost"));
             }
         }
 
@@ -139,7 +139,7 @@ public final class MemoryCalls {
                 }
 
                 @Override
-                public void end(Farewell farewell) {
+                public void end(CallOutcome farewell) {
                     links.remove(Link.this);
                     if (!isCut) {
                         target.end(farewell);

@@ -21,11 +21,6 @@ import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.storage.background.Landing;
-import io.millrace.storage.background.MergeLimits;
-import io.millrace.storage.background.Merges;
-import io.millrace.storage.background.Relocation;
-import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.cold.ColdDisks;
@@ -35,6 +30,11 @@ import io.millrace.storage.memory.MemoryCalls;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.memory.MemoryObjects;
 import io.millrace.storage.merge.MergeRule;
+import io.millrace.storage.mergescheduler.MergeLimits;
+import io.millrace.storage.mergescheduler.Merges;
+import io.millrace.storage.mergescheduler.Relocation;
+import io.millrace.storage.mergescheduler.TableMerges;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.move.KeyValueRecipe.Row;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.InsertTarget;
@@ -93,7 +93,7 @@ public final class MoveCluster implements AutoCloseable {
     final MemoryCalls calls = new MemoryCalls();
     /** Has the disk "s3". */
     public final MemoryObjects bucket = new MemoryObjects(System::currentTimeMillis);
-    public volatile Landing landing = new Landing(List.of("s3"));
+    public volatile TargetDisk landing = new TargetDisk(List.of("s3"));
     public final KeyValueRecipe recipe;
     final List<Row> model = new ArrayList<>();
     /** Is told the failpoints of all nodes, on their threads. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.failure.CorruptionException;
-import io.millrace.coordination.fence.Pledge;
+import io.millrace.coordination.fence.FenceToken;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.LogEntry;
@@ -45,7 +45,7 @@ final class MoveFormatsTest {
                 new MoveMessage.Rows(List.of(new ByteColumn(new byte[] {7}, 0, 1))),
                 new MoveMessage.End(), new MoveMessage.Written(copy), new MoveMessage.Fetch("n1", copy),
                 new MoveMessage.Drop(copy.partId()), new MoveMessage.Hold("n1", List.of(copy)),
-                new MoveMessage.Pledged(new Pledge("n1", 6)), new MoveMessage.Apply(),
+                new MoveMessage.Pledged(new FenceToken("n1", 6)), new MoveMessage.Apply(),
                 new MoveMessage.Begin("all", 5, Optional.of("s3"))).forEach(message -> {
                     byte[] bytes = message.encode();
                     assertThat(MoveMessage.decode(bytes).encode()).isEqualTo(bytes);

@@ -12,10 +12,10 @@ import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
-import io.millrace.storage.background.Landing;
-import io.millrace.storage.background.MergeFailpoints;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.merge.MergeRule;
+import io.millrace.storage.mergescheduler.MergeFailpoints;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.store.ColdFailpoints;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartSnapshot;
@@ -110,7 +110,7 @@ final class ShardMovesTest {
     @Test
     void coldRowsArriveLocallyInATableWithoutAColdDisk() {
         coolDown();
-        cluster.landing = Landing.LOCAL;
+        cluster.landing = TargetDisk.LOCAL;
         mover.move(slotZero());
         assertThat(cluster.node("b2").disks()).containsExactly("p0@default", "p0@default");
         cluster.verifyNothingIsLeft();

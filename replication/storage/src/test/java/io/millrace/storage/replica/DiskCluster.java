@@ -16,8 +16,8 @@ import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
-import io.millrace.coordination.shard.NodeSeat;
 import io.millrace.coordination.shard.Topologies;
+import io.millrace.coordination.shard.TopologyNode;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.znode.Znode;
@@ -28,7 +28,7 @@ import io.millrace.storage.journal.Journal;
 import io.millrace.storage.journal.JournalKeeper;
 import io.millrace.storage.journal.JournalLimits;
 import io.millrace.storage.journal.Mirror;
-import io.millrace.storage.journal.RollbackWitness;
+import io.millrace.storage.journal.RollbackDetector;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.Medium;
@@ -36,14 +36,6 @@ import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
-import io.millrace.storage.rebuild.DiskSurvey;
-import io.millrace.storage.rebuild.LogAdoption;
-import io.millrace.storage.rebuild.RebuildPlan;
-import io.millrace.storage.rebuild.RebuildPlanner;
-import io.millrace.storage.rebuild.RebuiltTree;
-import io.millrace.storage.rebuild.SavedTree;
-import io.millrace.storage.rebuild.Succession;
-import io.millrace.storage.rebuild.TreeWriter;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.TableStorage;
@@ -53,6 +45,14 @@ import io.millrace.storage.transfer.RefusedException;
 import io.millrace.storage.transfer.ServedFile;
 import io.millrace.storage.transfer.TableState;
 import io.millrace.storage.transfer.TransferSource;
+import io.millrace.storage.zkrecovery.ClusterSuccessor;
+import io.millrace.storage.zkrecovery.DiskSurvey;
+import io.millrace.storage.zkrecovery.LogAdoption;
+import io.millrace.storage.zkrecovery.RecoveredTree;
+import io.millrace.storage.zkrecovery.SavedTree;
+import io.millrace.storage.zkrecovery.TreeWriter;
+import io.millrace.storage.zkrecovery.ZkRecoveryPlan;
+import io.millrace.storage.zkrecovery.ZkRecoveryPlanner;
 import io.millrace.values.type.number.NumberType;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -281,13 +281,13 @@ final class DiskCluster {
         try (PartStore store = open(name); MemoryZnodes znodes = zooKeeper.connect()) {
             Journal journal = new Journal(store);
             return !Members.readClusterId(znodes).equals(journal.mirror().map(Mirror::clusterId))
-                    || new RollbackWitness(journal, znodes).difference().isPresent()
+                    || new RollbackDetector(journal, znodes).difference().isPresent()
                     || TABLES.stream().anyMatch(table -> {
                         try (TableStorage storage = TableStorage.open(store, table, LAYOUT)) {
                             ReplicaSpec spec = new ReplicaSpec(table, TablePath.of(table, shardOf(name)), name, LAYOUT,
                                     "a");
                             return new LogComparison(spec, znodes,
-                                    new AppliedState(store, storage, new StandingThreads().newBell())).difference()
+                                    new AppliedState(store, storage, new StandingThreads().newSignal())).difference()
                                     .isPresent();
                         }
                     });
@@ -306,40 +306,40 @@ final class DiskCluster {
         }).toList();
     }
 
-    RebuildPlan plan(List<DiskReport> reports) {
+    ZkRecoveryPlan plan(List<DiskReport> reports) {
         SortedMap<String, Znode> tree = new TreeMap<>();
         zooKeeper.dump().keySet().forEach(path -> tree.put(path, zooKeeper.read(path).orElseThrow()));
-        Map<UUID, RebuildPlanner.Table> tables = new HashMap<>();
+        Map<UUID, ZkRecoveryPlanner.Table> tables = new HashMap<>();
         TABLES.forEach(table -> tables.put(table,
-                new RebuildPlanner.Table("t" + table.getLeastSignificantBits(), Set.of(GROUP))));
-        RebuildPlan plan = RebuildPlanner.plan(reports, tree, tables);
-        assertThat(RebuildPlanner.plan(reports.reversed(), tree, tables)).isEqualTo(plan);
+                new ZkRecoveryPlanner.Table("t" + table.getLeastSignificantBits(), Set.of(GROUP))));
+        ZkRecoveryPlan plan = ZkRecoveryPlanner.plan(reports, tree, tables);
+        assertThat(ZkRecoveryPlanner.plan(reports.reversed(), tree, tables)).isEqualTo(plan);
         return plan;
     }
 
     /** Replaces the tree by that of the plan, and lets the stopped nodes adopt it, but for those that are away. */
-    void rebuild(RebuildPlan plan, String... away) {
+    void rebuild(ZkRecoveryPlan plan, String... away) {
         List<String> present = disks.keySet().stream().filter(name -> !List.of(away).contains(name)).toList();
         try (MemoryZnodes znodes = zooKeeper.connect()) {
             SavedTree witness = SavedTree.read(znodes);
-            Succession succession = new Succession(token(), token(),
-                    witness.znodes().isEmpty() ? Succession.Kind.EMPTIED : Succession.Kind.OUTDATED,
+            ClusterSuccessor succession = new ClusterSuccessor(token(), token(),
+                    witness.znodes().isEmpty() ? ClusterSuccessor.Kind.EMPTIED : ClusterSuccessor.Kind.OUTDATED,
                     0, present, List.copyOf(plan.forkedNodes()));
-            List<NodeSeat> seats = disks.keySet()
+            List<TopologyNode> seats = disks.keySet()
                     .stream()
-                    .map(name -> new NodeSeat(name, shardOf(name), installations.get(name)))
+                    .map(name -> new TopologyNode(name, shardOf(name), installations.get(name)))
                     .toList();
             TreeWriter writer = TreeWriter.claim(znodes, ClusterRoot.read(znodes),
                     new ClusterRoot.Rebuilding(succession.formerId(), "", ""));
             writer.clear();
-            writer.write(new RebuiltTree(succession, List.of(), plan, new DdlSnapshot(0, "catalog"), seats, witness)
-                    .build(_ -> new RebuiltTree.Table(new TableSchema(0, "a"), Map.of(), false)));
+            writer.write(new RecoveredTree(succession, List.of(), plan, new DdlSnapshot(0, "catalog"), seats, witness)
+                    .build(_ -> new RecoveredTree.Table(new TableSchema(0, "a"), Map.of(), false)));
             writer.finish(succession.nextId());
             present.forEach(name -> adopt(name, znodes, succession));
         }
     }
 
-    private void adopt(String name, Znodes znodes, Succession succession) {
+    private void adopt(String name, Znodes znodes, ClusterSuccessor succession) {
         // Parts in memory have no file, so an empty one is detached in the place of each.
         Medium medium = disks.get(name).open();
         Medium withFolder = (Medium) Proxy.newProxyInstance(Medium.class.getClassLoader(),

@@ -13,11 +13,6 @@ import io.millrace.coordination.memory.MultiFault;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.storage.background.Landing;
-import io.millrace.storage.background.MergeLimits;
-import io.millrace.storage.background.Merges;
-import io.millrace.storage.background.OptimizeRequest;
-import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.detached.DetachedParts;
 import io.millrace.storage.detached.PartFolder;
 import io.millrace.storage.detached.PartLabel;
@@ -25,6 +20,11 @@ import io.millrace.storage.memory.LayoutRecipe;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.mergescheduler.MergeLimits;
+import io.millrace.storage.mergescheduler.Merges;
+import io.millrace.storage.mergescheduler.OptimizeRequest;
+import io.millrace.storage.mergescheduler.TableMerges;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.partition.HandoverFailpoints;
 import io.millrace.storage.partition.PartChoice;
@@ -109,7 +109,7 @@ final class HandoversIT {
                     .open(new ReplicaSpec(id, TablePath.of(id, "01"), node.name, TestNode.LAYOUT, "a UInt64"));
             TableMerges changes = merges.register(replica, () -> RECIPE);
             changes.sync(PATIENCE);
-            return new PartitionTable(id.toString(), replica, changes, RECIPE, ADAPTER, Landing.LOCAL);
+            return new PartitionTable(id.toString(), replica, changes, RECIPE, ADAPTER, TargetDisk.LOCAL);
         }
 
         /** A part for each value. */

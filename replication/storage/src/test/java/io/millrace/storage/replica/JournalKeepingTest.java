@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZnodes;
-import io.millrace.coordination.rescue.RescueMode;
+import io.millrace.coordination.zkrecovery.RescueMode;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.journal.Journal;
 import io.millrace.storage.journal.JournalKeeper;
 import io.millrace.storage.journal.JournalLimits;
 import io.millrace.storage.journal.Mirror;
-import io.millrace.storage.journal.RollbackWitness;
+import io.millrace.storage.journal.RollbackDetector;
 import io.millrace.storage.replica.DiskLoad.Ending;
 import io.millrace.storage.store.PartStore;
 import java.nio.file.Path;
@@ -146,7 +146,7 @@ final class JournalKeepingTest {
         MemoryZnodes lagging = cluster.zooKeeper.connect();
         lagging.lagBehind(100);
         consume();
-        RollbackWitness witness = new RollbackWitness(journal, lagging);
+        RollbackDetector witness = new RollbackDetector(journal, lagging);
         RescueMode rescue = new RescueMode();
         assertThat(witness.difference()).isPresent();
 
@@ -165,7 +165,7 @@ final class JournalKeepingTest {
                 .takeOwnership(DiskLoad.ledger(0), "new", "id", 0);
 
         try (PartStore store = cluster.open("a1")) {
-            assertThat(new RollbackWitness(new Journal(store), rebuilt).difference()).isEmpty();
+            assertThat(new RollbackDetector(new Journal(store), rebuilt).difference()).isEmpty();
         }
     }
 

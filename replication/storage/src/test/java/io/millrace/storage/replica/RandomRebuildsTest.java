@@ -3,9 +3,9 @@ package io.millrace.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.storage.rebuild.RebuildPlan;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
+import io.millrace.storage.zkrecovery.ZkRecoveryPlan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,9 +64,9 @@ final class RandomRebuildsTest {
 
     @Test
     void theModelNoticesWhenNothingIsRolledForward() {
-        Function<RebuildPlan, RebuildPlan> withoutEntries = plan -> new RebuildPlan(plan.logs()
+        Function<ZkRecoveryPlan, ZkRecoveryPlan> withoutEntries = plan -> new ZkRecoveryPlan(plan.logs()
                 .stream()
-                .map(log -> new RebuildPlan.Log(log.tableId(), log.path(), log.baseNode(), log.baseIndex(),
+                .map(log -> new ZkRecoveryPlan.Log(log.tableId(), log.path(), log.baseNode(), log.baseIndex(),
                         log.stateHash(), List.of(), log.blockHashes(), log.forks(), log.detached()))
                 .toList(), plan.znodes(), plan.versions(), plan.forkedNodes(), plan.lines());
 
@@ -79,7 +79,7 @@ final class RandomRebuildsTest {
         private final List<String> needlessWarnings = new ArrayList<>();
         private final Random random;
         private final Trouble trouble;
-        private final Function<RebuildPlan, RebuildPlan> tampering;
+        private final Function<ZkRecoveryPlan, ZkRecoveryPlan> tampering;
         private final DiskCluster cluster;
         private final DiskLoad load;
         private List<List<ZnodeOp>> copy = List.of();
@@ -87,7 +87,7 @@ final class RandomRebuildsTest {
         private boolean mayLackMessages;
         private boolean mayDoubleMessages;
 
-        World(long seed, Trouble trouble, Function<RebuildPlan, RebuildPlan> tampering) {
+        World(long seed, Trouble trouble, Function<ZkRecoveryPlan, ZkRecoveryPlan> tampering) {
             this.random = new Random(seed * 0x9E3779B97F4A7C15L);
             this.trouble = trouble;
             this.tampering = tampering;
@@ -272,12 +272,12 @@ final class RandomRebuildsTest {
                 load.doubtAcknowledgements();
                 isDiskLost = true;
             }
-            RebuildPlan plan = cluster.plan(cluster.reports());
+            ZkRecoveryPlan plan = cluster.plan(cluster.reports());
             plan.lines().forEach(line -> story.add("  " + line.text()));
             List<String> warnings = plan.lines()
                     .stream()
-                    .filter(RebuildPlan.Line::isWarning)
-                    .map(RebuildPlan.Line::text)
+                    .filter(ZkRecoveryPlan.Line::isWarning)
+                    .map(ZkRecoveryPlan.Line::text)
                     .toList();
             needlessWarnings.addAll(trouble == Trouble.NONE ? warnings : List.of());
             mayLackMessages |= warnings.stream()

@@ -13,8 +13,8 @@ import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.order.Order;
-import io.millrace.coordination.order.Orders;
+import io.millrace.coordination.oncluster.ClusterQueue;
+import io.millrace.coordination.oncluster.ClusterStatement;
 import io.millrace.coordination.shard.FirstPlacement;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
@@ -27,12 +27,12 @@ import io.millrace.storage.journal.DiskReport;
 import io.millrace.storage.journal.Journal;
 import io.millrace.storage.journal.ReplicaReport;
 import io.millrace.storage.part.PartSpec;
-import io.millrace.storage.rebuild.RebuildPlan;
 import io.millrace.storage.replica.DiskLoad.Ending;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.Preparation;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.zkrecovery.ZkRecoveryPlan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -84,27 +84,27 @@ final class RebuildPlansTest {
         return new Ledgers(node("a1").znodes, cluster.ticker, Duration.ofSeconds(1), cluster::token);
     }
 
-    private RebuildPlan planAfterLoss(String... lostDisks) {
+    private ZkRecoveryPlan planAfterLoss(String... lostDisks) {
         cluster.killAll();
         cluster.restore(List.of());
         List.of(lostDisks).forEach(cluster::replaceDisk);
         return cluster.plan(cluster.reports());
     }
 
-    private void rebuild(RebuildPlan plan) {
+    private void rebuild(ZkRecoveryPlan plan) {
         cluster.rebuild(plan);
         cluster.disks.keySet().forEach(cluster::start);
         cluster.settle();
     }
 
-    private void assertExactAfter(RebuildPlan plan, long nextOffset) {
+    private void assertExactAfter(ZkRecoveryPlan plan, long nextOffset) {
         rebuild(plan);
         assertThat(load.nextOffset(0)).isEqualTo(nextOffset);
         assertThat(load.differences(false, _ -> false)).isEmpty();
     }
 
-    private static List<String> warnings(RebuildPlan plan) {
-        return plan.lines().stream().filter(RebuildPlan.Line::isWarning).map(RebuildPlan.Line::text).toList();
+    private static List<String> warnings(ZkRecoveryPlan plan) {
+        return plan.lines().stream().filter(ZkRecoveryPlan.Line::isWarning).map(ZkRecoveryPlan.Line::text).toList();
     }
 
     @Test
@@ -118,7 +118,7 @@ final class RebuildPlansTest {
             table.adopt(copy.ingest().getFirst(), token);
         }
 
-        RebuildPlan plan = planAfterLoss("b2");
+        ZkRecoveryPlan plan = planAfterLoss("b2");
 
         assertThat(warnings(plan)).noneMatch(text -> text.contains("detaches"));
         assertExactAfter(plan, 2);
@@ -142,7 +142,7 @@ final class RebuildPlansTest {
                         Map.of(), OptionalInt.empty(), List.of()));
         node("a2").follow();
 
-        assertThat(planAfterLoss("a1").lines()).extracting(RebuildPlan.Line::text)
+        assertThat(planAfterLoss("a1").lines()).extracting(ZkRecoveryPlan.Line::text)
                 .anyMatch(text -> text.contains("goes on from node a2 with 1 part") && !text.contains("1 parts"))
                 .noneMatch(text -> text.contains("on no disk"));
     }
@@ -153,7 +153,7 @@ final class RebuildPlansTest {
         consume("b1", Ending.KILLED_UNTOLD, "b1");
         consume("a1", Ending.ACKNOWLEDGED, "a1");
 
-        RebuildPlan plan = planAfterLoss();
+        ZkRecoveryPlan plan = planAfterLoss();
 
         assertThat(warnings(plan)).isEmpty();
         assertExactAfter(plan, 6);
@@ -180,9 +180,9 @@ final class RebuildPlansTest {
         node("b1").follow();
         node("b1").keeper.doWork();
 
-        RebuildPlan plan = planAfterLoss("a1");
+        ZkRecoveryPlan plan = planAfterLoss("a1");
 
-        assertThat(plan.lines()).extracting(RebuildPlan.Line::text)
+        assertThat(plan.lines()).extracting(ZkRecoveryPlan.Line::text)
                 .contains(
                         "The messages 2 to 3 of events-0 (group g) did not reach all their tables, and are read again from Kafka.");
         assertExactAfter(plan, 2);
@@ -257,7 +257,7 @@ final class RebuildPlansTest {
             return taken.skippedTo("s", new Gap(Math.min(offset, taken.nextOffset()), offset, "seek", 0));
         }, _ -> false);
 
-        RebuildPlan plan = planAfterLoss();
+        ZkRecoveryPlan plan = planAfterLoss();
 
         assertThat(warnings(plan)).isEmpty();
         assertThat(LedgerState.decode(plan.znodes().get(LEDGER), LEDGER).nextOffset()).isEqualTo(offset);
@@ -308,7 +308,7 @@ final class RebuildPlansTest {
         consume("b1", Ending.ACKNOWLEDGED, "b1");
         cluster.settle();
         cluster.killAll();
-        RebuildPlan plan = cluster.plan(cluster.reports());
+        ZkRecoveryPlan plan = cluster.plan(cluster.reports());
         assertThat(plan.forkedNodes()).containsExactly("a1", "a2");
         cluster.rebuild(plan);
         cluster.disks.keySet().forEach(cluster::start);
@@ -319,7 +319,7 @@ final class RebuildPlansTest {
         rebuildAfterTwoHistories();
         ReplicaRig.follow(node("a2").tables.getFirst());
 
-        RebuildPlan second = planAfterLoss();
+        ZkRecoveryPlan second = planAfterLoss();
 
         rebuild(second);
         assertThat(load.differences(false, _ -> false)).isNotEmpty()
@@ -332,7 +332,7 @@ final class RebuildPlansTest {
         rebuildAfterTwoHistories();
         cluster.settle();
 
-        RebuildPlan second = planAfterLoss();
+        ZkRecoveryPlan second = planAfterLoss();
 
         assertThat(warnings(second)).isEmpty();
         assertExactAfter(second, 4);
@@ -346,7 +346,7 @@ final class RebuildPlansTest {
         consume("b1", Ending.ACKNOWLEDGED, "b1");
         cluster.settle();
 
-        RebuildPlan plan = planAfterLoss();
+        ZkRecoveryPlan plan = planAfterLoss();
 
         assertThat(plan.forkedNodes()).isEmpty();
         assertThat(LedgerState.decode(plan.znodes().get(LEDGER), LEDGER).nextOffset()).isEqualTo(3);
@@ -361,7 +361,7 @@ final class RebuildPlansTest {
         DiskReport none = new DiskReport("", "", List.of(), List.of(), new TreeMap<>(), Optional.empty());
         List<DiskReport> bare = cluster.reports().stream().map(report -> withJournalOf(none, report)).toList();
 
-        RebuildPlan plan = cluster.plan(bare);
+        ZkRecoveryPlan plan = cluster.plan(bare);
 
         assertThat(warnings(plan)).singleElement()
                 .asString()
@@ -375,15 +375,15 @@ final class RebuildPlansTest {
         UUID table = DiskCluster.TABLES.getFirst();
         Placement placement = Placement.allOn("a", "b").withMoves(1);
         writer.context.fence().writeOnce(List.of(writer.replicas.placements().create(table, placement.frozen("a1"))));
-        long number = new Orders(writer.znodes, writer.context.fence()).log(
-                new Order("o", "a1", "TRUNCATE t", 0, List.of("a", "b"), false, "", Map.of()),
+        long number = new ClusterQueue(writer.znodes, writer.context.fence()).log(
+                new ClusterStatement("o", "a1", "TRUNCATE t", 0, List.of("a", "b"), false, "", Map.of()),
                 Deadline.after(cluster.ticker, Duration.ofSeconds(1)));
         cluster.killAll();
         cluster.restore(List.of());
 
-        RebuildPlan whole = cluster.plan(cluster.reports());
+        ZkRecoveryPlan whole = cluster.plan(cluster.reports());
         cluster.replaceDisk("b2");
-        RebuildPlan inDoubt = cluster.plan(cluster.reports());
+        ZkRecoveryPlan inDoubt = cluster.plan(cluster.reports());
 
         assertThat(whole.versions()).isEqualTo(Map.of("/cluster/orders", (int) number));
         assertThat(whole.znodes()).containsEntry(Placements.path(table), placement.encode())
@@ -404,7 +404,7 @@ final class RebuildPlansTest {
                 .ensure(table, "a", Map::of, _ -> {})
                 .value();
 
-        RebuildPlan plan = planAfterLoss();
+        ZkRecoveryPlan plan = planAfterLoss();
 
         assertThat(placement.isEnforced()).isTrue();
         assertThat(plan.znodes()).containsEntry(Placements.path(table), placement.encode());
@@ -434,7 +434,7 @@ final class RebuildPlansTest {
         move();
         node("a2").follow();
 
-        RebuildPlan plan = planAfterLoss();
+        ZkRecoveryPlan plan = planAfterLoss();
 
         assertThat(plan.znodes()).containsEntry(Placements.path(DiskCluster.TABLES.getFirst()), MOVED.encode())
                 .containsKey(TablePath.of(DiskCluster.TABLES.getFirst(), "a").receipts() + "/a1");
@@ -455,7 +455,7 @@ final class RebuildPlansTest {
         move();
         node("a1").keeper.doWork();
 
-        RebuildPlan plan = planAfterLoss("b1");
+        ZkRecoveryPlan plan = planAfterLoss("b1");
 
         assertThat(plan.znodes()).containsEntry(Placements.path(DiskCluster.TABLES.getFirst()),
                 MOVED.withEnforced(false).encode());
@@ -476,7 +476,7 @@ final class RebuildPlansTest {
         consume("b1", Ending.ACKNOWLEDGED, "b1");
         cluster.settle();
 
-        RebuildPlan second = planAfterLoss();
+        ZkRecoveryPlan second = planAfterLoss();
 
         assertThat(second.forkedNodes()).containsExactly("a1");
         assertThat(second.logs().getFirst().detached().get("a1")).map(load.content::get)
@@ -490,7 +490,7 @@ final class RebuildPlansTest {
         node("a1").znodes.multi(List.of(new ZnodeOp.SetData(LEDGER, "torn", Znodes.ANY_VERSION)));
         cluster.killAll();
 
-        RebuildPlan plan = cluster.plan(cluster.reports());
+        ZkRecoveryPlan plan = cluster.plan(cluster.reports());
 
         assertThat(warnings(plan)).singleElement().asString().contains("damaged", LEDGER);
         assertExactAfter(plan, 2);
@@ -509,7 +509,7 @@ final class RebuildPlansTest {
                 .orElseThrow(), Ending.ACKNOWLEDGED);
 
         assertThat(planAfterLoss().logs()).filteredOn(log -> !log.blockHashes().isEmpty())
-                .extracting(RebuildPlan.Log::path)
+                .extracting(ZkRecoveryPlan.Log::path)
                 .containsExactly(TablePath.of(DiskCluster.TABLES.getLast(), "a"));
     }
 
@@ -562,7 +562,7 @@ final class RebuildPlansTest {
         cluster.killAll();
         cluster.restore(List.of());
 
-        RebuildPlan plan = cluster.plan(cluster.reports()
+        ZkRecoveryPlan plan = cluster.plan(cluster.reports()
                 .stream()
                 .map(report -> withJournalOf(beforeDowngrade.get(report.node()), report))
                 .toList());
@@ -587,7 +587,7 @@ final class RebuildPlansTest {
         load.insert(node("a1"), node("b1"), Ending.ACKNOWLEDGED);
         letJournalsBeTrimmed(); // as if the table were detached, no replica applies its log
 
-        RebuildPlan plan = planAfterLoss();
+        ZkRecoveryPlan plan = planAfterLoss();
 
         assertThat(plan.logs()).flatMap(log -> log.detached().getOrDefault("b1", List.of()))
                 .map(load.content::get)

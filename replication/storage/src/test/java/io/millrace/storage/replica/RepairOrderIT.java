@@ -13,10 +13,6 @@ import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.storage.background.MergeLimits;
-import io.millrace.storage.background.Merges;
-import io.millrace.storage.background.OptimizeRequest;
-import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.memory.LayoutRecipe;
 import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergeRecipe;
@@ -24,8 +20,12 @@ import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.merge.Mutator;
 import io.millrace.storage.merge.SortedRows;
+import io.millrace.storage.mergescheduler.MergeLimits;
+import io.millrace.storage.mergescheduler.Merges;
+import io.millrace.storage.mergescheduler.OptimizeRequest;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.part.TableLayout;
-import io.millrace.storage.recovery.Recovery;
+import io.millrace.storage.partrepair.LostPartRepair;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.PartSnapshot;
@@ -185,13 +185,13 @@ final class RepairOrderIT {
                     Merges others = new Merges(b.context,
                             new MergeLimits(1, 64 << 20, Duration.ZERO, Duration.ZERO, Duration.ZERO),
                             new MemoryBudget(1 << 30));
-                    Recovery _ = recovery(a, merges)) {
+                    LostPartRepair _ = recovery(a, merges)) {
                 TableReplica behind = b.open();
                 await(() -> a.replicas.fetches()
                         .stream()
                         .anyMatch(fetch -> fetch.postponement().reason().contains("from before mutation")));
                 others.register(behind, () -> recipe);
-                try (Recovery _ = recovery(b, others)) {
+                try (LostPartRepair _ = recovery(b, others)) {
                     await(() -> done.storage().wholeRowCount().equals(Optional.of(1L)));
                 }
             }
@@ -201,8 +201,8 @@ final class RepairOrderIT {
         }
     }
 
-    private static Recovery recovery(TestNode node, Merges merges) {
-        return new Recovery(node.context, node.replicas, merges, (_, _, _, _) -> false, Duration.ZERO, Meters.NONE);
+    private static LostPartRepair recovery(TestNode node, Merges merges) {
+        return new LostPartRepair(node.context, node.replicas, merges, (_, _, _, _) -> false, Duration.ZERO, Meters.NONE);
     }
 
     private static void await(BooleanSupplier condition) {

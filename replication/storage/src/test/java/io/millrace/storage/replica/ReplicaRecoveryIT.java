@@ -14,13 +14,13 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.storage.background.MergeLimits;
-import io.millrace.storage.background.Merges;
 import io.millrace.storage.memory.LayoutRecipe;
 import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.mergescheduler.MergeLimits;
+import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
-import io.millrace.storage.recovery.Recovery;
+import io.millrace.storage.partrepair.LostPartRepair;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.PartSnapshot;
@@ -99,7 +99,7 @@ final class ReplicaRecoveryIT {
         Merges merges = new Merges(node.context, MergeLimits.of(1, 64 << 20), new MemoryBudget(1 << 30));
         opened.push(merges);
         merges.register(table, () -> new LayoutRecipe(table.storage().layout(), MergeSettings.DEFAULT));
-        opened.push(new Recovery(node.context, node.replicas, merges,
+        opened.push(new LostPartRepair(node.context, node.replicas, merges,
                 (_, _, _, taker) -> isInKafka && taker.test(block()), Duration.ZERO, Meters.NONE));
     }
 

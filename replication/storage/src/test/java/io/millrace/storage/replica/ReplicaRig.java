@@ -304,12 +304,12 @@ final class ReplicaRig {
     /** How often this node did what is of no table. */
     int clusterChores;
 
-    Chores chores(int keptEntries) {
+    LogMaintenance chores(int keptEntries) {
         return chores(keptEntries, "");
     }
 
-    Chores chores(int keptEntries, String shard) {
-        return new Chores(replicas, context, new Leases(znodes, ephemerals), shard,
-                new ChoreLimits(Duration.ofSeconds(1), keptEntries, 1000), () -> clusterChores++);
+    LogMaintenance chores(int keptEntries, String shard) {
+        return new LogMaintenance(replicas, context, new Leases(znodes, ephemerals), shard,
+                new MaintenanceLimits(Duration.ofSeconds(1), keptEntries, 1000), () -> clusterChores++);
     }
 }

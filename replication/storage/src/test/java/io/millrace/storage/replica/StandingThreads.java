@@ -1,6 +1,6 @@
 package io.millrace.storage.replica;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import java.time.Duration;
@@ -41,17 +41,17 @@ final class StandingThreads implements Threads {
     }
 
     @Override
-    public Bell newBell() {
-        return new Bell() {
+    public Signal newSignal() {
+        return new Signal() {
             private long rings;
 
             @Override
-            public long rings() {
+            public long count() {
                 return rings;
             }
 
             @Override
-            public void ring() {
+            public void raise() {
                 rings++;
             }
 

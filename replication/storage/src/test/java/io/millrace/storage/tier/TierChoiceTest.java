@@ -133,12 +133,12 @@ class TierChoiceTest {
 
     @Test
     void theLargestTableGivesItsOldestPartsUntilThereIsRoom() {
-        Crowding.Offer large = new Crowding.Offer(0.1, List.of(fact(3, 3, 30), fact(1, 1, 30), fact(2, 2, 30)));
-        Crowding.Offer small = new Crowding.Offer(0.1, List.of(fact(7, 7, 20), fact(8, 8, 20)));
-        assertThat(new Crowding(100, 1000).choose(List.of(small, large))).isEmpty();
-        assertThat(new Crowding(99, 1000).choose(List.of(small, large))).map(PartId::high).containsOnly(1L);
-        assertThat(new Crowding(30, 1000).choose(List.of(small, large))).map(PartId::high).containsOnly(1L, 2L, 7L);
-        Crowding.Offer eager = new Crowding.Offer(0.9, small.parts());
-        assertThat(new Crowding(99, 1000).choose(List.of(eager, large))).map(PartId::high).containsOnly(1L, 7L, 8L);
+        DiskPressure.Offer large = new DiskPressure.Offer(0.1, List.of(fact(3, 3, 30), fact(1, 1, 30), fact(2, 2, 30)));
+        DiskPressure.Offer small = new DiskPressure.Offer(0.1, List.of(fact(7, 7, 20), fact(8, 8, 20)));
+        assertThat(new DiskPressure(100, 1000).choose(List.of(small, large))).isEmpty();
+        assertThat(new DiskPressure(99, 1000).choose(List.of(small, large))).map(PartId::high).containsOnly(1L);
+        assertThat(new DiskPressure(30, 1000).choose(List.of(small, large))).map(PartId::high).containsOnly(1L, 2L, 7L);
+        DiskPressure.Offer eager = new DiskPressure.Offer(0.9, small.parts());
+        assertThat(new DiskPressure(99, 1000).choose(List.of(eager, large))).map(PartId::high).containsOnly(1L, 7L, 8L);
     }
 }

@@ -45,11 +45,11 @@ final class CallsOverTcpIT extends CallsContract {
 
     @BeforeEach
     void listen() throws IOException {
-        listen("a", Optional.of(new CallDoor("a", a)));
-        listen("b", Optional.of(new CallDoor("b", b)));
+        listen("a", Optional.of(new CallAcceptor("a", a)));
+        listen("b", Optional.of(new CallAcceptor("b", b)));
     }
 
-    private void listen(String node, Optional<CallDoor> door) throws IOException {
+    private void listen(String node, Optional<CallAcceptor> door) throws IOException {
         servers.put(node, TransferServer.start("127.0.0.1", 0, "c", NO_PARTS, Duration.ofSeconds(30),
                 new TransferGuard(() -> SECRET, Optional.empty(), door)));
     }
@@ -111,21 +111,21 @@ final class CallsOverTcpIT extends CallsContract {
     @Test
     void theRescueDoorWantsTheSecretAndAKey() throws IOException {
         try (NodeCalls rescue = NodeCalls.alone("r");
-                CallClient trusted = new CallClient(RescueDoor.CLUSTER,
+                CallClient trusted = new CallClient(RescueAcceptor.CLUSTER,
                         new ClientGuard(() -> SECRET, Optional.empty(), true));
-                CallClient plain = new CallClient(RescueDoor.CLUSTER, ClientGuard.NONE)) {
+                CallClient plain = new CallClient(RescueAcceptor.CLUSTER, ClientGuard.NONE)) {
             rescue.serve("hello", call -> call.send(new byte[] {7}));
-            listen("r", Optional.of(new CallDoor("instance", b, Optional.of(new RescueDoor("key"::equals, rescue)))));
+            listen("r", Optional.of(new CallAcceptor("instance", b, Optional.of(new RescueAcceptor("key"::equals, rescue)))));
             NodeCalls member = new NodeCalls("m", trusted, Threads.PLATFORM, Ticker.SYSTEM);
             NodeCalls stranger = new NodeCalls("s", plain, Threads.PLATFORM, Ticker.SYSTEM);
-            NodeInfo withKey = info("r", RescueDoor.pass("r", List.of("another", "key")));
+            NodeInfo withKey = info("r", RescueAcceptor.pass("r", List.of("another", "key")));
 
             try (PeerCall call = member.open(withKey, "hello", soon())) {
                 assertThat(call.receive(soon())).containsExactly(7);
             }
             assertThatThrownBy(() -> stranger.open(withKey, "hello", soon())).hasMessageContaining("sends no secret");
             assertThatThrownBy(
-                    () -> member.open(info("r", RescueDoor.pass("key", List.of("instance"))), "hello", soon()))
+                    () -> member.open(info("r", RescueAcceptor.pass("key", List.of("instance"))), "hello", soon()))
                     .hasMessageContaining("that of another cluster");
             assertThatThrownBy(() -> a.open(withKey, "hello", soon()))
                     .hasMessageContaining("another process listens there now");

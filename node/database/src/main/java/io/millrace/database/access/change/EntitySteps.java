@@ -1,7 +1,7 @@
 package io.millrace.database.access.change;
 
+import io.millrace.database.access.DirectGrants;
 import io.millrace.database.access.Directory;
-import io.millrace.database.access.Holdings;
 import io.millrace.database.access.NameSet;
 import io.millrace.database.access.ProfileElements;
 import io.millrace.database.access.Quota;
@@ -40,7 +40,7 @@ record EntitySteps(Draft draft) {
         }
         for (String name : s.names()) {
             draft.define(s.verb(), AccessKind.ROLE, name, Directory::roles,
-                    id -> new Role(id, name, Holdings.NONE, ProfileElements.NONE),
+                    id -> new Role(id, name, DirectGrants.NONE, ProfileElements.NONE),
                     role -> new Role(role.id(), Objects.requireNonNullElse(s.newName(), name), role.holdings(),
                             role.settings().changed(s.settings())));
         }

@@ -1,7 +1,7 @@
 package io.millrace.database.access.change;
 
+import io.millrace.database.access.DirectGrants;
 import io.millrace.database.access.Grantee;
-import io.millrace.database.access.Holdings;
 import io.millrace.database.access.NameSet;
 import io.millrace.sql.access.GrantLine;
 import io.millrace.sql.access.Grants;
@@ -41,7 +41,7 @@ record GrantSteps(Draft draft) {
         }
         Grants given = s.isOfCurrentGrants() ? asked.intersect(author.grantable()) : asked;
         change(s.to(), grantee -> {
-            Holdings old = grantee.holdings();
+            DirectGrants old = grantee.holdings();
             if (s.replaces()) {
                 author.requireOptionOn(old.grants());
             }
@@ -88,7 +88,7 @@ record GrantSteps(Draft draft) {
                 held.clear();
             }
             roles.forEach(role -> held.merge(role, s.withAdminOption(), Boolean::logicalOr));
-            return new Holdings(grantee.holdings().grants(), held);
+            return new DirectGrants(grantee.holdings().grants(), held);
         });
     }
 
@@ -100,7 +100,7 @@ record GrantSteps(Draft draft) {
         author.requireAdminOfAny();
         NameSet roles = draft.roles(s.roles());
         change(s.from(), grantee -> {
-            Holdings held = grantee.holdings();
+            DirectGrants held = grantee.holdings();
             for (String role : grantee.holdings().roles().keySet()) {
                 if (roles.contains(role)) {
                     author.requireAdminOf(role);
@@ -111,12 +111,12 @@ record GrantSteps(Draft draft) {
         });
     }
 
-    private void change(RoleSet whom, Function<Grantee, Holdings> next) {
+    private void change(RoleSet whom, Function<Grantee, DirectGrants> next) {
         if (!whom.isAll()) {
             draft.written(whom).names().forEach(draft.author()::requireGrantee);
         }
         for (Grantee grantee : draft.grantees(whom)) {
-            Holdings holdings = next.apply(grantee);
+            DirectGrants holdings = next.apply(grantee);
             if (!holdings.equals(grantee.holdings())) {
                 draft.author().requireGrantee(grantee.name());
                 draft.put(grantee.with(holdings));

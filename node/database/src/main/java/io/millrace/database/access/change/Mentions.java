@@ -1,9 +1,9 @@
 package io.millrace.database.access.change;
 
 import io.millrace.database.access.AccessEntity;
+import io.millrace.database.access.DirectGrants;
 import io.millrace.database.access.Directory;
 import io.millrace.database.access.Grantee;
-import io.millrace.database.access.Holdings;
 import io.millrace.database.access.NameSet;
 import io.millrace.database.access.ProfileElements;
 import io.millrace.database.access.Quota;
@@ -45,12 +45,12 @@ final class Mentions {
         };
     }
 
-    private static Holdings ofRole(Holdings holdings, String name, @Nullable String newName) {
+    private static DirectGrants ofRole(DirectGrants holdings, String name, @Nullable String newName) {
         Boolean hasAdminOption = holdings.roles().get(name);
         if (hasAdminOption == null) {
             return holdings;
         }
-        Holdings fewer = holdings.withRole(name, null);
+        DirectGrants fewer = holdings.withRole(name, null);
         return newName == null ? fewer : fewer.withRole(newName, hasAdminOption);
     }
 

@@ -1,7 +1,7 @@
 package io.millrace.database.access.change;
 
+import io.millrace.database.access.DirectGrants;
 import io.millrace.database.access.Directory;
-import io.millrace.database.access.Holdings;
 import io.millrace.database.access.LoginMethod;
 import io.millrace.database.access.NameSet;
 import io.millrace.database.access.StoredUser;
@@ -46,7 +46,7 @@ record UserSteps(Draft draft, AccessChange.Logins logins) {
             draft.author().requireAdminOf(role);
             s.names().forEach(draft.author()::requireGrantee);
         }
-        Holdings first = new Holdings(Grants.NONE,
+        DirectGrants first = new DirectGrants(Grants.NONE,
                 granted.stream().distinct().collect(Collectors.toMap(role -> role, _ -> false)));
         for (String name : s.names()) {
             draft.define(s.verb(), AccessKind.USER, name, Directory::users,

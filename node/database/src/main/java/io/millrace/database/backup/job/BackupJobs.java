@@ -2,7 +2,7 @@ package io.millrace.database.backup.job;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.WriterFence;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.thread.Worker;
@@ -40,7 +40,7 @@ public final class BackupJobs implements AutoCloseable {
     private final Threads threads;
     private final InstantSource clock;
     private final Worker saver;
-    private final Bell ends;
+    private final Signal ends;
     /** Those that run, and those whose end ZooKeeper lacks; the oldest first. Guarded by this. */
     private final List<Run> own = new ArrayList<>();
     private volatile boolean isClosed;
@@ -51,7 +51,7 @@ public final class BackupJobs implements AutoCloseable {
         this.threads = threads;
         this.clock = clock;
         saver = new Worker(threads, "backup-progress");
-        ends = threads.newBell();
+        ends = threads.newSignal();
     }
 
     /** The jobs of the cluster, the oldest first. In rescue mode, those that this node has run since then. */
@@ -83,7 +83,7 @@ public final class BackupJobs implements AutoCloseable {
                 run.isInHistory = true;
             } catch (UserException refused) {
                 forget(run);
-                ends.ring();
+                ends.raise();
                 throw refused;
             } catch (RuntimeException e) {
                 run.end(e); // it may be there all the same, and must not run for ever
@@ -129,7 +129,7 @@ public final class BackupJobs implements AutoCloseable {
     private void saveWhileAny() {
         try {
             while (!isClosed && !fence.rescue().isOn()) {
-                long seen = ends.rings();
+                long seen = ends.count();
                 if (runs().isEmpty()) {
                     return;
                 }
@@ -150,7 +150,7 @@ public final class BackupJobs implements AutoCloseable {
         runs().forEach(run -> run.context.cancel());
         Deadline deadline = Deadline.after(fence.ticker(), CLOSE_PATIENCE);
         try {
-            for (long seen = ends.rings(); runs().stream().anyMatch(run -> !run.isOver); seen = ends.rings()) {
+            for (long seen = ends.count(); runs().stream().anyMatch(run -> !run.isOver); seen = ends.count()) {
                 if (!ends.awaitBeyond(seen, Duration.ofNanos(deadline.remainingNs()))) {
                     LOG.warn("A backup or restore has not ended within {} s, and is left behind",
                             CLOSE_PATIENCE.toSeconds());
@@ -240,7 +240,7 @@ public final class BackupJobs implements AutoCloseable {
             }
             save();
             isOver = true;
-            ends.ring();
+            ends.raise();
         }
 
         private void save() {

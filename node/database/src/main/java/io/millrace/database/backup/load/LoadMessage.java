@@ -4,7 +4,7 @@ import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.coordination.commit.JointCommit;
 import io.millrace.coordination.failure.CorruptionException;
-import io.millrace.coordination.fence.Pledge;
+import io.millrace.coordination.fence.FenceToken;
 import io.millrace.coordination.log.LogEntryCodec;
 import io.millrace.coordination.table.TablePath;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +77,7 @@ sealed interface LoadMessage {
 
     record Done(List<Outcome> tables) implements LoadMessage {}
 
-    record Pledged(Pledge pledge, List<JointCommit.Entries> logs) implements LoadMessage {}
+    record Pledged(FenceToken pledge, List<JointCommit.Entries> logs) implements LoadMessage {}
 
     default byte[] encode() {
         Fields fields = switch (this) {
@@ -109,7 +109,7 @@ sealed interface LoadMessage {
             case "read" -> new Read(f.longValue("files"), f.longValue("bytes"));
             case "notice" -> new Notice(f.string("text"));
             case "done" -> new Done(each(f.objects("tables"), LoadMessage::outcome));
-            case "pledged" -> new Pledged(new Pledge(f.string("node"), f.intValue("fence")),
+            case "pledged" -> new Pledged(new FenceToken(f.string("node"), f.intValue("fence")),
                     each(f.objects("logs"), LoadMessage::entries));
             default -> throw new CorruptionException("unknown message in a call of a restore: " + f.string("is"));
         };

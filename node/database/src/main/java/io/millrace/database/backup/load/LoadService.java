@@ -3,7 +3,7 @@ package io.millrace.database.backup.load;
 import io.millrace.coordination.commit.JointCommit;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.fence.Pledge;
+import io.millrace.coordination.fence.FenceToken;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.database.backup.format.BackupReader;
@@ -21,13 +21,13 @@ import io.millrace.database.table.mergetree.AttachedRows;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.sql.table.TableSource;
-import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.load.LoadFailpoints;
 import io.millrace.storage.load.LoadReport;
 import io.millrace.storage.load.LoadTarget;
 import io.millrace.storage.load.LoadedParts;
 import io.millrace.storage.load.PartLoad;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.partition.PartitionTable;
 import io.millrace.storage.partition.PendingHandover;
 import io.millrace.values.allowance.Allowance;
@@ -160,7 +160,7 @@ final class LoadService implements LoadReport {
                 .call(Deadline.after(storage.ticker(), PATIENCE), List.of(RetriableException.class), () -> {
                     allowance.checkRunning();
                     // In this order: whoever judges the parts of a table that closes later raises the fence above the pledge.
-                    Pledge pledge = storage.context().fence().renewedPledge();
+                    FenceToken pledge = storage.context().fence().renewedPledge();
                     List<JointCommit.Entries> logs = handovers.stream().map(PendingHandover::entries).toList();
                     return new LoadMessage.Pledged(pledge, logs);
                 }, (last, _) -> last);

@@ -5,7 +5,7 @@ import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.kafka.KafkaDefinition;
-import io.millrace.ingest.seek.GroupLook;
+import io.millrace.ingest.seek.GroupDescription;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.source.KafkaConnection;
@@ -25,15 +25,15 @@ final class AskedPositions implements PresentPositions {
 
     private final TableServices services;
     /** Why they failed, by list of brokers. Shared by the plans of a RESTORE, so that it waits for them once. */
-    private final Map<String, GroupLook> silent;
+    private final Map<String, GroupDescription> silent;
     private final Runnable checkCancelled;
     private final Map<String, Map<LedgerKey, LedgerState>> ledgers = new HashMap<>();
-    private final Map<List<String>, GroupLook> looks = new HashMap<>();
+    private final Map<List<String>, GroupDescription> looks = new HashMap<>();
     /** The path of a Kafka cluster's ledgers, by cluster, group and topic. */
     private final Map<List<String>, String> paths = new HashMap<>();
 
     /** @param services under the catalog that the RESTORE leads to */
-    AskedPositions(TableServices services, Map<String, GroupLook> silent, Runnable checkCancelled) {
+    AskedPositions(TableServices services, Map<String, GroupDescription> silent, Runnable checkCancelled) {
         this.services = services;
         this.silent = silent;
         this.checkCancelled = checkCancelled;
@@ -53,12 +53,12 @@ final class AskedPositions implements PresentPositions {
     }
 
     @Override
-    public GroupLook look(KafkaFeed table, String group) {
+    public GroupDescription look(KafkaFeed table, String group) {
         return looks.computeIfAbsent(List.of(table.name().toString(), group),
                 _ -> Objects.requireNonNullElseGet(silent.get(table.brokers()), () -> ask(table, group)));
     }
 
-    private GroupLook ask(KafkaFeed table, String group) {
+    private GroupDescription ask(KafkaFeed table, String group) {
         checkCancelled.run();
         KafkaServices kafka = services.kafka();
         KafkaTableSettings settings = KafkaDefinition.of(table.table(), services.storage().macros(), kafka.setup(),
@@ -69,13 +69,13 @@ final class AskedPositions implements PresentPositions {
         try (KafkaConnection brokers = new KafkaConnection(config, group, client, client, 1, 1, TIMEOUT);
                 LogProbe probe = brokers.newProbe().orElseThrow();
                 OutsideView view = brokers.newView(settings.topics()).orElseThrow()) {
-            GroupLook look = GroupLook.ask(settings.topics(), brokers, probe, view);
-            if (look instanceof GroupLook.Unknown unknown && unknown.isSilent()) {
+            GroupDescription look = GroupDescription.ask(settings.topics(), brokers, probe, view);
+            if (look instanceof GroupDescription.Unknown unknown && unknown.isSilent()) {
                 silent.put(table.brokers(), look);
             }
             return look;
         } catch (UserException | UncheckedIOException e) {
-            return new GroupLook.Unknown(String.valueOf(e.getMessage()), false); // such as a missing certificate
+            return new GroupDescription.Unknown(String.valueOf(e.getMessage()), false); // such as a missing certificate
         }
     }
 }

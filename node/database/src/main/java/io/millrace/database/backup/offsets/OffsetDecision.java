@@ -11,7 +11,7 @@ import io.millrace.database.backup.plan.PlanLine;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.distributed.KeyedTables;
 import io.millrace.database.table.distributed.ShardNeeds;
-import io.millrace.ingest.seek.GroupLook;
+import io.millrace.ingest.seek.GroupDescription;
 import io.millrace.values.error.ErrorCode;
 import java.time.Instant;
 import java.util.HashMap;
@@ -146,7 +146,7 @@ record OffsetDecision(List<PlanLine> lines, Set<UUID> held, List<GroupRestore> r
                     boolean joins = topics.containsKey(group) || Stream
                             .concat(Stream.of(table.table()), facts.after().viewsOf(table.name()).stream())
                             .anyMatch(each -> facts.staged(each.name()).isPresent());
-                    if (joins && !isConsumedHere && facts.present().look(table, group) instanceof GroupLook.Seen seen
+                    if (joins && !isConsumedHere && facts.present().look(table, group) instanceof GroupDescription.Seen seen
                             && !seen.members().isEmpty()) {
                         hasStrangers = true;
                         lines.add(refusal(table.name(), "Group " + group + " of " + table.name()

@@ -9,7 +9,7 @@ import io.millrace.database.backup.plan.RestorePlan;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.table.definition.KafkaSetup;
 import io.millrace.database.table.definition.TableServices;
-import io.millrace.ingest.seek.GroupLook;
+import io.millrace.ingest.seek.GroupDescription;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class OffsetPlanner {
     private final BackupManifest backup;
     private final RestoreSettings settings;
     private final BackupWatch watch;
-    private final Map<String, GroupLook> silentBrokers = new HashMap<>();
+    private final Map<String, GroupDescription> silentBrokers = new HashMap<>();
 
     public OffsetPlanner(TableServices services, BackupManifest backup, RestoreSettings settings, BackupWatch watch) {
         this.services = services;

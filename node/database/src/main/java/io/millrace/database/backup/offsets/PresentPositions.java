@@ -2,7 +2,7 @@ package io.millrace.database.backup.offsets;
 
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
-import io.millrace.ingest.seek.GroupLook;
+import io.millrace.ingest.seek.GroupDescription;
 import java.util.Map;
 
 /** What ZooKeeper and the brokers say now. Within one plan, the same question gets the same answer. */
@@ -14,5 +14,5 @@ interface PresentPositions {
     LedgerKey locate(String cluster, String group, String topic, int topicPartition);
 
     /** With the table's brokers and topics. */
-    GroupLook look(KafkaFeed table, String group);
+    GroupDescription look(KafkaFeed table, String group);
 }

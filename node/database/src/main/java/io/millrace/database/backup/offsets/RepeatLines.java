@@ -11,7 +11,7 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.table.insert.LetterReplay;
-import io.millrace.ingest.seek.GroupLook;
+import io.millrace.ingest.seek.GroupDescription;
 import io.millrace.ingest.source.TopicIds;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
@@ -50,7 +50,7 @@ final class RepeatLines {
 
     private boolean isElsewhere(KafkaFeed table, RewindLedgers ledgers) {
         return !table.brokers().equals(ledgers.rewind().table().brokers()) && !ledgers.cluster().isEmpty()
-                && facts.present().look(table, ledgers.rewind().group()) instanceof GroupLook.Seen seen
+                && facts.present().look(table, ledgers.rewind().group()) instanceof GroupDescription.Seen seen
                 && !seen.cluster().isEmpty() && !seen.cluster().equals(ledgers.cluster());
     }
 

@@ -5,7 +5,7 @@ import io.millrace.coordination.ledger.Gap;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.database.backup.format.BackupLedger;
-import io.millrace.ingest.seek.GroupLook;
+import io.millrace.ingest.seek.GroupDescription;
 import io.millrace.ingest.source.TopicIds;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 final class RewindLedgers {
     private final OffsetCase facts;
     private final Rewind rewind;
-    private final GroupLook look;
+    private final GroupDescription look;
     /** Of every Kafka cluster. */
     private final List<BackupLedger> candidates;
     private final String cluster;
@@ -42,7 +42,7 @@ final class RewindLedgers {
                 .filter(each -> each.key().group().equals(rewind.sourceGroup())
                         && rewind.topics().covers(each.key().topic()))
                 .toList();
-        this.cluster = look instanceof GroupLook.Seen seen ? seen.cluster()
+        this.cluster = look instanceof GroupDescription.Seen seen ? seen.cluster()
                 : savedClusters().stream().findFirst().orElse("");
         // One in the path of its cluster comes last, because it has taken the place of the shared one.
         candidates.stream()
@@ -66,7 +66,7 @@ final class RewindLedgers {
         return rewind;
     }
 
-    GroupLook look() {
+    GroupDescription look() {
         return look;
     }
 
@@ -91,8 +91,8 @@ final class RewindLedgers {
         return Collections.unmodifiableMap(saved);
     }
 
-    Optional<GroupLook.Topic> topic(String name) {
-        return look instanceof GroupLook.Seen seen ? Optional.ofNullable(seen.topics().get(name)) : Optional.empty();
+    Optional<GroupDescription.Topic> topic(String name) {
+        return look instanceof GroupDescription.Seen seen ? Optional.ofNullable(seen.topics().get(name)) : Optional.empty();
     }
 
     /** The ledgers that a group has now for these topics, by the keys of the rewound group. */
@@ -108,7 +108,7 @@ final class RewindLedgers {
 
     /** The offset that the group has in Kafka. */
     Optional<Long> committed(LedgerKey key) {
-        return look instanceof GroupLook.Seen seen
+        return look instanceof GroupDescription.Seen seen
                 ? Optional.ofNullable(seen.committed().getOrDefault(key.topic(), Map.of()).get(key.topicPartition()))
                 : Optional.empty();
     }

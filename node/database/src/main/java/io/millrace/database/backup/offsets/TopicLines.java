@@ -10,7 +10,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.database.backup.plan.PlanLine;
 import io.millrace.ingest.fetch.LogBounds;
-import io.millrace.ingest.seek.GroupLook;
+import io.millrace.ingest.seek.GroupDescription;
 import io.millrace.ingest.source.TopicIds;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,14 +50,14 @@ final class TopicLines {
                         .map(each -> "offset " + each.getValue().nextOffset() + " of partition " + each.getKey())
                         .toList()))));
         switch (ledgers.look()) {
-            case GroupLook.Unknown(String cause, _) -> tellUnknown(cause);
-            case GroupLook.Seen _ when ledgers.isOfOtherCluster() -> lines.accept(facts.duplicates(table.name(),
+            case GroupDescription.Unknown(String cause, _) -> tellUnknown(cause);
+            case GroupDescription.Seen _ when ledgers.isOfOtherCluster() -> lines.accept(facts.duplicates(table.name(),
                     "The backup has the positions of " + table.name() + " in Kafka cluster "
                             + list(ledgers.savedClusters()) + ", but its brokers are of cluster " + ledgers.cluster()
                             + ". There it starts " + table.start()
                             + ", so messages that were copied between the clusters may be doubled or missing",
                     "To start at the group's offsets in that cluster, set restore_kafka_offsets = 0"));
-            case GroupLook.Seen seen -> {
+            case GroupDescription.Seen seen -> {
                 byTopic.forEach(this::compare);
                 tellUnstarted(seen, byTopic);
             }
@@ -75,13 +75,13 @@ final class TopicLines {
     }
 
     private void compare(String name, Map<Integer, LedgerState> positions) {
-        Optional<GroupLook.Topic> found = ledgers.topic(name);
+        Optional<GroupDescription.Topic> found = ledgers.topic(name);
         if (found.isEmpty()) {
             say("Topic " + name + " of " + table.name()
                     + " does not exist, or may not be read. The messages that it got after the backup are missing");
             return;
         }
-        GroupLook.Topic topic = found.get();
+        GroupDescription.Topic topic = found.get();
         if (positions.values().stream().anyMatch(then -> TopicIds.areOfTwo(then.topicId(), topic.id()))) {
             say("Topic " + name + " was deleted and created again, so the messages that the old one got after the"
                     + " backup are missing. " + policy("reads the new one from its beginning", "its end"));
@@ -120,7 +120,7 @@ final class TopicLines {
         };
     }
 
-    private void tellUnstarted(GroupLook.Seen seen, Map<String, Map<Integer, LedgerState>> saved) {
+    private void tellUnstarted(GroupDescription.Seen seen, Map<String, Map<Integer, LedgerState>> saved) {
         List<String> unstarted = new ArrayList<>();
         new TreeMap<>(seen.topics()).forEach((name, topic) -> new TreeSet<>(topic.logs().keySet()).stream()
                 .filter(partition -> ledgers.rewind().topics().covers(name)

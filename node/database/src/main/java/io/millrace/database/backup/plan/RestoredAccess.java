@@ -1,9 +1,9 @@
 package io.millrace.database.backup.plan;
 
 import io.millrace.database.access.AccessEntity;
+import io.millrace.database.access.DirectGrants;
 import io.millrace.database.access.Directory;
 import io.millrace.database.access.Grantee;
-import io.millrace.database.access.Holdings;
 import io.millrace.database.access.NameSet;
 import io.millrace.database.access.PolicyDefiner;
 import io.millrace.database.access.ProfileElements;
@@ -201,8 +201,8 @@ record RestoredAccess(RestoreRequest request, RestoreSource source, Directory pr
         };
     }
 
-    private Holdings knownRoles(Grantee grantee, Directory after) {
-        Holdings known = grantee.holdings();
+    private DirectGrants knownRoles(Grantee grantee, Directory after) {
+        DirectGrants known = grantee.holdings();
         for (String role : grantee.holdings().roles().keySet()) {
             if (after.roles().get(role).isEmpty()) {
                 tellOfMissing(grantee, "role " + role, SavedSystemTable.ROLES, ErrorCode.UNKNOWN_ROLE);

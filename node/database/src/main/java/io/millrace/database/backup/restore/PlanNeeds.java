@@ -9,7 +9,7 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.HiddenNames;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.definer.Borrowing;
+import io.millrace.database.definer.PrivilegeEscalation;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;
@@ -36,7 +36,7 @@ record PlanNeeds(Principal author, BackupManifest backup, BiConsumer<DdlStatemen
             return;
         }
         plan.staged().collections().values().forEach(each -> statementNeeds.accept(each.create(), plan.before()));
-        Borrowing.check(author,
+        PrivilegeEscalation.check(author,
                 new CatalogStep(plan.after(),
                         plan.tables()
                                 .stream()

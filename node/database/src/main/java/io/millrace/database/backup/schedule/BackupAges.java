@@ -26,7 +26,7 @@ final class BackupAges implements AutoCloseable {
     private final Worker reader;
     private final AtomicBoolean isReadDue = new AtomicBoolean();
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
-    private volatile ScheduleDiary diary = ScheduleDiary.EMPTY;
+    private volatile ScheduleState diary = ScheduleState.EMPTY;
     private volatile OptionalLong manualAtMs = OptionalLong.empty();
 
     BackupAges(DiaryZnode stored, JobHistory history, Threads threads, InstantSource clock) {
@@ -48,7 +48,7 @@ final class BackupAges implements AutoCloseable {
         return (double) Math.max(0, clock.millis() - atMs) / 1000;
     }
 
-    ScheduleDiary diary() {
+    ScheduleState diary() {
         return diary;
     }
 
@@ -58,7 +58,7 @@ final class BackupAges implements AutoCloseable {
             watches.add(history.watch(this::readSoon));
         }
         if (watches.size() == 1) {
-            watches.add(stored.znodes().watch(ScheduleDiary.PATH, this::readSoon));
+            watches.add(stored.znodes().watch(ScheduleState.PATH, this::readSoon));
         }
         readSoon();
     }

@@ -8,7 +8,7 @@ import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.backup.job.JobHistory;
@@ -37,7 +37,7 @@ public final class BackupScheduler implements AutoCloseable {
     private final ReplicaContext node;
     private final DiaryZnode stored;
     private final BackupAges ages;
-    private final Bell wakeUps;
+    private final Signal wakeUps;
     private volatile Optional<Running> running = Optional.empty();
     private volatile boolean isClosed;
     /** What only this node knows to be wrong. */
@@ -55,7 +55,7 @@ public final class BackupScheduler implements AutoCloseable {
         this.node = node;
         stored = new DiaryZnode(node.znodes());
         ages = new BackupAges(stored, history, node.threads(), node.clock());
-        wakeUps = node.threads().newBell();
+        wakeUps = node.threads().newSignal();
         ages.showIn(meters);
         meters.gauge("millrace_backup_schedule_interval_seconds", "Time between two scheduled backups.",
                 () -> config.get().map(schedule -> (double) schedule.every().toSeconds()).orElse(Double.NaN));
@@ -76,13 +76,13 @@ public final class BackupScheduler implements AutoCloseable {
     }
 
     public void configurationChanged() {
-        wakeUps.ring();
+        wakeUps.raise();
     }
 
     private void run(ScheduleRound round) {
         try {
             while (!isClosed && !node.fence().rescue().isOn()) {
-                long seen = wakeUps.rings();
+                long seen = wakeUps.count();
                 if (wakeUps.awaitBeyond(seen, step(round))) {
                     dropAtMs = 0;
                 }
@@ -151,7 +151,7 @@ public final class BackupScheduler implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        wakeUps.ring();
+        wakeUps.raise();
         running.ifPresent(this::awaitEnd);
         ages.close();
     }

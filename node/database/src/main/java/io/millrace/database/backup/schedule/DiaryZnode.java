@@ -13,30 +13,30 @@ import java.util.function.UnaryOperator;
 record DiaryZnode(Znodes znodes) {
     private static final int ATTEMPTS = 10;
 
-    ScheduleDiary read() {
-        return diaryOf(znodes.read(ScheduleDiary.PATH));
+    ScheduleState read() {
+        return diaryOf(znodes.read(ScheduleState.PATH));
     }
 
-    private static ScheduleDiary diaryOf(Optional<Znode> stored) {
-        return stored.map(znode -> ScheduleDiary.decode(znode.text())).orElse(ScheduleDiary.EMPTY);
+    private static ScheduleState diaryOf(Optional<Znode> stored) {
+        return stored.map(znode -> ScheduleState.decode(znode.text())).orElse(ScheduleState.EMPTY);
     }
 
     /**
      * @return false if the diary is not as it was
      * @throws UnknownOutcomeException it may be written
      */
-    boolean replace(ScheduleDiary before, ScheduleDiary after) {
-        Optional<Znode> stored = znodes.read(ScheduleDiary.PATH);
+    boolean replace(ScheduleState before, ScheduleState after) {
+        Optional<Znode> stored = znodes.read(ScheduleState.PATH);
         if (!diaryOf(stored).equals(before)) {
             return false;
         }
         if (stored.isEmpty()) {
-            znodes.ensurePath(ScheduleDiary.PATH.substring(0, ScheduleDiary.PATH.lastIndexOf('/')));
+            znodes.ensurePath(ScheduleState.PATH.substring(0, ScheduleState.PATH.lastIndexOf('/')));
         }
         try {
             znodes.multi(List.of(stored.isEmpty()
-                    ? new ZnodeOp.Create(ScheduleDiary.PATH, after.encode(), ZnodeOp.CreateMode.PERSISTENT)
-                    : new ZnodeOp.SetData(ScheduleDiary.PATH, after.encode(), stored.get().version())));
+                    ? new ZnodeOp.Create(ScheduleState.PATH, after.encode(), ZnodeOp.CreateMode.PERSISTENT)
+                    : new ZnodeOp.SetData(ScheduleState.PATH, after.encode(), stored.get().version())));
             return true;
         } catch (ZnodeConflictException changedMeanwhile) {
             return false;
@@ -44,13 +44,13 @@ record DiaryZnode(Znodes znodes) {
     }
 
     /** @throws UnknownOutcomeException it may be written */
-    void update(UnaryOperator<ScheduleDiary> change) {
+    void update(UnaryOperator<ScheduleState> change) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            ScheduleDiary before = read();
+            ScheduleState before = read();
             if (replace(before, change.apply(before))) {
                 return;
             }
         }
-        throw new RetriableException(ScheduleDiary.PATH + " was not written in " + ATTEMPTS + " attempts");
+        throw new RetriableException(ScheduleState.PATH + " was not written in " + ATTEMPTS + " attempts");
     }
 }

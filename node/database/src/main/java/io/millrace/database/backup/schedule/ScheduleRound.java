@@ -2,8 +2,8 @@ package io.millrace.database.backup.schedule;
 
 import io.millrace.database.backup.job.StatementWatch;
 import io.millrace.database.backup.place.BackupPlace;
-import io.millrace.database.backup.schedule.ScheduleDiary.Entry;
-import io.millrace.database.backup.schedule.ScheduleDiary.Folder;
+import io.millrace.database.backup.schedule.ScheduleState.Entry;
+import io.millrace.database.backup.schedule.ScheduleState.Folder;
 import io.millrace.database.session.UserErrors;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -43,7 +43,7 @@ final class ScheduleRound {
 
     /** Steps 1 to 3, if they are due. Only for the runner. Says whether they were. */
     boolean backUp(BackupSchedule schedule) {
-        ScheduleDiary before = stored.read();
+        ScheduleState before = stored.read();
         long nowMs = clock.millis();
         // A backup of nothing would pass for the latest good one, and push those with rows out.
         if (nowMs < before.dueAtMs(schedule) || !(schedule.namesEachTable() || site.hasTables())
@@ -59,7 +59,7 @@ final class ScheduleRound {
         }
         String name = NAME.format(Instant.ofEpochMilli(nowMs)) + "-"
                 + UUID.randomUUID().toString().substring(0, RANDOM_CHARS);
-        ScheduleDiary after = before.attempted(schedule, folderOf(place), name, nowMs);
+        ScheduleState after = before.attempted(schedule, folderOf(place), name, nowMs);
         if (stored.replace(before, after)) { // step 1
             attempt(schedule, place, after.unfinished().orElseThrow(), nowMs);
         }
@@ -94,7 +94,7 @@ final class ScheduleRound {
 
     /** Step 4. @throws UserException for the first backup that could not be dropped, after all others were tried */
     void dropExpired(BackupSchedule schedule, boolean isRunner) {
-        ScheduleDiary diary = stored.read();
+        ScheduleState diary = stored.read();
         if (diary.entries().size() < 2) {
             return;
         }

@@ -63,7 +63,7 @@ public final class Archives {
     public BackupHead backup(List<BackupElement> elements, BackupPlace place, Optional<BackupPlace> base,
             BackupSettings settings,
             QueryContext context, BackupWatch watch) {
-        return backup(new BackupOrder(elements, place, base, settings,
+        return backup(new BackupRequest(elements, place, base, settings,
                 context.settings().get(QuerySettings.MAX_BACKUP_BANDWIDTH),
                 (table, partition) -> new PartitionClause(MergeTreeDefinition.of(table, macros), context)
                         .id(partition),
@@ -71,7 +71,7 @@ public final class Archives {
                 watch);
     }
 
-    BackupHead backup(BackupOrder order, BackupWatch watch) {
+    BackupHead backup(BackupRequest order, BackupWatch watch) {
         try (BackupSite site = node.sites().open(order.place())) {
             requireFree(site);
             node.failpoints().reach(BackupFailpoints.BEFORE_LOCK);

@@ -34,7 +34,7 @@ final class BackupRun {
 
     private final ArchiveNode node;
     private final CopySource files;
-    private final BackupOrder order;
+    private final BackupRequest order;
     private final BackupSite site;
     private final PlaceLocks.Held lock;
     private final BackupWatch watch;
@@ -44,7 +44,7 @@ final class BackupRun {
     /** Whose folder the run writes to. */
     private record Identity(String id, Optional<BackupKey> key, WorkNote note, boolean isResumed) {}
 
-    BackupRun(ArchiveNode node, CopySource files, BackupOrder order, BackupSite site, PlaceLocks.Held lock,
+    BackupRun(ArchiveNode node, CopySource files, BackupRequest order, BackupSite site, PlaceLocks.Held lock,
             BackupWatch watch) {
         this.node = node;
         this.files = files;
@@ -161,7 +161,7 @@ final class BackupRun {
     }
 
     private Map<PartId, BackupFile> copy(Cut cut, Identity own, List<CutPart> parts) {
-        Function<PartGroup, FileOrder> orders = group -> group.order(cut.id(), own.id(), own.key());
+        Function<PartGroup, FileRequest> orders = group -> group.order(cut.id(), own.id(), own.key());
         Map<String, Long> stored = own.isResumed() ? site.sizesInStore(own.id()) : Map.of();
         Map<PartId, BackupFile> saved = new HashMap<>();
         Predicate<PartGroup> isMissing = group -> stored.isEmpty() || !reuse(orders.apply(group), stored, saved);
@@ -182,7 +182,7 @@ final class BackupRun {
     }
 
     /** A file was verified before it got its name, so the name and the size tell that it is right. */
-    private boolean reuse(FileOrder file, Map<String, Long> stored, Map<PartId, BackupFile> saved) {
+    private boolean reuse(FileRequest file, Map<String, Long> stored, Map<PartId, BackupFile> saved) {
         if (stored.getOrDefault(file.holder() + "/" + file.name(), -1L) != file.storedBytes()) {
             return false;
         }

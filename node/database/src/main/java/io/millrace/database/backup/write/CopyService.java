@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * Copies this node's parts for a backup of another node. A call carries one {@link FileOrder.Request} after the other.
+ * Copies this node's parts for a backup of another node. A call carries one {@link FileRequest.Request} after the other.
  * <p>
  * With a place, this node writes the file. Before each piece it sends the number of its bytes, and waits for an empty message; it sends an
  * empty message when the file is there. Without a place it sends the bytes, and an empty message after each part that has its checksum.
@@ -26,9 +26,9 @@ record CopyService(ArchiveNode node, CopySource files) {
     /** Until the caller closes the call. All its requests have the same place. */
     void serve(PeerCall call) {
         byte[] buffer = new byte[CopySource.BUFFER_BYTES];
-        FileOrder.Request request = FileOrder.Request.decode(next(call));
+        FileRequest.Request request = FileRequest.Request.decode(next(call));
         try (ObjectStore store = request.place().map(node.sites().stores()).orElse(null)) {
-            for (;; request = FileOrder.Request.decode(next(call))) {
+            for (;; request = FileRequest.Request.decode(next(call))) {
                 if (store == null) {
                     send(call, request.order(), buffer);
                 } else {
@@ -47,8 +47,8 @@ record CopyService(ArchiveNode node, CopySource files) {
         }
     }
 
-    private void send(PeerCall call, FileOrder order, byte[] buffer) {
-        for (FileOrder.Wanted part : order.parts()) {
+    private void send(PeerCall call, FileRequest order, byte[] buffer) {
+        for (FileRequest.Wanted part : order.parts()) {
             FileHash hash = new FileHash();
             files.read(order.cut(), part, buffer, (bytes, count) -> {
                 hash.update(bytes, 0, count);
@@ -61,8 +61,8 @@ record CopyService(ArchiveNode node, CopySource files) {
         }
     }
 
-    private void write(PeerCall call, FileOrder order, ObjectStore store, byte[] buffer) {
-        long totalBytes = order.parts().stream().mapToLong(FileOrder.Wanted::sizeBytes).sum();
+    private void write(PeerCall call, FileRequest order, ObjectStore store, byte[] buffer) {
+        long totalBytes = order.parts().stream().mapToLong(FileRequest.Wanted::sizeBytes).sum();
         files.copy(order, store, buffer, new LongConsumer() {
             private long doneBytes;
             private long allowedBytes;

@@ -36,7 +36,7 @@ final class CopySource {
         pace.pass(bytes, () -> {});
     }
 
-    void read(String cut, FileOrder.Wanted part, byte[] buffer, FileOrder.Sink to) {
+    void read(String cut, FileRequest.Wanted part, byte[] buffer, FileRequest.Sink to) {
         node.failpoints().reach(BackupFailpoints.BEFORE_PART);
         giveWay(PART_COST_BYTES);
         try (ServedFile served = cuts.open(cut, part.id()); PartFile file = served.open()) {
@@ -58,13 +58,13 @@ final class CopySource {
     }
 
     /** Reads the parts here, and writes their file. */
-    void copy(FileOrder order, ObjectStore store, byte[] buffer, LongConsumer progress) {
+    void copy(FileRequest order, ObjectStore store, byte[] buffer, LongConsumer progress) {
         order.write(store, (part, to) -> read(order.cut(), part, buffer, to), progress,
                 part -> damaged(order.cut(), part));
     }
 
     /** Lets the store check the part, so that it is put aside and fetched again. */
-    RetriableException damaged(String cut, FileOrder.Wanted part) {
+    RetriableException damaged(String cut, FileRequest.Wanted part) {
         try (ServedFile served = cuts.open(cut, part.id())) {
             served.verify();
             return new RetriableException("its file was read with a wrong checksum");

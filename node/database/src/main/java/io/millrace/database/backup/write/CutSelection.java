@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  */
 record CutSelection(Cut cut, BackupChoice choice, BackupDefinitions definitions, Map<UUID, List<String>> partitions,
         List<CutTable> tables) {
-    static CutSelection of(Cut cut, BackupOrder order) {
+    static CutSelection of(Cut cut, BackupRequest order) {
         BackupChoice choice = BackupChoice.of(order.elements(), cut.catalog());
         Map<UUID, List<String>> partitions = new HashMap<>();
         for (BackupChoice.Chosen chosen : choice.tables().values()) {

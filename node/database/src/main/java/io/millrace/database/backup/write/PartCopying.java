@@ -51,7 +51,7 @@ final class PartCopying {
     private final ArchiveNode node;
     private final CopySource files;
     private final BackupSite site;
-    private final Function<PartGroup, FileOrder> orders;
+    private final Function<PartGroup, FileRequest> orders;
     private final CopyPace bandwidth;
     private final CopyStreams streams;
     private final BackupWatch watch;
@@ -69,7 +69,7 @@ final class PartCopying {
         }
     }
 
-    PartCopying(ArchiveNode node, CopySource files, BackupSite site, Cut cut, Function<PartGroup, FileOrder> orders,
+    PartCopying(ArchiveNode node, CopySource files, BackupSite site, Cut cut, Function<PartGroup, FileRequest> orders,
             CopyPace bandwidth,
             CopyStreams streams, BackupWatch watch) {
         this.node = node;
@@ -97,7 +97,7 @@ final class PartCopying {
     }
 
     private void copy(PartGroup group, byte[] buffer, Progress progress) {
-        FileOrder order = orders.apply(group);
+        FileRequest order = orders.apply(group);
         Map<String, RuntimeException> failures = new TreeMap<>();
         for (Deque<Peer> waiting = new ArrayDeque<>(candidates(group.parts().getFirst())); !waiting.isEmpty();) {
             Peer peer = waiting.remove();
@@ -139,7 +139,7 @@ final class PartCopying {
     }
 
     /** @return why that node could not. A failure of this node's writing is thrown */
-    private Optional<RuntimeException> tryOn(Peer peer, FileOrder order, byte[] buffer, Progress progress) {
+    private Optional<RuntimeException> tryOn(Peer peer, FileRequest order, byte[] buffer, Progress progress) {
         while (peer.streamCount.getAndUpdate(
                 count -> Math.min(count + 1, MAX_STREAMS_OF_ONE_NODE)) == MAX_STREAMS_OF_ONE_NODE) {
             streams.check();
@@ -164,12 +164,12 @@ final class PartCopying {
         }
     }
 
-    private void ask(Peer peer, FileOrder order, Progress progress) {
+    private void ask(Peer peer, FileRequest order, Progress progress) {
         PeerCall call = Optional.ofNullable(peer.idle.poll())
                 .orElseGet(() -> node.calls()
                         .open(peer.info, CopyService.NAME, Deadline.after(node.ticker(), CONNECT_TIMEOUT)));
         try {
-            call.send(new FileOrder.Request(order, Optional.of(site.place()).filter(BackupPlace::isShared)).encode());
+            call.send(new FileRequest.Request(order, Optional.of(site.place()).filter(BackupPlace::isShared)).encode());
             if (site.place().isShared()) {
                 for (byte[] asked = next(call); asked.length > 0; asked = next(call)) {
                     progress.accept(ByteBuffer.wrap(asked).getLong());

@@ -62,12 +62,12 @@ record PartGroup(List<CutPart> parts) {
         return parts.stream().mapToLong(part -> part.fact().sizeBytes()).sum();
     }
 
-    FileOrder order(String cut, String holder, Optional<BackupKey> key) {
+    FileRequest order(String cut, String holder, Optional<BackupKey> key) {
         String names = parts.stream().map(part -> BackupFile.nameOf(part.fact())).collect(Collectors.joining(" "));
         String name = parts.size() == 1 ? names
                 : "parts/pack-"
                         + UUID.nameUUIDFromBytes(names.getBytes(StandardCharsets.UTF_8)).toString().replace("-", "");
-        return new FileOrder(cut, holder, name, parts.stream().map(part -> FileOrder.Wanted.of(part.fact())).toList(),
+        return new FileRequest(cut, holder, name, parts.stream().map(part -> FileRequest.Wanted.of(part.fact())).toList(),
                 key);
     }
 }

@@ -4,7 +4,7 @@ import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.member.NodeInfo;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.backup.format.BackupSite;
@@ -161,7 +161,7 @@ final class PlaceLocks {
     final class Held implements AutoCloseable {
         private final String run = ArchiveNode.newId();
         private final String text = encode(run, node.self());
-        private final Bell closed = node.threads().newBell();
+        private final Signal closed = node.threads().newSignal();
         private final BackupSite site;
         private final String key;
         private @Nullable Task beats;
@@ -227,7 +227,7 @@ final class PlaceLocks {
 
         @Override
         public void close() {
-            closed.ring();
+            closed.raise();
             try {
                 if (beats != null && !beats.join(DEAD_AFTER)) {
                     beats.interrupt();

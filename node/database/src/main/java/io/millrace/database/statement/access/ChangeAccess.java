@@ -9,7 +9,7 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.define.LoggedDdl;
-import io.millrace.database.statement.need.Asking;
+import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.statement.need.StoredExpressions;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.AccessStatement;
@@ -59,7 +59,7 @@ public record ChangeAccess(LoggedDdl logged) implements StatementTask<AccessStat
         for (PolicyName name : policy.names()) {
             String database = Objects.requireNonNullElse(name.database(), context.currentDatabase());
             StoredExpressions.requireTables(condition,
-                    new Asking(context.forPolicy(definer, database, context.settings()), logged.catalog().catalog(),
+                    new RequestScope(context.forPolicy(definer, database, context.settings()), logged.catalog().catalog(),
                             logged.tables()::collections));
         }
     }

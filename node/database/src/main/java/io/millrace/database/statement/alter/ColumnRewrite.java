@@ -8,7 +8,7 @@ import io.millrace.database.catalog.DictionaryUses;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.sql.syntax.SqlText;
-import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.TableStorage;

@@ -16,7 +16,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.storage.background.TableMutations;
+import io.millrace.storage.mergescheduler.TableMutations;
 import io.millrace.values.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;

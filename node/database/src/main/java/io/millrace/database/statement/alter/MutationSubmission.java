@@ -16,7 +16,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;

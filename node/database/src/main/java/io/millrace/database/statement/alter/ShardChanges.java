@@ -13,7 +13,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.mergescheduler.TableMerges;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

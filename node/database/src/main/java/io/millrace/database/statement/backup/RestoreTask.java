@@ -13,7 +13,7 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.define.LoggedDdl;
-import io.millrace.database.statement.need.Asking;
+import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.statement.need.StatementNeeds;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.Statement;
@@ -36,7 +36,7 @@ public record RestoreTask(Restores restores, BackupReaders readers, WrittenPlace
         Restores.Wish wish = new Restores.Wish(
                 statement.elements().stream().map(element -> element.inDatabase(context.currentDatabase())).toList(),
                 settings, ddl.timeout(context), (create, catalog) -> StatementNeeds.check(create,
-                        new Asking(context, catalog, () -> collections(catalog))));
+                        new RequestScope(context, catalog, () -> collections(catalog))));
         Supplier<BackupReader> open = () -> readers.open(named.place(), settings.password(), named.base());
         if (settings.isDryRun()) {
             try (BackupReader reader = open.get()) {

@@ -6,7 +6,7 @@ import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.ddl.DdlGuard;
 import io.millrace.database.ddl.DdlService;
-import io.millrace.database.definer.Borrowing;
+import io.millrace.database.definer.PrivilegeEscalation;
 import io.millrace.database.definer.SecurityClauses;
 import io.millrace.database.namedcollection.CollectionArguments;
 import io.millrace.database.session.DatabaseConfig;
@@ -14,7 +14,7 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.insert.Inserts;
-import io.millrace.database.statement.need.Asking;
+import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.statement.need.StatementNeeds;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.distributed.TablePlacements;
@@ -75,7 +75,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
     private DdlGuard guard(QueryContext context) {
         Principal author = context.principal();
         return new DdlGuard((before, step) -> {
-            Borrowing.check(author, step);
+            PrivilegeEscalation.check(author, step);
             new LentCredentials(tables.services()).check(author, before, step.next());
             new LentAlters(tables.services()).check(author, before, step.next());
         }, statement -> LentCredentials.mayLend(author, statement)
@@ -127,7 +127,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         }
         FeedChanges feeds = new FeedChanges(statement, tables, context);
         DdlGuard guard = guard(context).and((before, step) -> {
-            StatementNeeds.recheck(statement, step, new Asking(context, before, tables::collections));
+            StatementNeeds.recheck(statement, step, new RequestScope(context, before, tables::collections));
             new LakeStatements(tables).reach(before, step, settings);
             feeds.check(before, step);
         });

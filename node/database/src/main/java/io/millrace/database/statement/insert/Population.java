@@ -4,7 +4,7 @@ import io.millrace.database.catalog.NameQualifier;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.definer.Borrowing;
+import io.millrace.database.definer.PrivilegeEscalation;
 import io.millrace.database.definer.SecurityClauses;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
@@ -82,7 +82,7 @@ public record Population(CatalogHolder catalog, LiveTables tables, StatementTask
         if (definer.isEmpty() || definer.get().equals(context.principal().user())) {
             return context;
         }
-        Borrowing.requireMayActAs(context.principal(), definer);
+        PrivilegeEscalation.requireMayActAs(context.principal(), definer);
         return context.as(tables.services().server().definers().named(definer.get()));
     }
 

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * The commands of ALTER TABLE, for one table. UPDATE and DELETE keep to the rows that a row policy leaves. Other commands that change rows
  * or evaluate something on them are for those who see all rows.
  */
-record AlterNeeds(QualifiedName table, Asking asking) {
-    static void check(QualifiedName name, List<AlterAction> actions, Asking asking) {
+record AlterNeeds(QualifiedName table, RequestScope asking) {
+    static void check(QualifiedName name, List<AlterAction> actions, RequestScope asking) {
         for (AlterAction action : actions) {
             boolean changesRows = action instanceof AlterAction.UpdateRows || action instanceof AlterAction.DeleteRows;
             for (QualifiedName table : changesRows ? holdersOfRows(name, asking) : List.of(name)) {
@@ -30,7 +30,7 @@ record AlterNeeds(QualifiedName table, Asking asking) {
     }
 
     /** A view with TO passes some changes of rows on to its target. */
-    static List<QualifiedName> holdersOfRows(QualifiedName name, Asking asking) {
+    static List<QualifiedName> holdersOfRows(QualifiedName name, RequestScope asking) {
         return Stream.concat(Stream.of(name),
                 asking.entry(name).filter(view -> view.innerTable().isEmpty()).flatMap(TableEntry::target).stream())
                 .toList();

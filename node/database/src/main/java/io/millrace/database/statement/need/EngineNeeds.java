@@ -31,7 +31,7 @@ public final class EngineNeeds {
     private EngineNeeds() {}
 
     /** @param storage with the names in its arguments {@linkplain TableArguments#qualify qualified} */
-    static void create(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, Asking asking) {
+    static void create(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, RequestScope asking) {
         DdlStatement.Engine engine = storage.engine();
         Optional<TableKind> kind = Optional.ofNullable(engine)
                 .flatMap(each -> EngineName.find(each.name()))
@@ -64,7 +64,7 @@ public final class EngineNeeds {
     }
 
     /** What a Kafka table needs for its brokers, its collection and its registry. So does a function that looks into a topic. */
-    public static void reachTopic(DdlStatement.Storage storage, Asking asking) {
+    public static void reachTopic(DdlStatement.Storage storage, RequestScope asking) {
         DdlStatement.Engine engine = Objects.requireNonNull(storage.engine());
         kafka(engine,
                 Stream.concat(CollectionArguments.overrides(engine).stream(), storage.settings().stream()).toList(),
@@ -72,7 +72,7 @@ public final class EngineNeeds {
     }
 
     /** @param changed without a value if it is reset */
-    static void alter(TableEntry table, List<Setting> changed, Asking asking) {
+    static void alter(TableEntry table, List<Setting> changed, RequestScope asking) {
         if (table.kind() != TableKind.KAFKA
                 || changed.stream().map(Setting::name).noneMatch(EngineNeeds::decidesWhatIsRead)) {
             return;
@@ -86,7 +86,7 @@ public final class EngineNeeds {
     }
 
     /** Of the statement's own data or result. The registry of the user's profile is one that an administrator has chosen. */
-    static void useRegistry(Asking asking) {
+    static void useRegistry(RequestScope asking) {
         String url = asking.context().settings().text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL);
         if (!url.isEmpty() && !url.equals(
                 asking.principal().rights().profile().values().text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL))) {
@@ -98,7 +98,7 @@ public final class EngineNeeds {
         return SecretRoutes.isRoute(setting) || setting.matches("kafka_(topic_list|group_name|sasl_.*)");
     }
 
-    private static void kafka(DdlStatement.Engine engine, List<Setting> written, Asking asking) {
+    private static void kafka(DdlStatement.Engine engine, List<Setting> written, RequestScope asking) {
         requireSource(engine, Privilege.KAFKA, asking);
         CollectionArguments.name(engine).ifPresent(collection -> {
             asking.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION);
@@ -110,7 +110,7 @@ public final class EngineNeeds {
     }
 
     /** @param keys those that a table or a named collection gets a value for */
-    static void nameUrls(Stream<String> keys, Asking asking) {
+    static void nameUrls(Stream<String> keys, RequestScope asking) {
         keys.forEach(key -> {
             if (key.equalsIgnoreCase(REGISTRY)) {
                 asking.principal().require(Need.source(Privilege.READ, Privilege.URL));
@@ -122,7 +122,7 @@ public final class EngineNeeds {
     }
 
     /** As for File, TABLE ENGINE does not open the files of others. Nor does it open a catalog, which may be any HTTP server. */
-    private static void lake(DdlStatement.Engine engine, DdlStatement.Storage storage, Asking asking) {
+    private static void lake(DdlStatement.Engine engine, DdlStatement.Storage storage, RequestScope asking) {
         lakeSource(engine, asking);
         CollectionArguments.name(engine)
                 .ifPresent(collection -> asking.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION));
@@ -131,7 +131,7 @@ public final class EngineNeeds {
         }
     }
 
-    private static void lakeSource(DdlStatement.Engine engine, Asking asking) {
+    private static void lakeSource(DdlStatement.Engine engine, RequestScope asking) {
         if (engine.name().equals(EngineName.ICEBERG_LOCAL.text())) {
             requireBoth(Privilege.FILE, asking);
         } else {
@@ -144,7 +144,7 @@ public final class EngineNeeds {
      *
      * @param keys those that a statement sets or deletes
      */
-    static void moveLakes(String collection, Stream<String> keys, Asking asking) {
+    static void moveLakes(String collection, Stream<String> keys, RequestScope asking) {
         if (keys.anyMatch(IcebergAddress::namesPlace)) {
             asking.catalog()
                     .storedTables()
@@ -155,13 +155,13 @@ public final class EngineNeeds {
         }
     }
 
-    private static void requireBoth(Privilege source, Asking asking) {
+    private static void requireBoth(Privilege source, RequestScope asking) {
         asking.principal().require(Need.source(Privilege.READ, source));
         asking.principal().require(Need.source(Privilege.WRITE, source));
     }
 
     /** TABLE ENGINE gives a table a file of its own, and not the files of others. */
-    private static void file(DdlStatement.Engine engine, DdlStatement.Storage storage, Asking asking) {
+    private static void file(DdlStatement.Engine engine, DdlStatement.Storage storage, RequestScope asking) {
         if (FileTable.namesPath(storage)) {
             requireBoth(Privilege.FILE, asking);
         } else {
@@ -171,7 +171,7 @@ public final class EngineNeeds {
     }
 
     /** Such a table can be read and written. */
-    private static void requireSource(DdlStatement.Engine engine, Privilege source, Asking asking) {
+    private static void requireSource(DdlStatement.Engine engine, Privilege source, RequestScope asking) {
         Principal principal = asking.principal();
         Need ofEngine = new Need(Privilege.TABLE_ENGINE, GrantTarget.named(engine.name()));
         if (!principal.may(ofEngine) && !(principal.may(Need.source(Privilege.READ, source))
@@ -181,12 +181,12 @@ public final class EngineNeeds {
     }
 
     /** Each query and insert is checked again, for whoever sends it. */
-    private static void requireUse(DdlStatement.Storage storage, Asking asking) {
+    private static void requireUse(DdlStatement.Storage storage, RequestScope asking) {
         TableArguments.destination(storage)
                 .ifPresent(table -> requireAny(asking.target(table), asking, Privilege.SELECT, Privilege.INSERT));
     }
 
-    private static void requireAny(GrantTarget target, Asking asking, Privilege... privileges) {
+    private static void requireAny(GrantTarget target, RequestScope asking, Privilege... privileges) {
         if (Stream.of(privileges).noneMatch(each -> asking.principal().rights().grants().hasAnyIn(each, target))) {
             asking.require(target, privileges[0]);
         }

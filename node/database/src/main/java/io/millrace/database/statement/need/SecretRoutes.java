@@ -25,14 +25,14 @@ final class SecretRoutes {
     }
 
     /** @param keys those that a statement sets, deletes or overrides */
-    static void checkCollection(String collection, Stream<String> keys, Asking asking) {
+    static void checkCollection(String collection, Stream<String> keys, RequestScope asking) {
         if (keys.anyMatch(SecretRoutes::isRoute)) {
             asking.require(GrantTarget.named(collection), Privilege.SHOW_NAMED_COLLECTIONS_SECRETS);
         }
     }
 
     /** Of a Kafka table's settings. A statement that gives the password again may send it anywhere. */
-    static void checkChange(DdlStatement.Storage old, List<Setting> changed, Asking asking) {
+    static void checkChange(DdlStatement.Storage old, List<Setting> changed, RequestScope asking) {
         Set<String> names = changed.stream().map(Setting::name).collect(Collectors.toSet());
         Stream<Setting> own = Stream.concat(
                 Stream.ofNullable(old.engine()).flatMap(engine -> CollectionArguments.overrides(engine).stream()),
@@ -46,7 +46,7 @@ final class SecretRoutes {
     }
 
     /** For {@code CREATE TABLE … AS other}, which has written some of the storage and gets the rest from the other table. */
-    static void checkCopy(DdlStatement.Storage written, DdlStatement.Storage whole, Asking asking) {
+    static void checkCopy(DdlStatement.Storage written, DdlStatement.Storage whole, RequestScope asking) {
         DdlStatement.Engine engine = whole.engine();
         boolean inEngine = written.engine() == null && engine != null
                 && (!SecretText.shown(engine).equals(engine)

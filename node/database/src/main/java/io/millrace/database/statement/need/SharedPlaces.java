@@ -36,11 +36,11 @@ final class SharedPlaces {
 
     /** @param text has those macros left that differ from node to node */
     private record Place(TableKind kind, String text) {
-        boolean meets(Place other, Asking asking) {
+        boolean meets(Place other, RequestScope asking) {
             return kind == other.kind && (covers(other.here(asking)) || other.covers(here(asking)));
         }
 
-        private String here(Asking asking) {
+        private String here(RequestScope asking) {
             return MACRO.matcher(text)
                     .replaceAll(macro -> Matcher.quoteReplacement(
                             asking.context()
@@ -55,7 +55,7 @@ final class SharedPlaces {
         }
     }
 
-    static void check(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, Asking asking) {
+    static void check(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, RequestScope asking) {
         placeOf(name, uuid, storage, asking).ifPresent(place -> check(place, name, asking));
         // A dropped table gives way to one with its UUID, and is then lost to UNDROP.
         if (asking.catalog()
@@ -69,14 +69,14 @@ final class SharedPlaces {
     }
 
     /** A macro in the consumer group may mean another's group under the new name. */
-    static void checkMove(QualifiedName before, TableEntry renamed, Asking asking) {
+    static void checkMove(QualifiedName before, TableEntry renamed, RequestScope asking) {
         placeOf(renamed, asking)
                 .filter(place -> !placeOf(before, renamed.uuid(), renamed.storage(), asking).equals(Optional.of(place)))
                 .ifPresent(place -> check(place, before, asking));
     }
 
     /** The tables that use a collection may get their group from it. */
-    static void checkCollection(DdlStatement.AlterNamedCollection alter, Asking asking) {
+    static void checkCollection(DdlStatement.AlterNamedCollection alter, RequestScope asking) {
         alter.set()
                 .stream()
                 .filter(entry -> entry.key().equals(GROUP))
@@ -86,13 +86,13 @@ final class SharedPlaces {
     }
 
     /** @param group without a value if it is reset */
-    static void checkGroup(TableEntry table, Setting group, Asking asking) {
+    static void checkGroup(TableEntry table, Setting group, RequestScope asking) {
         check(table.name(), table.uuid(),
                 new DdlStatement.Storage(table.storage().engine(), null, null, null, null, List.of(), List.of(group)),
                 asking);
     }
 
-    private static void check(Place place, QualifiedName own, Asking asking) {
+    private static void check(Place place, QualifiedName own, RequestScope asking) {
         asking.catalog()
                 .storedTables()
                 .filter(other -> other.kind() == place.kind() && !other.name().equals(own))
@@ -111,7 +111,7 @@ final class SharedPlaces {
                 });
     }
 
-    private static boolean mayShare(TableEntry other, Asking asking) {
+    private static boolean mayShare(TableEntry other, RequestScope asking) {
         QualifiedName name = other.name();
         return other.kind() == TableKind.KAFKA
                 ? asking.may(name, Privilege.SYSTEM_SEEK_CONSUMERS) || asking.may(name, Privilege.DROP_TABLE)
@@ -119,13 +119,13 @@ final class SharedPlaces {
                         && asking.principal().seesWhole(other.database(), name.name());
     }
 
-    private static Optional<Place> placeOf(TableEntry table, Asking asking) {
+    private static Optional<Place> placeOf(TableEntry table, RequestScope asking) {
         return placeOf(table.name(), table.uuid(), table.storage(), asking);
     }
 
     /** Empty also where a new UUID makes it unique. */
     private static Optional<Place> placeOf(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage,
-            Asking asking) {
+            RequestScope asking) {
         DdlStatement.Engine engine = storage.engine();
         if (engine == null) {
             return Optional.empty();
@@ -149,7 +149,7 @@ final class SharedPlaces {
                         }))));
     }
 
-    private static Optional<String> groupOf(DdlStatement.Engine engine, List<Setting> settings, Asking asking) {
+    private static Optional<String> groupOf(DdlStatement.Engine engine, List<Setting> settings, RequestScope asking) {
         Optional<String> collection = CollectionArguments.name(engine);
         if (collection.isEmpty() && engine.argumentList().size() > GROUP_POSITION) {
             return Optional.of(text(engine.argumentList().get(GROUP_POSITION)));

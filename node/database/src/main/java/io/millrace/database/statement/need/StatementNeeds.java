@@ -3,7 +3,7 @@ package io.millrace.database.statement.need;
 import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.CopiedStorage;
-import io.millrace.database.catalog.Detours;
+import io.millrace.database.catalog.ForwardingTables;
 import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
@@ -36,7 +36,7 @@ public final class StatementNeeds {
      * @param statement with its user functions expanded
      * @throws UserException ACCESS_DENIED (497)
      */
-    public static void check(Statement statement, Asking asking) {
+    public static void check(Statement statement, RequestScope asking) {
         if (!(statement instanceof Statement.SetSettings)) { // so that a session can take it back
             EngineNeeds.useRegistry(asking);
         }
@@ -86,7 +86,7 @@ public final class StatementNeeds {
      *
      * @param asking with the catalog that the step was made from
      */
-    public static void recheck(DdlStatement statement, CatalogStep step, Asking asking) {
+    public static void recheck(DdlStatement statement, CatalogStep step, RequestScope asking) {
         define(statement, asking);
         for (CatalogStep.Effect effect : step.effects()) {
             if (effect instanceof CatalogStep.Effect.Appeared(TableEntry table) && table.kind() == TableKind.FILE
@@ -109,13 +109,13 @@ public final class StatementNeeds {
         };
     }
 
-    private static void onCluster(@Nullable String cluster, Asking asking) {
+    private static void onCluster(@Nullable String cluster, RequestScope asking) {
         if (cluster != null) {
             asking.require(GrantTarget.ALL, Privilege.CLUSTER);
         }
     }
 
-    private static void define(DdlStatement statement, Asking asking) {
+    private static void define(DdlStatement statement, RequestScope asking) {
         switch (statement) {
             case DdlStatement.CreateDatabase s ->
                 asking.require(GrantTarget.database(s.name()), Privilege.CREATE_DATABASE);
@@ -190,13 +190,13 @@ public final class StatementNeeds {
         }
     }
 
-    private static void seeDatabase(String name, Asking asking) {
+    private static void seeDatabase(String name, RequestScope asking) {
         if (!isBuiltIn(name, asking)) {
             asking.require(GrantTarget.database(name), Privilege.SHOW_DATABASES);
         }
     }
 
-    private static void see(Statement.@Nullable EntityKind kind, QualifiedName name, Privilege ofTable, Asking asking) {
+    private static void see(Statement.@Nullable EntityKind kind, QualifiedName name, Privilege ofTable, RequestScope asking) {
         if (kind == Statement.EntityKind.DATABASE) {
             seeDatabase(name.name(), asking);
         } else if (!hasOwnDefinition(name, asking) && !isBuiltIn(asking.databaseOf(name), asking)) {
@@ -206,19 +206,19 @@ public final class StatementNeeds {
     }
 
     /** An external table has no definition, so SHOW CREATE and AS take that of the stored table with its name. */
-    private static boolean hasOwnDefinition(QualifiedName name, Asking asking) {
+    private static boolean hasOwnDefinition(QualifiedName name, RequestScope asking) {
         return TemporaryTable.find(name, asking.context()).flatMap(TemporaryTable::entry).isPresent();
     }
 
     /** The names and columns of their tables are no secret. */
-    private static boolean isBuiltIn(String database, Asking asking) {
+    private static boolean isBuiltIn(String database, RequestScope asking) {
         return database.equals(SystemTables.DATABASE)
                 || (SystemTables.STANDARD_DATABASES.contains(database)
                         && asking.catalog().database(database).isEmpty());
     }
 
     /** The names of parts have values of rows in them. */
-    private static void checkTable(Statement.CheckTable check, Asking asking) {
+    private static void checkTable(Statement.CheckTable check, RequestScope asking) {
         asking.require(check.name(), Privilege.CHECK);
         if (check.parts() instanceof PartitionCommand.NamedPart
                 || !asking.context().settings().get(QuerySettings.CHECK_QUERY_SINGLE_VALUE_RESULT)) {
@@ -226,7 +226,7 @@ public final class StatementNeeds {
         }
     }
 
-    private static void insert(Statement.Insert insert, Asking asking) {
+    private static void insert(Statement.Insert insert, RequestScope asking) {
         switch (insert.target()) {
             case Statement.InsertTarget.TableFunction(var call) when call.name().equals(FileCall.FUNCTION) ->
                 asking.principal().require(Need.source(Privilege.WRITE, Privilege.FILE));
@@ -241,7 +241,7 @@ public final class StatementNeeds {
             case Statement.InsertTarget.Table(QualifiedName name) -> {
                 List<String> columns = insert.columns().isEmpty() ? ordinaryColumns(name, insert, asking)
                         : insert.columns();
-                Detours.columnsWritten(asking.full(name), columns, asking.catalog()).forEach((table, written) -> {
+                ForwardingTables.columnsWritten(asking.full(name), columns, asking.catalog()).forEach((table, written) -> {
                     if (columns.isEmpty()) {
                         asking.require(table, Privilege.INSERT);
                     } else {
@@ -252,7 +252,7 @@ public final class StatementNeeds {
         }
     }
 
-    private static List<String> ordinaryColumns(QualifiedName table, Statement.Insert insert, Asking asking) {
+    private static List<String> ordinaryColumns(QualifiedName table, Statement.Insert insert, RequestScope asking) {
         return asking.entry(table)
                 .filter(entry -> !entry.kind().isView())
                 .stream()
@@ -265,7 +265,7 @@ public final class StatementNeeds {
     }
 
     /** Whoever has a temporary table may do all with it. */
-    private static void temporary(DdlStatement statement, Asking asking) {
+    private static void temporary(DdlStatement statement, RequestScope asking) {
         if (statement instanceof DdlStatement.CreateTable create) {
             asking.require(GrantTarget.ALL, Privilege.CREATE_TEMPORARY_TABLE);
             StoredExpressions.requireTables(create.definition(), asking);
@@ -276,7 +276,7 @@ public final class StatementNeeds {
         }
     }
 
-    private static void create(QualifiedName name, Kind kind, boolean replaces, Asking asking) {
+    private static void create(QualifiedName name, Kind kind, boolean replaces, RequestScope asking) {
         if (replaces) {
             asking.require(name, kind.create, kindOf(name, kind, asking).drop);
             asking.entry(name).ifPresent(table -> loseRows(table, asking));
@@ -285,7 +285,7 @@ public final class StatementNeeds {
         }
     }
 
-    private static void definition(DdlStatement.CreateTable written, Asking asking) {
+    private static void definition(DdlStatement.CreateTable written, RequestScope asking) {
         DdlStatement.CreateTable create = qualified(written, asking);
         StoredExpressions.requireTables(List.of(create.definition(), create.storage()), asking);
         DdlStatement.Storage storage = create.storage();
@@ -300,13 +300,13 @@ public final class StatementNeeds {
         EngineNeeds.create(create.name(), create.uuid(), storage, asking);
         if (create.as() instanceof DdlStatement.CreateSource.OfQuery query && query.withRows()) {
             TableArguments.destination(storage)
-                    .ifPresent(behind -> Detours.of(behind, asking.catalog())
+                    .ifPresent(behind -> ForwardingTables.of(behind, asking.catalog())
                             .forEach(table -> asking.require(table, Privilege.INSERT)));
         }
     }
 
     /** The expressions of the model become the author's own. */
-    private static Optional<TableEntry> copy(QualifiedName model, Asking asking) {
+    private static Optional<TableEntry> copy(QualifiedName model, RequestScope asking) {
         see(null, asking.full(model), Privilege.SHOW_COLUMNS, asking);
         Optional<TableEntry> entry = asking.entry(model);
         entry.ifPresent(table -> StoredExpressions.requireTables(
@@ -315,11 +315,11 @@ public final class StatementNeeds {
     }
 
     @SuppressWarnings("unchecked") // it keeps the kind of the statement
-    private static <S extends DdlStatement> S qualified(S statement, Asking asking) {
+    private static <S extends DdlStatement> S qualified(S statement, RequestScope asking) {
         return (S) TableArguments.qualify(statement, asking.context().currentDatabase());
     }
 
-    private static void drop(Statement.EntityKind kind, QualifiedName name, Asking asking) {
+    private static void drop(Statement.EntityKind kind, QualifiedName name, RequestScope asking) {
         if (kind != Statement.EntityKind.DATABASE) {
             asking.require(name, kindOf(name, Kind.of(kind), asking).drop);
             asking.entry(name).ifPresent(table -> loseRows(table, asking));
@@ -339,7 +339,7 @@ public final class StatementNeeds {
     }
 
     /** Hidden rows go with their table. A policy does not hold back those who could drop it first. */
-    private static void loseRows(TableEntry table, Asking asking) {
+    private static void loseRows(TableEntry table, RequestScope asking) {
         boolean hasRows = table.kind().has(TableKind.Feature.REPLICA) || table.innerTable().isPresent()
                 || List.of(TableKind.MEMORY, TableKind.FILE, TableKind.KEEPER_MAP).contains(table.kind());
         if (hasRows && !asking.principal().isUnrestricted() && !asking.may(table.name(), Privilege.DROP_ROW_POLICY)) {
@@ -348,13 +348,13 @@ public final class StatementNeeds {
     }
 
     /** Grants and policies go by name, so under the new one the table may be open to all. */
-    private static void rename(QualifiedName from, QualifiedName to, Asking asking) {
+    private static void rename(QualifiedName from, QualifiedName to, RequestScope asking) {
         asking.require(from, Privilege.SELECT, Privilege.DROP_TABLE);
         asking.require(to, Privilege.CREATE_TABLE, Privilege.INSERT);
         asking.requireWhole(from);
     }
 
-    private static void optimize(DdlStatement.Optimize optimize, Asking asking) {
+    private static void optimize(DdlStatement.Optimize optimize, RequestScope asking) {
         for (QualifiedName table : AlterNeeds.holdersOfRows(optimize.name(), asking)) {
             asking.require(table, Privilege.OPTIMIZE);
             if (optimize.deduplicateBy() != null) {
@@ -364,7 +364,7 @@ public final class StatementNeeds {
     }
 
     /** What a name is, if the principal may know that, and else what the statement takes it for. */
-    private static Kind kindOf(QualifiedName name, Kind written, Asking asking) {
+    private static Kind kindOf(QualifiedName name, Kind written, RequestScope asking) {
         return asking.entry(name)
                 .filter(_ -> asking.may(name, Privilege.SHOW_TABLES) || asking.may(name, Privilege.SHOW_DICTIONARIES))
                 .map(Kind::of)

@@ -36,7 +36,7 @@ public final class StoredExpressions {
      *
      * @param tree an expression or another part of a statement, or a list of them
      */
-    public static void requireTables(Object tree, Asking asking) {
+    public static void requireTables(Object tree, RequestScope asking) {
         SyntaxTrees.nodes(tree).forEach(node -> {
             if (node instanceof FromItem.Table table) {
                 asking.requireWhole(table.name());
@@ -64,7 +64,7 @@ public final class StoredExpressions {
         });
     }
 
-    private static void requireTableOf(Expression.FunctionCall call, Object tree, Asking asking) {
+    private static void requireTableOf(Expression.FunctionCall call, Object tree, RequestScope asking) {
         if (isLookup(call)) {
             Privilege privilege = DictionaryCalls.isOne(call.name()) ? Privilege.DICT_GET : Privilege.SELECT;
             Optional<QualifiedName> name = DictionaryUses.lookedInto(call, asking.context().currentDatabase())
@@ -83,7 +83,7 @@ public final class StoredExpressions {
      * @param inSubqueries whether a name in a subquery may mean a column of this table
      * @return whether it reads any
      */
-    static boolean requireColumns(Object tree, QualifiedName table, boolean inSubqueries, Asking asking) {
+    static boolean requireColumns(Object tree, QualifiedName table, boolean inSubqueries, RequestScope asking) {
         ReadColumns read = new ReadColumns(asking.entry(table), inSubqueries);
         read.visit(tree, false);
         if (read.hasAll) {

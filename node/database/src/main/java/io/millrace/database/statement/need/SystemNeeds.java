@@ -10,7 +10,7 @@ import io.millrace.sql.syntax.SystemAction;
 final class SystemNeeds {
     private SystemNeeds() {}
 
-    static void check(Statement.SystemCommand command, Asking asking) {
+    static void check(Statement.SystemCommand command, RequestScope asking) {
         QualifiedName name = command.target();
         Privilege privilege = privilegeOf(command.action());
         if (name == null || privilege.level() == Privilege.Level.GLOBAL

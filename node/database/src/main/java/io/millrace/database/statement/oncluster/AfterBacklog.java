@@ -1,6 +1,6 @@
 package io.millrace.database.statement.oncluster;
 
-import io.millrace.coordination.order.OrderRunner;
+import io.millrace.coordination.oncluster.ClusterQueueRunner;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
@@ -10,7 +10,7 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 
 /** Holds a statement until this node's shard has run the orders that it missed, so that none of them hits later rows. */
-public record AfterBacklog<S extends Statement>(OrderRunner orders, StatementTask<S> task)
+public record AfterBacklog<S extends Statement>(ClusterQueueRunner orders, StatementTask<S> task)
         implements
             StatementTask<S> {
 

@@ -74,7 +74,7 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
 
     @Override
     public boolean takes(Statement statement, QueryContext context) {
-        return OrderedStatement.isOnCluster(statement) && switch (statement) {
+        return OnClusterStatement.isOnCluster(statement) && switch (statement) {
             case Statement.SystemCommand _ -> true;
             case Statement.Kill kill ->
                 kill.target() == Statement.KillTarget.QUERY || (kill.mode() == Statement.KillMode.TEST
@@ -136,7 +136,7 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
         StorageServices storage = desk().storage();
         Deadline deadline = Deadline.after(storage.ticker(), logged.timeout(context));
         byte[] message = new NodeStatement(SqlText.format(statement), context.principal(), context.currentDatabase(),
-                context.queryId(), context.settings(), OrderTerms.parametersOf(statement, context)).encode();
+                context.queryId(), context.settings(), OnClusterAttributes.parametersOf(statement, context)).encode();
         for (Visit visit : visits) {
             visit.node.live()
                     .filter(_ -> !isHere(visit.node))
@@ -242,7 +242,7 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
         };
     }
 
-    private OrderDesk desk() {
-        return new OrderDesk(logged);
+    private OnClusterContext desk() {
+        return new OnClusterContext(logged);
     }
 }

@@ -10,9 +10,9 @@ import io.millrace.database.session.TemporaryTable;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.alter.ShardChanges;
-import io.millrace.database.statement.need.Asking;
+import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.statement.need.StatementNeeds;
-import io.millrace.database.statement.oncluster.OrderTerms.Kind;
+import io.millrace.database.statement.oncluster.OnClusterAttributes.Kind;
 import io.millrace.database.table.distributed.RowOrigin;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.mutation.SharedValues;
@@ -44,13 +44,13 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
 
     @Override
     public boolean takes(Statement statement, QueryContext context) {
-        if (!OrderedStatement.isOnCluster(statement) || !ShardChanges.changesRows(statement)
+        if (!OnClusterStatement.isOnCluster(statement) || !ShardChanges.changesRows(statement)
                 || desk().storage().rescue().isOn()
                 || (statement instanceof DdlStatement ddl && TemporaryTable.isTargetOf(ddl, context))) {
             return false;
         }
         Topology topology = desk().storage().topologies().fresh();
-        if (OrderedStatement.isForEachReplica(statement)) {
+        if (OnClusterStatement.isForEachReplica(statement)) {
             return !topology.isOneShard() || topology.own().nodes().size() > 1;
         }
         return !topology.isOneShard() && isForEachShard(statement, context);
@@ -67,7 +67,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
                         || (table.kind().has(TableKind.Feature.OUTBOX) && statement instanceof DdlStatement.Truncate)) // it has an outbox
                 .collect(Collectors.toSet());
         if (ofShard.size() > 1) {
-            throw OrderedStatement.refused("Passing parts between a table of each shard and one that all shards share",
+            throw OnClusterStatement.refused("Passing parts between a table of each shard and one that all shards share",
                     "Use INSERT … SELECT");
         }
         boolean isViewWithTo = statement instanceof DdlStatement.Truncate truncate
@@ -80,7 +80,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     @Override
     public QueryResult run(Statement written, StatementCall call) {
         QueryContext context = call.context();
-        OrderedStatement.check(written);
+        OnClusterStatement.check(written);
         Statement statement = written instanceof DdlStatement.AlterTable alter ? afterDefinitions(alter, call)
                 : written;
         Catalog catalog = catalog(statement, context);
@@ -90,14 +90,14 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         }
         SharedValues values = SharedValues.collecting(query -> isShared(query, catalog, context));
         var _ = changes.prepare(statement, context, values);
-        boolean isMaintenance = OrderedStatement.isMaintenance(statement);
-        if (!isMaintenance && (values.isPartial() || OrderedStatement.dependsOnRows(statement))
+        boolean isMaintenance = OnClusterStatement.isMaintenance(statement);
+        if (!isMaintenance && (values.isPartial() || OnClusterStatement.dependsOnRows(statement))
                 && desk().nodesBehind().isEmpty()) {
-            checkInShards(statement, OrderTerms.of(Kind.CHECK, statement, catalog, context).with(values), catalog,
+            checkInShards(statement, OnClusterAttributes.of(Kind.CHECK, statement, catalog, context).with(values), catalog,
                     context);
         }
         HostReport report = give(statement,
-                OrderTerms.of(isMaintenance ? Kind.MAINTAIN : Kind.CHANGE, statement, catalog, context).with(values),
+                OnClusterAttributes.of(isMaintenance ? Kind.MAINTAIN : Kind.CHANGE, statement, catalog, context).with(values),
                 catalog, isMaintenance ? tables.getFirst().uuid().toString() : "", context);
         if (report.judge(context) && ShardChanges.isMutation(statement) && !report.notes().isEmpty()
                 && context.settings().get(QuerySettings.MUTATIONS_SYNC) == 2
@@ -109,7 +109,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     }
 
     /** Places the order behind all DDL statements, unless those since the check have changed what it means or who may send it. */
-    private HostReport give(Statement statement, OrderTerms terms, Catalog checked, String lane, QueryContext context) {
+    private HostReport give(Statement statement, OnClusterAttributes terms, Catalog checked, String lane, QueryContext context) {
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             Catalog place = tries == 0 ? checked : catalog(statement, context);
             requireSameMeaning(statement, terms, checked, place, context);
@@ -122,10 +122,10 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     }
 
     /** A shard that is stopped cannot object. Nor can one that is late, if the user does not wait for such shards. */
-    private void checkInShards(Statement statement, OrderTerms terms, Catalog checked, QueryContext context) {
+    private void checkInShards(Statement statement, OnClusterAttributes terms, Catalog checked, QueryContext context) {
         try {
             desk().check(statement, terms, checked, context,
-                    shard -> OrderedStatement.needsRowsInEachShard(statement, context)
+                    shard -> OnClusterStatement.needsRowsInEachShard(statement, context)
                             || (shard.isLate() && HostReport.isLateAnError(context)));
         } catch (UserException e) {
             requireSameMeaning(statement, terms, checked, catalog(statement, context), context);
@@ -133,7 +133,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         }
     }
 
-    private void requireSameMeaning(Statement statement, OrderTerms terms, Catalog checked, Catalog now,
+    private void requireSameMeaning(Statement statement, OnClusterAttributes terms, Catalog checked, Catalog now,
             QueryContext context) {
         requireSameRights(context.principal());
         for (QualifiedName name : terms.tables().keySet()) {
@@ -141,7 +141,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
                 throw overtaken("table " + name + " was changed");
             }
         }
-        StatementNeeds.check(statement, new Asking(context, now, changes.logged().tables()::collections));
+        StatementNeeds.check(statement, new RequestScope(context, now, changes.logged().tables()::collections));
     }
 
     private void requireSameRights(Principal asker) {
@@ -170,18 +170,18 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     /** These statements keep no values, and have no single transaction that could show that they were run. */
     private static void checkWithoutMutation(Statement statement, Catalog catalog, QueryContext context) {
         if (SyntaxTrees.any(statement, AlterAction.UpdateRows.class::isInstance)) {
-            throw OrderedStatement.refused("UPDATE of a table that is no MergeTree table",
+            throw OnClusterStatement.refused("UPDATE of a table that is no MergeTree table",
                     "Send it to one node of each shard");
         }
         if (RowOrigin.in(statement, context.currentDatabase(), catalog).contains(RowOrigin.WHOLE_CLUSTER)) {
-            throw OrderedStatement.refused("Reading other shards in this statement", "Write the values into it");
+            throw OnClusterStatement.refused("Reading other shards in this statement", "Write the values into it");
         }
     }
 
     private static boolean isShared(Query query, Catalog catalog, QueryContext context) {
         Set<RowOrigin> origins = RowOrigin.in(query, context.currentDatabase(), catalog);
         if (origins.contains(RowOrigin.OWN_SHARD) && origins.size() > 1) {
-            throw OrderedStatement.refused("A subquery that reads a shard's own table together with a Distributed or"
+            throw OnClusterStatement.refused("A subquery that reads a shard's own table together with a Distributed or"
                     + " Memory table or a dictionary", "Make it read only Distributed tables, or only the shard's own");
         }
         return !origins.contains(RowOrigin.OWN_SHARD);
@@ -197,19 +197,19 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     }
 
     private Catalog catalog(Statement statement, QueryContext context) {
-        return changes.currentCatalog(OrderedStatement.tableOf(statement)
+        return changes.currentCatalog(OnClusterStatement.tableOf(statement)
                 .map(name -> name.inDatabase(context.currentDatabase()))
                 .orElse(QualifiedName.of(Catalog.DEFAULT_DATABASE, "mutations")), context);
     }
 
     private static List<TableEntry> tablesOf(Statement statement, Catalog catalog, QueryContext context) {
-        return Stream.concat(OrderedStatement.tableOf(statement).stream(), OrderedStatement.otherTablesOf(statement))
+        return Stream.concat(OnClusterStatement.tableOf(statement).stream(), OnClusterStatement.otherTablesOf(statement))
                 .flatMap(name -> catalog.attached(name.inDatabase(context.currentDatabase())).stream())
-                .map(table -> OrderedStatement.storing(table, catalog))
+                .map(table -> OnClusterStatement.storing(table, catalog))
                 .toList();
     }
 
-    private OrderDesk desk() {
-        return new OrderDesk(changes.logged());
+    private OnClusterContext desk() {
+        return new OnClusterContext(changes.logged());
     }
 }

@@ -8,7 +8,7 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.statement.alter.ShardChanges;
 import io.millrace.database.statement.define.DropLimits;
-import io.millrace.database.statement.oncluster.OrderTerms.Kind;
+import io.millrace.database.statement.oncluster.OnClusterAttributes.Kind;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.QueryContext;
@@ -49,7 +49,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
         Catalog before = catalog();
         changes.logged().check(statement, context);
         DdlStatement checked = forShards(statement);
-        desk().check(checked, OrderTerms.of(Kind.CHECK, checked, before, context), before, context,
+        desk().check(checked, OnClusterAttributes.of(Kind.CHECK, checked, before, context), before, context,
                 HostReport.Line::isLate);
         try {
             QueryResult result = statement instanceof DdlStatement.CreateMaterializedView view && view.populate()
@@ -91,7 +91,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
                 .filter(now -> now.uuid().equals(old.uuid()))
                 .map(now -> ShardChanges.AfterAlter.of(alter.actions(), old, now, context))
                 .filter(ShardChanges.AfterAlter::isNeeded)
-                .map(work -> desk().give(alter, OrderTerms.of(Kind.FOLLOW, alter, after, context).with(work), after, "",
+                .map(work -> desk().give(alter, OnClusterAttributes.of(Kind.FOLLOW, alter, after, context).with(work), after, "",
                         context));
     }
 
@@ -99,7 +99,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
         return changes.logged().catalog().catalog();
     }
 
-    private OrderDesk desk() {
-        return new OrderDesk(changes.logged());
+    private OnClusterContext desk() {
+        return new OnClusterContext(changes.logged());
     }
 }

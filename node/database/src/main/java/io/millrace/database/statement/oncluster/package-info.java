@@ -1,5 +1,5 @@
 /**
- * ON CLUSTER. A statement that changes rows becomes an order for all shards ({@code coordination.order}), and one that acts on a single
+ * ON CLUSTER. A statement that changes rows becomes an order for all shards ({@code coordination.oncluster}), and one that acts on a single
  * node is sent to all live nodes.
  */
 @NullMarked

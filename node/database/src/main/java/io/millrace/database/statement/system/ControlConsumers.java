@@ -10,7 +10,7 @@ import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.ingest.consume.ConsumerCommand;
-import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.SeekTarget;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.sql.syntax.QualifiedName;
@@ -51,7 +51,7 @@ public record ControlConsumers(Supplier<Catalog> catalog, LiveTables tables,
     }
 
     /** Moves the table's positions for the whole cluster. */
-    public List<TableSeek.Moved> seek(QualifiedName table, SeekOrder order) {
+    public List<TableSeek.Moved> seek(QualifiedName table, SeekCommand order) {
         return require(table).access().seek(order);
     }
 
@@ -81,14 +81,14 @@ public record ControlConsumers(Supplier<Catalog> catalog, LiveTables tables,
         }
     }
 
-    private static SeekOrder order(SeekClause clause) {
+    private static SeekCommand order(SeekClause clause) {
         SeekTarget target = switch (clause.to()) {
             case EARLIEST -> SeekTarget.Edge.EARLIEST;
             case LATEST -> SeekTarget.Edge.LATEST;
             case OFFSET -> new SeekTarget.At(Long.parseLong(clause.value()));
             case TIMESTAMP -> new SeekTarget.Since(GivenTime.parse("TIMESTAMP", clause.value()));
         };
-        return new SeekOrder(clause.topic(), clause.partition(), target);
+        return new SeekCommand(clause.topic(), clause.partition(), target);
     }
 
     private static QueryResult answer(StatementCall call, List<TableSeek.Moved> moved) {

@@ -7,8 +7,8 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SystemAction;
-import io.millrace.storage.background.Merges;
-import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.mergescheduler.Merges;
+import io.millrace.storage.mergescheduler.TableMerges;
 import java.util.List;
 
 /** SYSTEM STOP and START MERGES, of one table or of all that are open now. As in ClickHouse, a name without merges is no error. */

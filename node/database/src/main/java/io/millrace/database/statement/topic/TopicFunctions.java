@@ -4,7 +4,7 @@ import io.millrace.coordination.member.RecentLevel;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.statement.define.DiscreetErrors;
-import io.millrace.database.statement.need.Asking;
+import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.statement.proposal.DryRun;
 import io.millrace.database.statement.proposal.ParsedSample;
 import io.millrace.database.statement.proposal.PipelineProposer;
@@ -54,7 +54,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Recen
     @Override
     public TableSource open(TopicCall call, QueryContext context) {
         TopicOptions options = new TopicOptions(call);
-        UnbornTable table = tableOf(options, context);
+        TransientKafkaTable table = tableOf(options, context);
         TopicPeek peek = discreetly(table, context, () -> allowedPeek(table, context));
         int limit = options.limit();
         Optional<Instant> since = options.since();
@@ -69,7 +69,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Recen
 
     @Override
     public Schema columnsOf(DdlStatement.CreateTable create, QueryContext context) {
-        UnbornTable table = new UnbornTable(create, context.currentDatabase(), tables.services());
+        TransientKafkaTable table = new TransientKafkaTable(create, context.currentDatabase(), tables.services());
         return discreetly(table, context, () -> {
             TopicPeek peek = allowedPeek(table, context);
             List<KeptMessage> messages = new ArrayList<>();
@@ -120,8 +120,8 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Recen
         return hasFormat ? options : options.with(named.detectFormat(sample.messages()));
     }
 
-    private UnbornTable tableOf(TopicOptions options, QueryContext context) {
-        return UnbornTable.of(options, context.currentDatabase(), tables.services());
+    private TransientKafkaTable tableOf(TopicOptions options, QueryContext context) {
+        return TransientKafkaTable.of(options, context.currentDatabase(), tables.services());
     }
 
     private TableSource rows(TopicOptions options, TopicSample sample, QueryContext context) {
@@ -133,7 +133,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Recen
     }
 
     /** It tells nothing of tables and databases that the principal may not see. */
-    private PipelineRequest request(TopicOptions options, UnbornTable table, QueryContext context) {
+    private PipelineRequest request(TopicOptions options, TransientKafkaTable table, QueryContext context) {
         String database = options.text("database").orElse(context.currentDatabase());
         Principal principal = context.principal();
         if (principal.may(new Need(Privilege.SHOW_DATABASES, GrantTarget.database(database)))) {
@@ -149,7 +149,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Recen
     }
 
     /** A proposal must also work during an upgrade, when a definition with a new setting is refused. */
-    private Set<String> leftOut(UnbornTable table, QueryContext context) {
+    private Set<String> leftOut(TransientKafkaTable table, QueryContext context) {
         Set<String> names = new HashSet<>(table.fixedKeys());
         if (!level.isCurrent()) {
             String exact = FormatSetting.INPUT_FORMAT_EXACT_VALUES.settingName();
@@ -171,22 +171,22 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Recen
     private Proposal propose(TopicOptions given, TopicSample sample, QueryContext context) {
         ServerDefaults server = tables.services().server();
         TopicOptions options = withFormat(given, sample, context);
-        UnbornTable table = tableOf(options, context);
+        TransientKafkaTable table = tableOf(options, context);
         PipelineRequest request = request(options, table, context);
         SampleParser parser = table.parser(server.formats());
         Proposal proposal = new PipelineProposer(sample, parser, request).propose(context.now());
         return new DryRun(
-                queue -> new UnbornTable(queue, request.database(), tables.services()).parser(server.formats()), tables,
+                queue -> new TransientKafkaTable(queue, request.database(), tables.services()).parser(server.formats()), tables,
                 () -> server.contexts().get().as(context.principal())).of(proposal, sample.messages());
     }
 
-    private TopicPeek allowedPeek(UnbornTable table, QueryContext context) {
-        table.requireRights(new Asking(context, catalog.get(), tables::collections));
+    private TopicPeek allowedPeek(TransientKafkaTable table, QueryContext context) {
+        table.requireRights(new RequestScope(context, catalog.get(), tables::collections));
         return table.peek(context);
     }
 
     /** An error must not show the values of a named collection to those who may only use it. */
-    private <T> T discreetly(UnbornTable table, QueryContext context, Supplier<T> work) {
+    private <T> T discreetly(TransientKafkaTable table, QueryContext context, Supplier<T> work) {
         try {
             return work.get();
         } catch (UserException e) {

@@ -2,8 +2,8 @@ package io.millrace.database.table.definition;
 
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.storage.background.MergeLimits;
-import io.millrace.storage.background.Merges;
+import io.millrace.storage.mergescheduler.MergeLimits;
+import io.millrace.storage.mergescheduler.Merges;
 import java.util.Map;
 
 /**

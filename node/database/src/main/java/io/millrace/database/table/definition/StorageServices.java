@@ -1,10 +1,10 @@
 package io.millrace.database.table.definition;
 
-import io.millrace.coordination.order.Orders;
-import io.millrace.coordination.rescue.RescueMode;
+import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.shard.Placements;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.zkrecovery.RescueMode;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ReplicaContext;
@@ -23,8 +23,8 @@ public record StorageServices(Replicas replicas, BlockInserter inserter, MergeSe
         return inserter.context();
     }
 
-    public Orders orders() {
-        return new Orders(context().znodes(), context().fence());
+    public ClusterQueue orders() {
+        return new ClusterQueue(context().znodes(), context().fence());
     }
 
     public StoragePolicies policies() {

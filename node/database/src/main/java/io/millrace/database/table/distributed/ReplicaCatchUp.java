@@ -6,7 +6,7 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
-import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;

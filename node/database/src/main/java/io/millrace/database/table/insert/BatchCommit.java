@@ -5,7 +5,7 @@ import io.millrace.coordination.commit.HashTakenException;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.log.BlockHash;
-import io.millrace.storage.hold.ShardAwayException;
+import io.millrace.storage.shardcommit.ShardAwayException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;

@@ -95,9 +95,9 @@ public final class InsertPlanner {
     public void checkRows(TableEntry view) {
         boolean isStopping = !contexts.get().settings().get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS);
         if (view.refresh().isPresent()) {
-            SureFailures.checkTarget(planRefresh(view), refreshColumns(view), SureFailures.NOTHING_KNOWN, isStopping);
+            StaticViewCheck.checkTarget(planRefresh(view), refreshColumns(view), StaticViewCheck.NOTHING_KNOWN, isStopping);
         } else {
-            triggered(view).ifPresent(planned -> SureFailures.check(planned, isStopping));
+            triggered(view).ifPresent(planned -> StaticViewCheck.check(planned, isStopping));
         }
     }
 

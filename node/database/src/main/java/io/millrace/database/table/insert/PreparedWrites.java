@@ -19,12 +19,12 @@ import io.millrace.database.table.outbox.Outbox;
 import io.millrace.database.table.outbox.OutboxDestination;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
-import io.millrace.storage.hold.Holders;
-import io.millrace.storage.hold.ShardAwayException;
 import io.millrace.storage.quorum.QuorumInsert;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.InsertTarget;
 import io.millrace.storage.replica.PreparedParts;
+import io.millrace.storage.shardcommit.Participants;
+import io.millrace.storage.shardcommit.ShardAwayException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -65,7 +65,7 @@ final class PreparedWrites implements PreparedInsert {
     private final List<Runnable> beforeCommit = new ArrayList<>();
     private final KeeperWrites keeper = new KeeperWrites();
     private final OutboxWrites outboxes;
-    private final Holders holders;
+    private final Participants holders;
     private final PreparedParts parts;
     private final QuorumInsert quorum;
     private final CommitGuard guard;
@@ -93,7 +93,7 @@ final class PreparedWrites implements PreparedInsert {
         this.shards = shards;
         this.rules = rules;
         this.outboxes = new OutboxWrites();
-        this.holders = new Holders(storage.context(), storage.calls(), token);
+        this.holders = new Participants(storage.context(), storage.calls(), token);
         this.guard = requireOpen(block.isOwnShardClosed()).and(placements);
         try {
             block.requireShards(isFromKafka);
@@ -114,7 +114,7 @@ final class PreparedWrites implements PreparedInsert {
         this.shards = first.shards;
         this.rules = first.rules;
         this.outboxes = outboxes;
-        this.holders = new Holders(storage.context(), storage.calls(), token);
+        this.holders = new Participants(storage.context(), storage.calls(), token);
         this.guard = first.guard;
         this.parts = storage.inserter().prepare(token, targets);
         parts.guardBy(guard);

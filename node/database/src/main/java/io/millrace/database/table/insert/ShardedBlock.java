@@ -17,9 +17,9 @@ import io.millrace.database.table.distributed.KeyedTables;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.insert.InsertPlan.Routed;
-import io.millrace.storage.hold.Holders;
-import io.millrace.storage.hold.ShardAwayException;
-import io.millrace.storage.hold.ShardRows;
+import io.millrace.storage.shardcommit.Participants;
+import io.millrace.storage.shardcommit.ShardAwayException;
+import io.millrace.storage.shardcommit.ShardRows;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ColumnBytes;
 import io.millrace.values.error.ErrorCode;
@@ -189,7 +189,7 @@ final class ShardedBlock {
     }
 
     /** Sends the rows of the other shards to their holders. */
-    void send(Holders holders, Shipment.Terms wanted, Function<Routed, Optional<BlockHash>> hashes) {
+    void send(Participants holders, Shipment.Terms wanted, Function<Routed, Optional<BlockHash>> hashes) {
         Shipment.Terms terms = sent().count() * wanted.ranges().size() <= MAX_RANGES ? wanted
                 : new Shipment.Terms(wanted.isFromKafka(), List.of(), wanted.maxPartitions(), wanted.optimize(),
                         wanted.limits());

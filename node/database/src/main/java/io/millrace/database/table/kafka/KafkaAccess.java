@@ -17,7 +17,7 @@ import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.produce.KafkaInsert;
 import io.millrace.ingest.produce.KafkaTableProducer;
 import io.millrace.ingest.produce.Restamped;
-import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.SeekCommand;
 import io.millrace.ingest.seek.TableSeek;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
@@ -192,7 +192,7 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
     }
 
     /** Moves the group's positions, whichever node consumes them. */
-    public List<TableSeek.Moved> seek(SeekOrder order) {
+    public List<TableSeek.Moved> seek(SeekCommand order) {
         String client = "millrace-seek-" + table;
         try (KafkaConnection brokers = new KafkaConnection(config, settings.group(), client, client, 1, 1,
                 ANSWER_TIMEOUT); LogProbe probe = brokers.newProbe().orElseThrow()) {

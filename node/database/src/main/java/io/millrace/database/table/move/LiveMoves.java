@@ -14,8 +14,8 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.mergetree.MergeTreeSource;
-import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.move.MoveLimits;
 import io.millrace.storage.move.MoveRoute;
 import io.millrace.storage.move.MovedRows;
@@ -54,7 +54,7 @@ public final class LiveMoves {
      *
      * @return the bytes that one replica of the target has gained
      */
-    public long run(MoveOrder order, MoveWatch watch) {
+    public long run(MoveRequest order, MoveWatch watch) {
         OpenTable table = open(order.table());
         String fromShard = storage.macros().shard();
         if (order.toShard().equals(fromShard)) {
@@ -68,8 +68,8 @@ public final class LiveMoves {
         }
         RowChoice choice = new RowChoice(table.entry(), table.source(), tables);
         MovedRows rows = switch (order.rows()) {
-            case MoveOrder.WholeParts(long aboutBytes) -> choice.wholeParts(aboutBytes);
-            case MoveOrder.Slots(Set<Integer> slots) -> choice.slots(
+            case MoveRequest.WholeParts(long aboutBytes) -> choice.wholeParts(aboutBytes);
+            case MoveRequest.Slots(Set<Integer> slots) -> choice.slots(
                     storage.placements().read(order.table()).map(Versioned::value).orElse(Placement.KEYLESS), slots,
                     order.toShard());
         };
@@ -80,7 +80,7 @@ public final class LiveMoves {
     }
 
     /** A shard that is leaving takes only the strays of slots that it still has. */
-    private List<NodeInfo> receivers(MoveOrder order) {
+    private List<NodeInfo> receivers(MoveRequest order) {
         return storage.topologies()
                 .fresh()
                 .find(order.toShard())
@@ -91,8 +91,8 @@ public final class LiveMoves {
                 .liveNodes();
     }
 
-    private boolean hasAllSlots(MoveOrder order) {
-        return order.rows() instanceof MoveOrder.Slots(Set<Integer> slots) && storage.placements()
+    private boolean hasAllSlots(MoveRequest order) {
+        return order.rows() instanceof MoveRequest.Slots(Set<Integer> slots) && storage.placements()
                 .read(order.table())
                 .filter(placement -> placement.value().slotsOf(order.toShard()).containsAll(slots))
                 .isPresent();

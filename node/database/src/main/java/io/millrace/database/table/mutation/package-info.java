@@ -1,5 +1,5 @@
 /**
- * What DELETE, UPDATE, CLEAR COLUMN and MATERIALIZE COLUMN do to rows. {@code storage.background} decides when and where.
+ * What DELETE, UPDATE, CLEAR COLUMN and MATERIALIZE COLUMN do to rows. {@code storage.mergescheduler} decides when and where.
  *
  * <p>A statement becomes a {@link MutationProgram}, which is stored in the table's log. The program gives the same result on every
  * replica and at any time. It holds the values of subqueries, parameters and {@code now()}, and it names columns by id and type, so

@@ -146,9 +146,9 @@ public final class ColumnAdder implements AutoCloseable {
         if (!isCurrent(source, catalog)) {
             return false;
         }
-        ColumnWay way = new ColumnWay(catalog, source);
+        ColumnPath way = new ColumnPath(catalog, source);
         Map<String, String> columns = new FieldAdmission(way, limit).admit(fields);
-        List<ColumnWay.Stop> lacking = way.stops()
+        List<ColumnPath.Stop> lacking = way.stops()
                 .stream()
                 .filter(stop -> lacks(stop.table(), columns.keySet()))
                 .toList();
@@ -156,7 +156,7 @@ public final class ColumnAdder implements AutoCloseable {
             return false;
         }
         requireOpen(way, services.server().definers());
-        ColumnWay.Stop stop = lacking.getFirst();
+        ColumnPath.Stop stop = lacking.getFirst();
         Failpoints failpoints = services.storage().context().failpoints();
         boolean isSource = stop.table().equals(source);
         if (!isSource) {
@@ -176,11 +176,11 @@ public final class ColumnAdder implements AutoCloseable {
      *
      * @throws UserException why columns cannot go this way now
      */
-    static void requireOpen(ColumnWay way, Definers definers) {
+    static void requireOpen(ColumnPath way, Definers definers) {
         way.obstacle().ifPresent(why -> {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, why);
         });
-        for (ColumnWay.Stop stop : way.stops()) {
+        for (ColumnPath.Stop stop : way.stops()) {
             for (TableEntry view : stop.views()) {
                 Principal definer = definers.of(view);
                 if (!stop.isInnerTableOf(view) && !definer.may(stop.need())) {
@@ -193,7 +193,7 @@ public final class ColumnAdder implements AutoCloseable {
     }
 
     /** As any statement, so that it is checked and audited as one. */
-    private void alter(ColumnWay.Stop stop, Map<String, String> columns) {
+    private void alter(ColumnPath.Stop stop, Map<String, String> columns) {
         TableEntry view = stop.views().getLast();
         Principal author = stop.isInnerTableOf(view) ? Principal.NODE : services.server().definers().of(view);
         List<AlterAction> actions = new ArrayList<>();

@@ -31,7 +31,7 @@ final class FieldAdmission {
     /** @param type of the column, if the state is {@link State#ADDING} */
     record Verdict(State state, String reason, String type) {}
 
-    private final ColumnWay way;
+    private final ColumnPath way;
     private final int limit;
     private final Set<String> added = new HashSet<>();
     /** By this object. */
@@ -39,7 +39,7 @@ final class FieldAdmission {
     /** Those that the tables of the way have for a name. */
     private final Map<String, Set<DataType>> types = new HashMap<>();
 
-    FieldAdmission(ColumnWay way, int limit) {
+    FieldAdmission(ColumnPath way, int limit) {
         this.way = way;
         this.limit = limit;
         way.columns().forEach(column -> {

@@ -3,7 +3,7 @@ package io.millrace.database.table.newfield;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
-import io.millrace.database.definer.Borrowing;
+import io.millrace.database.definer.PrivilegeEscalation;
 import io.millrace.database.table.definition.KafkaSetup;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.kafka.KafkaDefinition;
@@ -28,19 +28,19 @@ public record LentAlters(TableServices services) {
         if (author.isUnrestricted()) {
             return;
         }
-        Map<Reach, ColumnWay.Stop> reaches = reaches(after);
+        Map<Reach, ColumnPath.Stop> reaches = reaches(after);
         if (!reaches.isEmpty()) {
             reaches.keySet().removeAll(reaches(before).keySet());
             reaches.values().forEach(stop -> require(author, stop));
         }
     }
 
-    private static void require(Principal author, ColumnWay.Stop stop) {
+    private static void require(Principal author, ColumnPath.Stop stop) {
         if (author.may(stop.need())) {
             return;
         }
         try {
-            Borrowing.requireMayActAs(author, stop.views().getFirst());
+            PrivilegeEscalation.requireMayActAs(author, stop.views().getFirst());
         } catch (UserException _) {
             QualifiedName table = stop.table().name();
             throw author.denial((author.maySee(stop.table().database(), table.name()) ? stop.need().text()
@@ -49,13 +49,13 @@ public record LentAlters(TableServices services) {
         }
     }
 
-    private Map<Reach, ColumnWay.Stop> reaches(Catalog catalog) {
+    private Map<Reach, ColumnPath.Stop> reaches(Catalog catalog) {
         KafkaSetup setup = services.kafka().setup().under(catalog);
-        Map<Reach, ColumnWay.Stop> reaches = new HashMap<>();
+        Map<Reach, ColumnPath.Stop> reaches = new HashMap<>();
         for (TableEntry source : catalog.tables().filter(table -> table.kind() == TableKind.KAFKA).toList()) {
             NewFieldSettings settings = settingsOf(source, setup);
             if (settings.addsColumns()) {
-                for (ColumnWay.Stop stop : new ColumnWay(catalog, source).stops()) {
+                for (ColumnPath.Stop stop : new ColumnPath(catalog, source).stops()) {
                     stop.views()
                             .stream()
                             .findFirst()

@@ -38,7 +38,7 @@ public final class NewFields {
 
     private final TableServices services;
     private final Supplier<Catalog> catalogs;
-    private final NewFieldBook book = new NewFieldBook();
+    private final NewFieldRegistry book = new NewFieldRegistry();
     private volatile List<KafkaEngine> tables = List.of();
     /** Null until the node can run statements. */
     private volatile @Nullable ColumnAdder adder;
@@ -75,7 +75,7 @@ public final class NewFields {
         if (!ColumnAdder.isCurrent(table, catalog)) {
             return true;
         }
-        Set<String> admitted = new FieldAdmission(new ColumnWay(catalog, table), settings.maxAddedColumns())
+        Set<String> admitted = new FieldAdmission(new ColumnPath(catalog, table), settings.maxAddedColumns())
                 .admit(fields)
                 .keySet();
         book.announce(table.uuid(), fields.stream().filter(field -> admitted.contains(field.name())).toList());
@@ -140,7 +140,7 @@ public final class NewFields {
             return field -> new FieldAdmission.Verdict(settings.onlyCounts() ? State.COUNTED : State.KEPT, "",
                     field.type());
         }
-        ColumnWay way = new ColumnWay(catalogs.get(), table);
+        ColumnPath way = new ColumnPath(catalogs.get(), table);
         FieldAdmission admission = new FieldAdmission(way, settings.maxAddedColumns());
         String obstacle = obstacle(way).orElse("");
         return field -> {
@@ -154,7 +154,7 @@ public final class NewFields {
         };
     }
 
-    private Optional<String> obstacle(ColumnWay way) {
+    private Optional<String> obstacle(ColumnPath way) {
         try {
             ColumnAdder.requireOpen(way, services.server().definers());
             return Optional.empty();
@@ -176,7 +176,7 @@ public final class NewFields {
             return List.of();
         }
         List<ShardWarning> warnings = new ArrayList<>();
-        obstacle(new ColumnWay(catalogs.get(), kafka.entry()))
+        obstacle(new ColumnPath(catalogs.get(), kafka.entry()))
                 .ifPresent(why -> warnings.add(ShardWarning.of(STOPS, why)));
         long leftOut = status(kafka).stream()
                 .filter(each -> each.state() == State.OVER_LIMIT || each.state() == State.REFUSED)

@@ -4,15 +4,15 @@ import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.ingest.settings.ViewDelivery;
-import io.millrace.storage.background.Landing;
-import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.load.LoadTarget;
+import io.millrace.storage.mergescheduler.TableMerges;
+import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
@@ -106,7 +106,7 @@ public final class Outbox {
         mark(id, storage);
         TableReplica replica = OutboxTable.openReplica(id, TablePath.of(id, storage.macros().shard()), layout, storage);
         return new LoadTarget("the outbox of " + owner.name(), replica, new OutboxTable.NoMerges(replica),
-                Landing.LOCAL);
+                TargetDisk.LOCAL);
     }
 
     UUID id() {
@@ -162,9 +162,9 @@ public final class Outbox {
         requireOpen();
         if (table == null) {
             mark(id, storage);
-            Bell changes = worker().changes();
-            table = new OutboxTable(id, path(), destination, storage, changes::ring);
-            changes.ring();
+            Signal changes = worker().changes();
+            table = new OutboxTable(id, path(), destination, storage, changes::raise);
+            changes.raise();
         }
     }
 
@@ -276,9 +276,9 @@ public final class Outbox {
 
     private boolean await(BooleanSupplier condition, Duration patience) {
         Deadline deadline = Deadline.after(storage.ticker(), patience);
-        Bell changes = worker().changes();
+        Signal changes = worker().changes();
         try {
-            for (long seen = changes.rings(); !condition.getAsBoolean(); seen = changes.rings()) {
+            for (long seen = changes.count(); !condition.getAsBoolean(); seen = changes.count()) {
                 if (deadline.isPassed() || Allowance.isCurrentOver()) {
                     return false;
                 }

@@ -5,11 +5,11 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
 import io.millrace.database.table.definition.StorageServices;
-import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.merge.SortedRows;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableColumn;
@@ -105,8 +105,8 @@ final class OutboxTable implements OutboxQueue {
                 .text();
     }
 
-    OutboxUrge urge() {
-        return new OutboxUrge(storage.context().znodes(), replica.path());
+    FlushRequests urge() {
+        return new FlushRequests(storage.context().znodes(), replica.path());
     }
 
     private PartIndex index() {

@@ -3,7 +3,7 @@ package io.millrace.database.table.outbox;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
@@ -36,8 +36,8 @@ final class OutboxWorker {
     private final Outbox outbox;
     private final StorageServices storage;
     private final ReplicaContext node;
-    private final Bell changes;
-    private final Bell stops;
+    private final Signal changes;
+    private final Signal stops;
     private final AtomicReference<@Nullable CompletableFuture<Optional<String>>> question = new AtomicReference<>();
     private volatile @Nullable Task thread;
     private volatile @Nullable Obstacle obstacle;
@@ -51,8 +51,8 @@ final class OutboxWorker {
         this.outbox = outbox;
         this.storage = storage;
         this.node = storage.context();
-        this.changes = node.threads().newBell();
-        this.stops = node.threads().newBell();
+        this.changes = node.threads().newSignal();
+        this.stops = node.threads().newSignal();
     }
 
     void start() {
@@ -60,7 +60,7 @@ final class OutboxWorker {
     }
 
     /** Rung when there may be work, or parcels have left. */
-    Bell changes() {
+    Signal changes() {
         return changes;
     }
 
@@ -80,7 +80,7 @@ final class OutboxWorker {
     private CompletableFuture<Optional<String>> ask() {
         var answer = Objects.requireNonNull(
                 question.updateAndGet(open -> open == null || open.isDone() ? new CompletableFuture<>() : open));
-        changes.ring();
+        changes.raise();
         return answer;
     }
 
@@ -99,7 +99,7 @@ final class OutboxWorker {
 
     private void run() {
         try {
-            while (stops.rings() == 0) {
+            while (stops.count() == 0) {
                 round();
             }
         } catch (InterruptedException e) {
@@ -112,7 +112,7 @@ final class OutboxWorker {
     }
 
     private void round() throws InterruptedException {
-        long seen = changes.rings();
+        long seen = changes.count();
         CompletableFuture<Optional<String>> asked = question.get();
         try {
             if (outbox.table().isEmpty() && node.znodes().exists(outbox.path().log())) {
@@ -121,7 +121,7 @@ final class OutboxWorker {
             if (asked != null && !asked.isDone()) {
                 asked.complete(outbox.table().isPresent() ? Optional.empty() : tryToCreate());
             }
-            if (!outbox.table().map(this::send).orElse(false) && stops.rings() == 0) {
+            if (!outbox.table().map(this::send).orElse(false) && stops.count() == 0) {
                 changes.awaitBeyond(seen, IDLE);
             }
         } catch (SupersededException e) {
@@ -162,7 +162,7 @@ final class OutboxWorker {
         LeasedSender now = sender;
         if (now == null || !now.isFor(outbox.destination())) {
             resign();
-            now = new LeasedSender(table, outbox.destination(), storage, changes::ring);
+            now = new LeasedSender(table, outbox.destination(), storage, changes::raise);
             sender = now;
         }
         return now.doWork();
@@ -172,7 +172,7 @@ final class OutboxWorker {
         boolean isExpected = failure instanceof RetriableException || failure instanceof UserException
                 || failure instanceof UnknownOutcomeException;
         String error = isExpected ? String.valueOf(failure.getMessage()) : failure.toString();
-        if (!error.equals(lastError) && stops.rings() == 0) {
+        if (!error.equals(lastError) && stops.count() == 0) {
             LOG.atWarn()
                     .setCause(isExpected ? null : failure)
                     .log("The outbox of {} waits: {}", outbox.destination().table(), error);
@@ -198,8 +198,8 @@ final class OutboxWorker {
 
     /** Does not interrupt the thread: it may be reading a part's file. */
     void stop() {
-        stops.ring();
-        changes.ring();
+        stops.raise();
+        changes.raise();
         Task running = thread;
         try {
             if (running != null && !running.join(STOP_TIMEOUT)) {

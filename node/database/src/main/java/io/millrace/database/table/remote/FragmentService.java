@@ -1,7 +1,7 @@
 package io.millrace.database.table.remote;
 
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.access.Principals;
 import io.millrace.database.activity.Activity;
@@ -134,7 +134,7 @@ public final class FragmentService {
 
     private FragmentReply.End answer(FragmentRequest request, QueryContext context, TrackedQuery tracked,
             PeerCall call) {
-        Bell ended = storage.context().threads().newBell();
+        Signal ended = storage.context().threads().newSignal();
         var _ = storage.context().threads().startLight("fragment-progress", () -> report(context, call, ended));
         try (WholeSnapshots snapshots = new WholeSnapshots(storage, backlog, request, context)) {
             TableResolver tables = new FragmentTables(reads.tables(), reads,
@@ -150,12 +150,12 @@ public final class FragmentService {
             }
             return new FragmentReply.End(progressOf(context), context.usage().notices());
         } finally {
-            ended.ring();
+            ended.raise();
         }
     }
 
     /** A fragment that groups or sorts sends no rows for a long time. */
-    private static void report(QueryContext context, PeerCall call, Bell ended) {
+    private static void report(QueryContext context, PeerCall call, Signal ended) {
         try {
             Progress told = Progress.NONE;
             while (!ended.awaitBeyond(0, PROGRESS_INTERVAL)) {

@@ -39,7 +39,7 @@ final class ReplicaCalls implements Runnable {
     private static final Set<ErrorCode> OF_ONE_REPLICA = Set.of(ErrorCode.UNKNOWN_TABLE, ErrorCode.CORRUPTED_DATA,
             ErrorCode.ALL_REPLICAS_ARE_STALE, ErrorCode.REPLICA_IS_NOT_IN_QUORUM, ErrorCode.ROCKSDB_ERROR);
 
-    private final Asker asker;
+    private final FragmentCaller asker;
     private final AskedShard shard;
     private final List<NodeInfo> replicas;
     private final Work work;
@@ -51,7 +51,7 @@ final class ReplicaCalls implements Runnable {
     private @Nullable UserException refusal;
 
     /** @param replicas those that run, in the order in which they are asked */
-    ReplicaCalls(Asker asker, AskedShard shard, List<NodeInfo> replicas, Work work, ShardStream stream) {
+    ReplicaCalls(FragmentCaller asker, AskedShard shard, List<NodeInfo> replicas, Work work, ShardStream stream) {
         this.asker = asker;
         this.shard = shard;
         this.replicas = replicas;
@@ -137,7 +137,7 @@ final class ReplicaCalls implements Runnable {
         AtomicBoolean isOver = new AtomicBoolean();
         call.onBroken(() -> {
             isOver.set(true);
-            stream.writer().ring();
+            stream.writer().raise();
         });
         request.send(call);
         while (true) {
@@ -165,8 +165,8 @@ final class ReplicaCalls implements Runnable {
     /** Of a call that is over, one window is left to read. That tells at once whether another replica is needed. */
     private void awaitRoom(AtomicBoolean isOver) {
         try {
-            for (long seen = stream.writer().rings(); stream.isFull()
-                    && !isOver.get(); seen = stream.writer().rings()) {
+            for (long seen = stream.writer().count(); stream.isFull()
+                    && !isOver.get(); seen = stream.writer().count()) {
                 stream.writer().awaitBeyond(seen, LONG_WAIT);
             }
         } catch (InterruptedException e) {

@@ -1,7 +1,7 @@
 package io.millrace.database.table.remote;
 
 import io.millrace.coordination.member.NodeInfo;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.database.table.remote.FragmentReply.Opened;
@@ -34,16 +34,16 @@ final class ShardAnswers implements TableSpread.Answers {
     /** All buffers together take about this part of the query's memory at most. */
     private static final int MEMORY_DIVISOR = 8;
     private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(30);
-    /** A query that is cancelled rings no bell. */
+    /** A query that is cancelled rings no signal. */
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
-    private final Asker asker;
+    private final FragmentCaller asker;
     private final IntFunction<Round> rounds;
     private final Work work;
     private final boolean skipsAbsent;
     private final QueryContext context;
     private final ReadLimits limits;
-    private final Bell bell;
+    private final Signal signal;
     private final List<ShardStream> streams = new ArrayList<>();
     private final BitSet ended = new BitSet();
     private final BitSet absent = new BitSet();
@@ -60,14 +60,14 @@ final class ShardAnswers implements TableSpread.Answers {
      */
     record Round(List<AskedShard> shards, List<List<NodeInfo>> replicas, Predicate<List<Opened>> holds) {}
 
-    private ShardAnswers(Asker asker, IntFunction<Round> rounds, Work work, boolean skipsAbsent, QueryContext context) {
+    private ShardAnswers(FragmentCaller asker, IntFunction<Round> rounds, Work work, boolean skipsAbsent, QueryContext context) {
         this.asker = asker;
         this.rounds = rounds;
         this.work = work;
         this.skipsAbsent = skipsAbsent;
         this.context = context;
         this.limits = ReadLimits.ofAllShards(context);
-        this.bell = asker.threads().newBell();
+        this.signal = asker.threads().newSignal();
     }
 
     /**
@@ -75,7 +75,7 @@ final class ShardAnswers implements TableSpread.Answers {
      *
      * @param rounds gets the number of the attempt, from 0
      */
-    static ShardAnswers open(Asker asker, IntFunction<Round> rounds, Work work, boolean skipsAbsent,
+    static ShardAnswers open(FragmentCaller asker, IntFunction<Round> rounds, Work work, boolean skipsAbsent,
             QueryContext context) {
         ShardAnswers answers = new ShardAnswers(asker, rounds, work, skipsAbsent, context);
         try {
@@ -109,8 +109,8 @@ final class ShardAnswers implements TableSpread.Answers {
                 context.allowance().limitBytes() / MEMORY_DIVISOR / Math.max(1, shards.size()));
         for (int i = 0; i < shards.size(); i++) {
             // A repeatable task calls nobody back when memory is short, so it may be used under a lock.
-            ShardStream stream = new ShardStream(context.allowance().forRepeatableTask(), maxBytes, bell,
-                    asker.threads().newBell());
+            ShardStream stream = new ShardStream(context.allowance().forRepeatableTask(), maxBytes, signal,
+                    asker.threads().newSignal());
             streams.add(stream);
             var _ = asker.threads()
                     .startLight("shard-read",
@@ -196,7 +196,7 @@ final class ShardAnswers implements TableSpread.Answers {
     private void await(BooleanSupplier condition) {
         try {
             while (true) {
-                long seen = bell.rings();
+                long seen = signal.count();
                 boolean isMet = condition.getAsBoolean();
                 context.checkRunning();
                 countProgress();
@@ -208,7 +208,7 @@ final class ShardAnswers implements TableSpread.Answers {
                 if (isMet) {
                     return;
                 }
-                bell.awaitBeyond(seen, LOOK_INTERVAL);
+                signal.awaitBeyond(seen, LOOK_INTERVAL);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -51,7 +51,7 @@ public final class ShardReads implements ClusterTables {
     private final ServerDefaults server;
     private final TableResolver tables;
     private final Supplier<Catalog> catalog;
-    private final Asker asker;
+    private final FragmentCaller asker;
     private final AtomicLong turns = new AtomicLong();
     private volatile @Nullable Activity activity;
 
@@ -62,7 +62,7 @@ public final class ShardReads implements ClusterTables {
         this.catalog = catalog;
         NodeInfo self = NodeInfo.of(storage.nodeName(), storage.context().fence().installationId(),
                 storage.context().fence().instanceId(), "", 0, Map.of(), Map.of());
-        this.asker = new Asker(self, storage.calls(), storage.context().threads(), storage.ticker(),
+        this.asker = new FragmentCaller(self, storage.calls(), storage.context().threads(), storage.ticker(),
                 new ReplicaHealth(storage.ticker()));
     }
 
@@ -292,7 +292,7 @@ public final class ShardReads implements ClusterTables {
         return catalog.get();
     }
 
-    Asker asker() {
+    FragmentCaller asker() {
         return asker;
     }
 }

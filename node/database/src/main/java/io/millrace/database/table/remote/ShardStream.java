@@ -1,6 +1,6 @@
 package io.millrace.database.table.remote;
 
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.database.table.remote.FragmentReply.Opened;
 import io.millrace.database.table.remote.FragmentReply.Progress;
 import io.millrace.database.table.remote.FragmentReply.Rows;
@@ -25,8 +25,8 @@ final class ShardStream implements AutoCloseable {
 
     private final Allowance memory;
     private final long maxBytes;
-    private final Bell reader;
-    private final Bell writer;
+    private final Signal reader;
+    private final Signal writer;
     private final Deque<Rows> batches = new ArrayDeque<>();
     private final Set<String> notices = new LinkedHashSet<>();
     private long heldBytes;
@@ -45,14 +45,14 @@ final class ShardStream implements AutoCloseable {
      * @param reader rung for the query's thread
      * @param writer rung when there may be room again
      */
-    ShardStream(Allowance memory, long maxBytes, Bell reader, Bell writer) {
+    ShardStream(Allowance memory, long maxBytes, Signal reader, Signal writer) {
         this.memory = memory;
         this.maxBytes = maxBytes;
         this.reader = reader;
         this.writer = writer;
     }
 
-    Bell writer() {
+    Signal writer() {
         return writer;
     }
 
@@ -67,7 +67,7 @@ final class ShardStream implements AutoCloseable {
         hasSeenMove = opened != null && !opened.agreesWith(next);
         opened = opened == null ? next : opened;
         notices.addAll(next.notices());
-        reader.ring();
+        reader.raise();
         return !hasSeenMove;
     }
 
@@ -78,7 +78,7 @@ final class ShardStream implements AutoCloseable {
             memory.hold(bytes);
             heldBytes += bytes;
             batches.add(rows);
-            reader.ring();
+            reader.raise();
         }
     }
 
@@ -91,7 +91,7 @@ final class ShardStream implements AutoCloseable {
         advance(end.progress());
         notices.addAll(end.notices());
         isEnded = true;
-        reader.ring();
+        reader.raise();
     }
 
     /** Drops what a failed replica has sent. False if it is too late for that. */
@@ -104,14 +104,14 @@ final class ShardStream implements AutoCloseable {
 
     synchronized void fail(RuntimeException error) {
         failure = error;
-        reader.ring();
+        reader.raise();
     }
 
     /** No replica answers, and the stream is empty. */
     synchronized void endAbsent(String why) {
         absence = why;
         isEnded = true;
-        reader.ring();
+        reader.raise();
     }
 
     synchronized boolean isFull() {
@@ -167,7 +167,7 @@ final class ShardStream implements AutoCloseable {
         long bytes = rows.sizeBytes();
         memory.hold(-bytes);
         heldBytes -= bytes;
-        writer.ring();
+        writer.raise();
         return rows.columns();
     }
 
@@ -186,7 +186,7 @@ final class ShardStream implements AutoCloseable {
             memory.close();
             open = call;
         }
-        writer.ring();
+        writer.raise();
         if (open != null) {
             open.close();
         }

@@ -1,7 +1,7 @@
 package io.millrace.database.table.ttl;
 
 import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.catalog.TableEntry;
@@ -13,9 +13,9 @@ import io.millrace.database.table.definition.TableRetention;
 import io.millrace.database.table.mergetree.AddedColumns;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.storage.background.Merges;
-import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.mergescheduler.Merges;
+import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.tier.StoragePolicies;
@@ -51,7 +51,7 @@ public final class Retention implements TableRetention, AutoCloseable {
     private final Tiers tiers;
     private final Map<UUID, ExpiringTable> tables = new ConcurrentHashMap<>();
     private final Set<UUID> stopped = ConcurrentHashMap.newKeySet();
-    private final Bell closing;
+    private final Signal closing;
     private volatile boolean isClosed;
     private final List<Task> threads = new CopyOnWriteArrayList<>();
     private final Set<Allowance> rounds = ConcurrentHashMap.newKeySet();
@@ -67,7 +67,7 @@ public final class Retention implements TableRetention, AutoCloseable {
         this.context = context;
         this.merges = merges;
         this.catalog = catalog;
-        this.closing = context.threads().newBell();
+        this.closing = context.threads().newSignal();
     }
 
     @Override
@@ -166,7 +166,7 @@ public final class Retention implements TableRetention, AutoCloseable {
 
     private void run(boolean isCold) {
         try {
-            long seen = closing.rings();
+            long seen = closing.count();
             while (!isClosed) {
                 closing.awaitBeyond(seen, INTERVAL);
                 doWork(isCold);
@@ -194,7 +194,7 @@ public final class Retention implements TableRetention, AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        closing.ring();
+        closing.raise();
         rounds.forEach(Allowance::cancel);
         try {
             for (Task thread : threads) {

@@ -3,9 +3,9 @@ package io.millrace.database.access.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.database.access.AccessConfig;
+import io.millrace.database.access.DirectGrants;
 import io.millrace.database.access.Directories;
 import io.millrace.database.access.Directory;
-import io.millrace.database.access.Holdings;
 import io.millrace.database.access.NameSet;
 import io.millrace.database.access.StoredUser;
 import io.millrace.sql.access.Grants;
@@ -90,7 +90,7 @@ final class AccessChangeTest {
     void revokingAllNeedsTheOptionOnlyOnWhatIsLost() {
         all.admin("GRANT SELECT ON d.* TO ann WITH GRANT OPTION", "GRANT SELECT ON t TO bob");
         all.as("ann", "REVOKE ALL ON *.* FROM bob");
-        assertThat(user("bob").holdings()).isEqualTo(Holdings.NONE);
+        assertThat(user("bob").holdings()).isEqualTo(DirectGrants.NONE);
         all.admin("GRANT SELECT, INSERT ON t TO bob");
         assertThat(all.refusal("ann", "REVOKE ALL ON *.* FROM bob")).endsWith("INSERT ON d.t WITH GRANT OPTION");
         assertThat(all.refusal("ann", "GRANT SELECT ON u TO bob WITH REPLACE OPTION"))

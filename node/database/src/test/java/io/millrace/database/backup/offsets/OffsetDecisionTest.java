@@ -11,7 +11,7 @@ import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.database.backup.plan.PlanLine;
 import io.millrace.database.backup.plan.RestoredTable.Action;
 import io.millrace.ingest.fetch.LogBounds;
-import io.millrace.ingest.seek.GroupLook;
+import io.millrace.ingest.seek.GroupDescription;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -214,9 +214,9 @@ final class OffsetDecisionTest {
     }
 
     static Stream<Row> topics() {
-        GroupLook shortened = brokers("cluster", "id", 112, 150, Map.of(), List.of());
-        GroupLook used = brokers("cluster", "id", 0, 150, Map.of(), List.of("millrace-n1-default-queue-0"));
-        GroupLook silent = new GroupLook.Unknown("no answer", true);
+        GroupDescription shortened = brokers("cluster", "id", 112, 150, Map.of(), List.of());
+        GroupDescription used = brokers("cluster", "id", 0, 150, Map.of(), List.of("millrace-n1-default-queue-0"));
+        GroupDescription silent = new GroupDescription.Unknown("no answer", true);
         return Stream.of(
                 row("retention", withPolicy("earliest").kafka(shortened), REWOUND,
                         "NOTICE|no longer has 12 messages|12 of partition 0|goes on at the earliest"),
@@ -228,11 +228,11 @@ final class OffsetDecisionTest {
                         plain().restore("t").kafka(brokers("cluster", "new", 0, 5, Map.of(), List.of())),
                         REWOUND, "NOTICE|deleted and created again|from its beginning"),
                 row("a missing topic",
-                        plain().restore("t").kafka(new GroupLook.Seen("cluster", Map.of(), Map.of(), List.of())),
+                        plain().restore("t").kafka(new GroupDescription.Seen("cluster", Map.of(), Map.of(), List.of())),
                         REWOUND, "NOTICE|events of default.queue does not exist"),
                 row("a new partition", plain().restore("t")
-                        .kafka(new GroupLook.Seen("cluster", Map.of("events",
-                                new GroupLook.Topic("id", Map.of(0, new LogBounds(0, 150), 1, new LogBounds(0, 9)))),
+                        .kafka(new GroupDescription.Seen("cluster", Map.of("events",
+                                new GroupDescription.Topic("id", Map.of(0, new LogBounds(0, 150), 1, new LogBounds(0, 9)))),
                                 Map.of(),
                                 List.of())),
                         REWOUND, "NOTICE|no position for events-1"),

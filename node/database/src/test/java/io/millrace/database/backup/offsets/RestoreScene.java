@@ -20,7 +20,7 @@ import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.ingest.fetch.LogBounds;
-import io.millrace.ingest.seek.GroupLook;
+import io.millrace.ingest.seek.GroupDescription;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.parser.SqlParser;
@@ -57,7 +57,7 @@ final class RestoreScene implements PresentPositions {
     private Map<String, String> shardMap = Map.of("01", "01");
     private List<String> shards = List.of("01");
     private String firstCluster = "";
-    private GroupLook look = brokers("cluster", "id", 0, 150, Map.of(), List.of());
+    private GroupDescription look = brokers("cluster", "id", 0, 150, Map.of(), List.of());
     private boolean isHeld;
 
     private record Wish(String saved, String name, Action action, Optional<Set<String>> partitions) {}
@@ -77,10 +77,10 @@ final class RestoreScene implements PresentPositions {
                 "token");
     }
 
-    static GroupLook brokers(String cluster, String topicId, long start, long end, Map<Integer, Long> committed,
+    static GroupDescription brokers(String cluster, String topicId, long start, long end, Map<Integer, Long> committed,
             List<String> members) {
-        return new GroupLook.Seen(cluster,
-                Map.of("events", new GroupLook.Topic(topicId, Map.of(0, new LogBounds(start, end)))),
+        return new GroupDescription.Seen(cluster,
+                Map.of("events", new GroupDescription.Topic(topicId, Map.of(0, new LogBounds(start, end)))),
                 Map.of("events", committed), members);
     }
 
@@ -124,7 +124,7 @@ final class RestoreScene implements PresentPositions {
         return unsent(table, 1);
     }
 
-    RestoreScene kafka(GroupLook answer) {
+    RestoreScene kafka(GroupDescription answer) {
         look = answer;
         return this;
     }
@@ -234,7 +234,7 @@ final class RestoreScene implements PresentPositions {
     }
 
     @Override
-    public GroupLook look(KafkaFeed table, String group) {
+    public GroupDescription look(KafkaFeed table, String group) {
         return look;
     }
 }

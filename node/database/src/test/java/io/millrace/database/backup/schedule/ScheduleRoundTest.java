@@ -193,7 +193,7 @@ final class ScheduleRoundTest {
         whileCopying = () -> {
             throw new UserException(ErrorCode.BACKUP_DAMAGED, "damaged");
         };
-        for (int hour = 10; hour <= 10 + ScheduleDiary.MAX_ATTEMPTS; hour++) {
+        for (int hour = 10; hour <= 10 + ScheduleState.MAX_ATTEMPTS; hour++) {
             at(hour + ":20");
         }
         assertThat(kept()).containsExactly("2020");
@@ -242,11 +242,11 @@ final class ScheduleRoundTest {
 
     @Test
     void theFormatStays() throws IOException {
-        ScheduleDiary written = new ScheduleDiary(
-                List.of(new ScheduleDiary.Entry("b", new ScheduleDiary.Folder("File('auto')", "n"), 2, "a", 1, 3,
+        ScheduleState written = new ScheduleState(
+                List.of(new ScheduleState.Entry("b", new ScheduleState.Folder("File('auto')", "n"), 2, "a", 1, 3,
                         true)),
                 4, "e", 5);
-        assertThat(ScheduleDiary.decode(written.encode())).isEqualTo(written);
+        assertThat(ScheduleState.decode(written.encode())).isEqualTo(written);
         GoldenFile.check("backup-schedule-v1.txt", written.encode().getBytes(StandardCharsets.UTF_8));
     }
 }

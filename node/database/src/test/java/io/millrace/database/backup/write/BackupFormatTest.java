@@ -168,14 +168,14 @@ final class BackupFormatTest {
         start(false);
         BackupLink link = new BackupLink(ID, "../base");
         BackupKey key = BackupKey.of(new BackupKey.Recipe(ID, 2, "").fields().with("secret", ID + ID));
-        FileOrder order = new PartGroup(scene.partsOf("02")).order("cut", ID, Optional.of(key));
-        FileOrder.Request request = new FileOrder.Request(order, Optional.of(scene.s3("a")));
-        assertThat(FileOrder.Request.decode(request.encode()).encode()).isEqualTo(request.encode());
+        FileRequest order = new PartGroup(scene.partsOf("02")).order("cut", ID, Optional.of(key));
+        FileRequest.Request request = new FileRequest.Request(order, Optional.of(scene.s3("a")));
+        assertThat(FileRequest.Request.decode(request.encode()).encode()).isEqualTo(request.encode());
         GoldenFile.check("backup-work-v1.txt", String.join("\n", PlaceLocks.encode(RUN, BackupScene.info("n1")),
                 new WorkNote(false, Optional.of(key.recipe()), List.of(link)).encode(),
                 new Claim(link, Set.of(order.name())).encode(),
                 new String(request.encode(), StandardCharsets.UTF_8),
-                new String(new FileOrder.Request(order, Optional.empty()).encode(), StandardCharsets.UTF_8), "")
+                new String(new FileRequest.Request(order, Optional.empty()).encode(), StandardCharsets.UTF_8), "")
                 .getBytes(StandardCharsets.UTF_8));
     }
 

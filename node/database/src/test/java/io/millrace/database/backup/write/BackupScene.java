@@ -15,7 +15,7 @@ import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.ShardNode;
 import io.millrace.coordination.shard.ShardState;
-import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
@@ -186,7 +186,7 @@ final class BackupScene implements Cuts, UncutState, AutoCloseable {
                 .statement();
         watch = new Watch();
         return on(node).backup(
-                new BackupOrder(statement.elements().stream().map(each -> each.inDatabase("default")).toList(), place,
+                new BackupRequest(statement.elements().stream().map(each -> each.inDatabase("default")).toList(), place,
                         Optional.ofNullable(base), BackupSettings.of(statement.clause().settings()), bytesPerSecond,
                         (_, partition) -> Optional.of(((DdlStatement.PartitionChoice.ById) partition).id()),
                         author),
@@ -331,17 +331,17 @@ final class BackupScene implements Cuts, UncutState, AutoCloseable {
 
         /** A holder that stands still does not beat. */
         @Override
-        public Bell newBell() {
-            Bell real = PLATFORM.newBell();
-            return new Bell() {
+        public Signal newSignal() {
+            Signal real = PLATFORM.newSignal();
+            return new Signal() {
                 @Override
-                public long rings() {
-                    return real.rings();
+                public long count() {
+                    return real.count();
                 }
 
                 @Override
-                public void ring() {
-                    real.ring();
+                public void raise() {
+                    real.raise();
                 }
 
                 @Override

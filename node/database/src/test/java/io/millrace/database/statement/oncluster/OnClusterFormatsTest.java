@@ -2,7 +2,7 @@ package io.millrace.database.statement.oncluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordination.order.Order;
+import io.millrace.coordination.oncluster.ClusterStatement;
 import io.millrace.database.statement.alter.ShardChanges;
 import io.millrace.sql.access.Identity;
 import io.millrace.sql.access.Principal;
@@ -39,14 +39,14 @@ final class OnClusterFormatsTest {
     @Test
     void theAttributesOfAnOrderKeepTheirNames() {
         UUID table = new UUID(1, 2);
-        OrderTerms terms = new OrderTerms(OrderTerms.Kind.FOLLOW, USER, "d", "q", Instant.ofEpochMilli(1500),
+        OnClusterAttributes terms = new OnClusterAttributes(OnClusterAttributes.Kind.FOLLOW, USER, "d", "q", Instant.ofEpochMilli(1500),
                 ZoneId.of("Asia/Tokyo"), SETTINGS, Map.of("p", "1"), Map.of(QualifiedName.of("d", "t"), table),
                 Map.of("0", "{}"), new ShardChanges.AfterAlter("(DROP COLUMN x)", true, false));
         assertThat(terms.attributes()).hasToString("{appliesTtl=false, changesTtl=true, database=d, database." + table
                 + "=d, kind=FOLLOW, now=1970-01-01T00:00:01.500Z, parameter.p=1, principal=u stored " + new UUID(0, 7)
                 + " 0 true 1 r 0, queryId=q, rewrite=(DROP COLUMN x),"
                 + " setting.max_threads=2, table." + table + "=t, user=u, value.0={}, zone=Asia/Tokyo}");
-        assertThat(OrderTerms.of(new Order("tok", "n1", "", 0, List.of(), false, "", terms.attributes())))
+        assertThat(OnClusterAttributes.of(new ClusterStatement("tok", "n1", "", 0, List.of(), false, "", terms.attributes())))
                 .isEqualTo(terms);
     }
 

@@ -57,7 +57,7 @@ final class ShardAnswersTest {
     private static final int LARGE_ROWS = 1 << 19;
 
     private final MemoryCalls network = new MemoryCalls();
-    private final Asker asker = new Asker(node("asker"), network.start("asker"), Threads.PLATFORM, Ticker.SYSTEM,
+    private final FragmentCaller asker = new FragmentCaller(node("asker"), network.start("asker"), Threads.PLATFORM, Ticker.SYSTEM,
             new ReplicaHealth(Ticker.SYSTEM));
     private final MemoryBudget memory = new MemoryBudget(1L << 30);
     private final CountDownLatch go = new CountDownLatch(1);

@@ -1,0 +1,57 @@
+package io.millrace.coordination.oncluster;
+
+import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.ddl.DdlResult;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * How far one shard is with an order.
+ *
+ * @param nextChange counted from 0, or {@link #ALL_CHANGED}
+ * @param logIndex   in a table's log: up to where the next change takes rows, or the entry that the rest waits for
+ * @param doneBy     the nodes that have come to the end of the changes
+ * @param result     empty until the order has ended there
+ */
+public record ShardProgress(int nextChange, OptionalLong logIndex, List<String> doneBy, Optional<DdlResult> result) {
+
+    static final int ALL_CHANGED = Integer.MAX_VALUE;
+    static final ShardProgress NONE = new ShardProgress(0, OptionalLong.empty(), List.of(), Optional.empty());
+
+    private static final ValueFormat FORMAT = new ValueFormat("order-progress", 1);
+
+    public ShardProgress {
+        doneBy = List.copyOf(doneBy);
+    }
+
+    ShardProgress at(int change, OptionalLong index) {
+        return new ShardProgress(change, index, doneBy, result);
+    }
+
+    ShardProgress doneBy(String node) {
+        return new ShardProgress(nextChange, logIndex,
+                Stream.concat(doneBy.stream(), Stream.of(node)).distinct().toList(), result);
+    }
+
+    ShardProgress ended(DdlResult how) {
+        return new ShardProgress(nextChange, logIndex, doneBy, Optional.of(how));
+    }
+
+    String encode() {
+        Fields f = new Fields().with("nextChange", nextChange).withStrings("doneBy", doneBy);
+        logIndex.ifPresent(index -> f.with("logIndex", index));
+        result.ifPresent(how -> f.with("errorCode", how.errorCode()).with("message", how.message()));
+        return FORMAT.encode(f);
+    }
+
+    static ShardProgress decode(String text, String where) {
+        Fields f = FORMAT.decode(text, where);
+        return new ShardProgress(f.intValue("nextChange"),
+                f.has("logIndex") ? OptionalLong.of(f.longValue("logIndex")) : OptionalLong.empty(),
+                f.strings("doneBy"),
+                f.optionalString("message").map(message -> new DdlResult(f.intValue("errorCode"), message)));
+    }
+}

@@ -1,0 +1,51 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.database.table.definition.TargetColumns;
+import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Follows a view into its target, and through the views of the target, without a row. It has only the types, and the values that are the
+ * same in all rows: constants, and the defaults of columns that a view leaves out. So what fails here fails on every row. Pure.
+ */
+final class StaticViewCheck {
+    /** One row, of which no column is known. */
+    static final Block NOTHING_KNOWN = new Block(new Schema(List.of()), List.of(), 1);
+
+    private StaticViewCheck() {}
+
+    /**
+     * @param isStopping whether a failure on a value holds up the rows, unless a view says otherwise
+     * @throws UserException what every row of the view would meet
+     */
+    static void check(InsertPlan.View view, boolean isStopping) {
+        checkTarget(view.target(), view.program().schema(), view.program().constants(NOTHING_KNOWN),
+                stops(view, isStopping));
+    }
+
+    /** @param known one row with those of the given columns that are the same in all rows */
+    static void checkTarget(InsertPlan target, Schema given, Block known, boolean isStopping) {
+        TargetColumns columns = Objects.requireNonNull(target.columns());
+        Block stored = columns.constants(given, known);
+        Objects.requireNonNull(target.constraints()).checkConstants(stored);
+        target.table().checkConstants(stored);
+        for (InsertPlan.View next : target.views()) {
+            boolean isNextStopping = stops(next, isStopping);
+            // A view that skips what it fails on may be meant to fail on the rows of this one.
+            try {
+                checkTarget(next.target(), next.program().schema(),
+                        next.program().constants(isNextStopping ? stored : NOTHING_KNOWN), isNextStopping);
+            } catch (UserException e) {
+                throw next.named(e);
+            }
+        }
+    }
+
+    private static boolean stops(InsertPlan.View view, boolean otherwise) {
+        return view.policy().map(policy -> policy == ErrorPolicy.STOP).orElse(otherwise);
+    }
+}

@@ -1,0 +1,236 @@
+package io.millrace.server.main;
+
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.rpc.DrainAccess;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.rebalance.Rebalancer;
+import io.millrace.database.session.DatabaseConfig;
+import io.millrace.database.statement.StatementRunner;
+import io.millrace.database.statement.alter.AlterParts;
+import io.millrace.database.statement.alter.PartitionMoves;
+import io.millrace.database.statement.alter.ShardChanges;
+import io.millrace.database.statement.alter.TargetTables;
+import io.millrace.database.statement.define.LoggedDdl;
+import io.millrace.database.statement.define.TemporaryTableDdl;
+import io.millrace.database.statement.insert.Inserts;
+import io.millrace.database.statement.oncluster.AllNodes;
+import io.millrace.database.statement.oncluster.OnClusterExecution;
+import io.millrace.database.table.LiveTables;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.failpoint.ArmedFailpoints;
+import io.millrace.server.failpoint.StartFailpoints;
+import io.millrace.server.formatschema.NodeSchemas;
+import io.millrace.server.health.AwaitedQueries;
+import io.millrace.server.health.Drain;
+import io.millrace.server.initial.FirstStart;
+import io.millrace.server.initial.InitialStatement;
+import io.millrace.server.login.Authentication;
+import io.millrace.server.rpc.AdminServer;
+import io.millrace.server.rpc.CallRights;
+import io.millrace.server.rpc.DrainService;
+import io.millrace.server.zkrecovery.RestoreReplica;
+import io.millrace.sql.settings.ServerVersion;
+import io.millrace.storage.partition.Partitions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Steps 3 to 5 of the start in their order, up to the first statement that is served. Used once, by the thread {@code startup}. */
+final class NodeWiring {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeWiring.class);
+    /** For all tables to be opened that a new node finds in the log, and for their logs. */
+    private static final Duration LEARNING_PATIENCE = Duration.ofMinutes(5);
+    private static final Duration LEARNING_PAUSE = Duration.ofSeconds(1);
+
+    private final Startup start;
+    private final NodeConfig config;
+    private final Doors doors;
+    private final NodeSchemas schemas;
+    private final Ticker ticker = Ticker.SYSTEM;
+    private final Drain drain;
+
+    /**
+     * How clients reach the node.
+     *
+     * @param sqlPorts those that are open already, by scheme
+     * @param queries  where their statements wait
+     * @param armed    the failpoints that the admin RPC may arm
+     */
+    record Doors(Authentication authentication, Map<String, Integer> sqlPorts, AwaitedQueries queries,
+            Optional<ArmedFailpoints> armed) {}
+
+    NodeWiring(Startup start, Doors doors, NodeSchemas schemas) {
+        this.start = start;
+        this.config = start.config();
+        this.doors = doors;
+        this.schemas = schemas;
+        this.drain = new Drain(config.nodeName());
+    }
+
+    /** @param initial for the cluster's first start */
+    void start(String zooKeeperServers, String installationId, List<InitialStatement> initial) {
+        try {
+            ClusterWiring cluster = new ClusterWiring(start, zooKeeperServers, installationId); // step 3
+            StorageWiring storage = StorageWiring.open(start, cluster); // step 4
+            TableWiring tables = new TableWiring(start, cluster, storage, schemas);
+            if (cluster.onDisk.tables().findAny().isPresent()) {
+                enterShard(cluster, tables); // it may have rows
+            }
+            Rebalancer rebalancer = new Rebalancer(tables.live, tables.catalog::catalog, tables.resources,
+                    start.meters());
+            ZkRecoveryWiring rebuild = ZkRecoveryWiring.open(start, cluster, storage, tables);
+            NodeInfo self = register(cluster, storage,
+                    start.runs()
+                            .bind("rpc_port", config.rpcPort(),
+                                    port -> openAdminPort(port, rebalancer, rebuild, tables)));
+            start.failpoints().reach(StartFailpoints.AFTER_REGISTRATION);
+            TableWiring.Opened opened = tables.open(); // step 5
+            start.keep(drain)
+                    .opened(new Drain.Work(start.readiness(), () -> start.inForce().get().availability().handover(),
+                            tables.catalog::catalog, tables.live, opened.ddl()::followConsumers, storage.merges(),
+                            storage.calls(), tables.refreshes, tables.activity::runningIds, opened.asyncInserts()));
+            start.failpoints().reach(StartFailpoints.AFTER_TABLES);
+            start.keep(rebalancer).follow();
+            StatementRunner statements = statements(rebuild, storage, tables, opened, self);
+            AllNodes.serve(storage.calls(), statements, ticker);
+            start.keep(tables.live.consumption()
+                    .newFields()
+                    .start(statements, new Leases(cluster.znodes, cluster.ephemerals),
+                            () -> tables.log.lastIndex().orElse(-1) <= opened.applier().appliedIndex()));
+            runInitial(initial, cluster, tables, statements);
+            serve(statements, cluster, storage, tables);
+            tables.backups.startSchedule(statements);
+        } catch (RuntimeException | Error e) {
+            if (start.isStopping()) {
+                return;
+            }
+            switch (e) {
+                case ConfigException wrong -> start.end().cannotRun(String.valueOf(wrong.getMessage()));
+                case CorruptionException damaged -> start.end().cannotRun(String.valueOf(damaged.getMessage()));
+                default -> start.end().fault("starting", e);
+            }
+        }
+    }
+
+    private static void enterShard(ClusterWiring cluster, TableWiring tables) {
+        var _ = cluster.unlessRescued(() -> {
+            tables.topologies.enter();
+            return tables.topologies.current();
+        });
+    }
+
+    private int openAdminPort(int port, Rebalancer rebalancer, ZkRecoveryWiring rebuild, TableWiring tables) {
+        DrainService drainer = new DrainService(drain);
+        AdminServer admin = start.keep(AdminServer.start(config.listenHost(), port,
+                new RunningNodeAdmin(tables.running, tables.live.services().kafka().ledgers(), ticker,
+                        Optional.of(drainer)),
+                doors.authentication(), new CallRights(tables.live.principals(), start.audit()),
+                start.certificates().rpc(config), doors.armed(), Optional.of(rebalancer),
+                Optional.of(rebuild.rebuilds()), Optional.of(tables.backups.service(doors.queries()))));
+        admin.followReadiness(() -> start.readiness().missing().isEmpty());
+        tellDrainAccess(admin.port(), drainer.secret());
+        return admin.port();
+    }
+
+    /** The node runs without it, for example on a full disk. */
+    private void tellDrainAccess(int port, String secret) {
+        InetAddress bound = new InetSocketAddress(config.listenHost(), port).getAddress();
+        try {
+            new DrainAccess((bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound).getHostAddress(),
+                    port,
+                    start.certificates().rpc(config).isPresent(), secret).write(config.path());
+            start.keep(() -> Files.deleteIfExists(DrainAccess.fileIn(config.path())));
+        } catch (IOException e) {
+            LOG.warn("'millrace admin drain --data-directory' will not find this node: {}", e.toString());
+        }
+    }
+
+    private NodeInfo register(ClusterWiring cluster, StorageWiring storage, int adminPort) {
+        Map<String, String> addresses = new HashMap<>(storage.transfer().addresses());
+        doors.sqlPorts().forEach((scheme, port) -> addresses.put(scheme, config.advertisedHost() + ":" + port));
+        addresses.put("rpc", config.advertisedHost() + ":" + adminPort);
+        NodeInfo self = NodeInfo.of(config.nodeName(), cluster.fence.installationId(), cluster.fence.instanceId(),
+                ServerVersion.build(), System.currentTimeMillis(), addresses, config.macros());
+        cluster.unlessRescued(() -> cluster.members.register(self)).ifPresent(start::keep);
+        return self;
+    }
+
+    private StatementRunner statements(ZkRecoveryWiring rebuild, StorageWiring storage, TableWiring parts,
+            TableWiring.Opened opened, NodeInfo self) {
+        CatalogHolder catalog = parts.catalog;
+        LiveTables tables = parts.live;
+        Supplier<DatabaseConfig> inForce = () -> start.inForce().get().database();
+        Inserts inserts = new Inserts(catalog, tables, schemas, opened.asyncInserts());
+        TargetTables targets = new TargetTables(tables, storage.merges(), parts.retention.catalog(), ticker);
+        ShardChanges changes = new ShardChanges(
+                new AlterParts(targets, tables, parts.retention,
+                        new PartitionMoves(targets, new Partitions(storage.context()), tables.services().contexts())),
+                new LoggedDdl(catalog, opened.ddl(), tables, inserts, inForce));
+        start.keep(parts.orders)
+                .start(new OnClusterExecution(changes, parts.resources, opened.applier()::appliedIndex),
+                        opened.applier()::wake);
+        NodeStatements kinds = new NodeStatements(catalog, tables, ticker);
+        kinds.addOnCluster(changes);
+        kinds.tasks().add(RestoreReplica.ACTIONS, rebuild.statement());
+        kinds.addQueries(parts.activity, parts.listing);
+        kinds.addChanges(changes, new TemporaryTableDdl(catalog, tables, parts.lifecycle, inserts, storage.memory()),
+                parts.orders);
+        kinds.addTableCommands(storage.merges(), parts.retention, opened.asyncInserts(), parts.refreshes.commands());
+        kinds.addNodeCommands(start.inForce(), schemas, storage.replicas());
+        parts.backups.addStatements(kinds.tasks(), parts, opened, changes.logged(), self);
+        return new StatementRunner(inForce, kinds.tasks(), catalog, tables, opened.asyncInserts(), parts.resources,
+                parts.activity, start.audit(), start.meters());
+    }
+
+    private void runInitial(List<InitialStatement> initial, ClusterWiring cluster, TableWiring tables,
+            StatementRunner statements) {
+        FirstStart first = new FirstStart(config.nodeName(), cluster.znodes,
+                new Leases(cluster.znodes, cluster.ephemerals), tables.log, () -> tables.catalog.catalog().ddlIndex(),
+                statements);
+        var _ = start.patiently().unlessRescued(cluster.rescue, "the initial statements are running", () -> {
+            first.run(initial);
+            return first;
+        });
+    }
+
+    /**
+     * A new or emptied node knows of no table yet, and would answer that there is nothing. So it first tries to learn what the cluster
+     * has. It takes statements whatever came of that, since one of them may be the cure.
+     */
+    private void serve(StatementRunner statements, ClusterWiring cluster, StorageWiring storage, TableWiring tables) {
+        BooleanSupplier isInVain = () -> start.isStopping() || cluster.rescue.isOn();
+        // Its tables still have rows that the cluster has deleted.
+        tables.orders.awaitBacklog(LEARNING_PATIENCE, () -> !isInVain.getAsBoolean())
+                .ifPresent(why -> LOG.warn("Taking queries, although this node {}", why));
+        BooleanSupplier learn = () -> start.readiness()
+                .learn(tables.log, tables.catalog, storage.replicas(), Deadline.after(ticker, LEARNING_PATIENCE),
+                        isInVain);
+        boolean isLearned = learn.getAsBoolean();
+        enterShard(cluster, tables); // even if the DDL log cannot be applied to its end
+        doors.queries().ready(statements);
+        if (!isLearned && !isInVain.getAsBoolean()) {
+            LOG.warn("Taking statements, but not ready: {}", start.readiness().waitingFor());
+        }
+        while (!isLearned && !isInVain.getAsBoolean() && Deadline.after(ticker, LEARNING_PAUSE).sleep(LEARNING_PAUSE)) {
+            isLearned = learn.getAsBoolean();
+        }
+        if (isLearned) {
+            LOG.info("Ready");
+        }
+    }
+}

@@ -1,0 +1,330 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ddl.DdlProgress;
+import io.millrace.coordination.ddl.DdlSnapshots;
+import io.millrace.coordination.ddl.DdlTruncation;
+import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.ledger.Ledgers;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.oncluster.ClusterQueueRunner;
+import io.millrace.coordination.shard.OwnNode;
+import io.millrace.coordination.shard.Topologies;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.access.AccessConfig;
+import io.millrace.database.access.Principals;
+import io.millrace.database.activity.Activity;
+import io.millrace.database.activity.MeterHistory;
+import io.millrace.database.backup.cut.ClusterCuts;
+import io.millrace.database.backup.cut.Cuts;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.ddl.CatalogSnapshot;
+import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.ddl.DdlApplier;
+import io.millrace.database.ddl.DdlService;
+import io.millrace.database.ddl.FirstCatalog;
+import io.millrace.database.ddl.StagingLog;
+import io.millrace.database.file.NodeFiles;
+import io.millrace.database.gauge.KafkaGauges;
+import io.millrace.database.gauge.TableGauges;
+import io.millrace.database.gauge.TierGauges;
+import io.millrace.database.meter.MeterList;
+import io.millrace.database.pipeline.ClusterPipelines;
+import io.millrace.database.refresh.Refreshes;
+import io.millrace.database.resource.CpuShare;
+import io.millrace.database.resource.QueryResources;
+import io.millrace.database.resource.QueryThreads;
+import io.millrace.database.resource.TemporaryDisk;
+import io.millrace.database.system.AccessListing;
+import io.millrace.database.system.AccessTables;
+import io.millrace.database.system.AuditTables;
+import io.millrace.database.system.LimitTables;
+import io.millrace.database.system.ShardWarning;
+import io.millrace.database.system.StorageFacts;
+import io.millrace.database.system.SystemTables;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.TableLifecycle;
+import io.millrace.database.table.asyncinsert.AsyncInserts;
+import io.millrace.database.table.definition.KafkaServices;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.definition.MergeServices;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.ReplicaSearch;
+import io.millrace.database.table.distributed.ShardPaths;
+import io.millrace.database.table.distributed.SweptCatalog;
+import io.millrace.database.table.move.LiveMoves;
+import io.millrace.database.table.remote.FragmentService;
+import io.millrace.database.table.ttl.Retention;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.server.config.ListedUsers;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.formatschema.NodeSchemas;
+import io.millrace.server.health.ShardWatch;
+import io.millrace.server.identity.ClusterMemory;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.SizeLimit;
+import io.millrace.storage.cut.NodeCuts;
+import io.millrace.storage.partrepair.LostPartRepair;
+import io.millrace.storage.replica.BlockInserter;
+import io.millrace.storage.replica.LogMaintenance;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.Replicas;
+import io.millrace.storage.replica.Scrub;
+import io.millrace.storage.replica.ScrubLimits;
+import io.millrace.storage.sweep.Sweeps;
+import io.millrace.storage.tier.Tiers;
+import io.millrace.values.text.FormatSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The catalog and the tables: made in step 4 of the start, opened in step 5. Used by the thread {@code startup}. */
+final class TableWiring {
+    private static final Duration VISIBLE_TIMEOUT = Duration.ofSeconds(10);
+
+    final DdlLog log;
+    final CatalogHolder catalog;
+    final Topologies topologies;
+    final Retention retention;
+    final LiveTables live;
+    final TableLifecycle lifecycle;
+    final QueryResources resources;
+    final Refreshes refreshes;
+    final Cuts cuts;
+    final NodeCuts heldCuts;
+    final ClusterQueueRunner orders;
+    final RunningNode running;
+    final Activity activity;
+    final AccessListing listing;
+    final NodeBackups backups;
+    private final Startup start;
+    private final NodeConfig config;
+    private final ClusterWiring cluster;
+    private final StorageWiring storage;
+    private final Macros macros;
+    private final DdlProgress progress;
+    private final ShardWatch shards;
+    private final Sweeps sweeps;
+    private final MeterHistory history;
+    private final ClusterPipelines pipelines;
+    /** Of the default profile, for what belongs to no session. Follows the configuration. */
+    private volatile SettingValues serverSettings;
+    /** Follows the configuration too. */
+    private volatile AccessConfig access;
+    private volatile BooleanSupplier knowsAllItCan = () -> false;
+    private volatile boolean isOpen;
+
+    /** What statements need, and what exists only when the tables are open. */
+    record Opened(DdlService ddl, DdlApplier applier, AsyncInserts asyncInserts, StagingLog staging) {}
+
+    /** Loads the catalog, and opens no table yet. */
+    TableWiring(Startup start, ClusterWiring cluster, StorageWiring storage, NodeSchemas schemas) {
+        this.start = start;
+        this.config = start.config();
+        this.cluster = cluster;
+        this.storage = storage;
+        this.macros = new Macros(config.macros());
+        storage.calls().addGate(_ -> isOpen ? Optional.empty() : Optional.of("is starting"));
+        MeterList meters = start.meters();
+        serverSettings = serverSettings(config);
+        log = new DdlLog(cluster.znodes, cluster.fence);
+        progress = new DdlProgress(cluster.znodes, cluster.fence);
+        catalog = new CatalogHolder(cluster.unlessRescued(
+                () -> FirstCatalog.load(cluster.stored, log, new DdlSnapshots(cluster.znodes, cluster.fence), progress))
+                .orElse(cluster.onDisk));
+        cluster.check.follow(catalog::catalog, storage.replicas()::all);
+        start.store().damageReports().nameTablesBy(this::nameOf);
+        topologies = new Topologies(cluster.znodes, Ticker.SYSTEM,
+                new OwnNode(config.nodeName(), cluster.fence.installationId(), macros.shard(), config.shardWeight()),
+                new ReplicaSearch(cluster.znodes, macros, catalog::catalog));
+        CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
+        retention = new Retention(storage.context(), storage.merges(), current,
+                new Tiers(storage.context(), storage.merges(), config.cold().policies(), meters));
+        sweeps = new Sweeps(storage.context(), storage.replicas(), storage.calls(),
+                new SweptCatalog(current, new ShardPaths(cluster.znodes, macros)), config.cold().grace(), meters);
+        live = new LiveTables(services(schemas));
+        access = start.inForce().get().access();
+        start.inForce().follow(next -> () -> access = next.access());
+        live.principals(new Principals(() -> catalog.catalog().directory(), () -> access,
+                () -> knowsAllItCan.getAsBoolean() || cluster.rescue.isOn(), Ticker.SYSTEM, InstantSource.system()));
+        live.inserts().holdForOtherShards();
+        new LiveMoves(live).serve();
+        heldCuts = new NodeCuts(storage.context(), storage.replicas());
+        heldCuts.serve(storage.calls());
+        cuts = new ClusterCuts(live, current, heldCuts);
+        orders = new ClusterQueueRunner(live.services().storage().orders(), live.services().storage().macros().shard(),
+                topologies, storage.context().threads(), start.failpoints(), start.end());
+        resources = new QueryResources(storage.memory(), new QueryThreads(CpuShare.ofMachine(meters)),
+                new TemporaryDisk(config.temporaryPath(), config.maxTemporaryBytes(), config.keepFreeBytes())
+                        .shownIn(meters));
+        refreshes = new Refreshes(live, current, resources, meters);
+        running = new RunningNode(start.inForce(), catalog, live, storage.replicas(), cluster.members, refreshes,
+                cluster.adopted.orElse(List.of()));
+        shards = new ShardWatch(() -> running.shardWarnings().stream().map(ShardWarning::message).toList());
+        lifecycle = new TableLifecycle(live, changed -> {
+            topologies.tablesChanged();
+            refreshes.follow(changed);
+            shards.wake();
+        });
+        activity = Activity.of(() -> start.inForce().get().database());
+        history = new MeterHistory(meters);
+        pipelines = new ClusterPipelines(running, live, InstantSource.system());
+        backups = new NodeBackups(start, cluster);
+        listing = new AccessListing(live.principals(), () -> ListedUsers.of(start.inForce().get()));
+        live.systemTables(new SystemTables(running, meters,
+                new StorageFacts(start.store(), storage.merges().history(), sweeps, cluster.inspector,
+                        live.services().contexts()),
+                Ticker.SYSTEM, live::collections, activity, history, backups.facts(),
+                Stream.of(AuditTables.of(config.nodeName(), start.audit()), AccessTables.of(listing),
+                        pipelines.systemTables(), LimitTables.of(live.principals(), activity))
+                        .flatMap(List::stream)
+                        .toList()));
+        KafkaGauges.showIn(meters, running, InstantSource.system());
+        TableGauges.showIn(meters, running, Ticker.SYSTEM);
+        TierGauges.showIn(meters, catalog::catalog, retention.tiers());
+    }
+
+    private TableServices services(NodeSchemas schemas) {
+        MergeServices merging = MergeServices.of(storage.merges(), storage.mergeLimits(), start.meters())
+                .withDefaults(config.merges().tableDefaults());
+        Ledgers ledgers = new Ledgers(cluster.znodes, cluster.fence, ClusterWiring.OPERATION_TIMEOUT,
+                () -> UUID.randomUUID().toString());
+        NodeFiles files = new NodeFiles(config.userFilesPath(), config.path().resolve(NodeFiles.TABLE_FILES),
+                bytes -> storage.replicas().diskRoom().refusal(bytes, 0));
+        files.recover();
+        return new TableServices(
+                new ServerDefaults(serverContexts(), config.zone(),
+                        FormatSettings.defaults(config.zone()).withSchemas(schemas), files,
+                        () -> start.inForce().get().allowedHosts(), () -> start.inForce().get().backups().s3()),
+                new StorageServices(storage.replicas(), new BlockInserter(storage.context(), VISIBLE_TIMEOUT), merging,
+                        retention, macros, storage.calls(), topologies),
+                new KafkaServices(new NodeKafkaSetup(start.inForce(), catalog::catalog, storage.ingestMemory()),
+                        kafkaDefaults(), config.profile().get(QuerySettings.MAX_PARTITIONS_PER_INSERT_BLOCK), ledgers,
+                        start.meters()));
+    }
+
+    /** Opens the tables of the catalog, follows the DDL log, and starts the work in the background. */
+    Opened open() {
+        start.readiness().waitingFor("the tables are being opened");
+        start.keep(lifecycle);
+        start.keep(refreshes);
+        start.keep(shards);
+        DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, cluster.stored, lifecycle,
+                start.end(), start.failpoints());
+        AsyncInserts asyncInserts = new AsyncInserts(storage.memory(),
+                activity.asyncInserts(), start.meters());
+        applier.runChangesIn(asyncInserts::change);
+        knowsAllItCan = applier::knowsAllItCan;
+        applier.afterEachBatch(last -> cluster.known
+                .remember(new ClusterMemory.KnownStatement(last.index(), last.statement().token())));
+        DdlService ddl = new DdlService(config.nodeName(), log, cluster.members, new ClusterLevel(cluster.znodes),
+                catalog, lifecycle, applier,
+                Ticker.SYSTEM, start.end(), start.failpoints());
+        StagingLog staging = new StagingLog(ddl, log, cluster.fence, cluster.members, catalog);
+        applier.atEndOfLog(() -> {
+            cluster.check.judgeTables();
+            topologies.enter(); // consumers wait for this
+            staging.discardAbandoned();
+        });
+        cluster.rescue.whenEntered(applier::configurationChanged); // stops the consumers
+        cluster.znodes.addSessionListener(applier::sessionChanged);
+        var _ = cluster.unlessRescued(orders::lookForBacklog);
+        applier.applyUpTo(orders::lastDdlIndex);
+        storage.calls()
+                .addGate(service -> FragmentService.NAMES.contains(service) ? Optional.empty() : orders.backlog());
+        new FragmentService(live.reads(), resources, activity, live.principals(),
+                () -> start.inForce().get().database(), orders::backlog)
+                .serve();
+        live.consumption()
+                .holdBlocksUnless(() -> applier.hasCaughtUp() && orders.backlog().isEmpty(), applier::appliedIndex);
+        // The disk may be full, and opening puts right what the last run has left.
+        start.patiently().untilDone("the tables cannot be opened yet", () -> {
+            lifecycle.start(catalog.catalog());
+            return live;
+        });
+
+        Thread thread = Thread.ofPlatform().daemon().name("ddl").start(applier);
+        start.inForce().follow(_ -> applier::configurationChanged);
+        start.keep(() -> {
+            applier.stop();
+            thread.join(Duration.ofSeconds(15));
+        });
+        cluster.unlessRescued(() -> log.watch(applier::wake)).ifPresent(start::keep);
+        cluster.unlessRescued(() -> cluster.members.watch(shards::wake)).ifPresent(start::keep);
+        startMaintenance(ddl);
+        start.keep(asyncInserts);
+        start.keep(storage.calls()).followDdl(applier::appliedIndex);
+        isOpen = true;
+        return new Opened(ddl, applier, asyncInserts, staging);
+    }
+
+    private void startMaintenance(DdlService ddl) {
+        Replicas replicas = storage.replicas();
+        ReplicaContext context = storage.context();
+        DdlTruncation truncation = new DdlTruncation(cluster.znodes, cluster.fence,
+                config.test().chores().keptEntries());
+        cluster.unlessRescued(() -> new LogMaintenance(replicas, context, new Leases(cluster.znodes, cluster.ephemerals),
+                config.macros().getOrDefault("shard", ""), config.test().chores(), () -> {
+                    ddl.freeExpired(Instant.now());
+                    truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
+                    refreshes.sweep();
+                    orders.sweep();
+                })).ifPresent(start::keep);
+        start.keep(new Scrub(replicas, context, ScrubLimits.DEFAULT));
+        start.keep(new LostPartRepair(context, replicas, storage.merges(), live.inserts().replay(),
+                storage.mergeLimits().repairAfter(),
+                start.meters()));
+        start.keep(retention).start();
+        start.keep(retention.tiers()).start();
+        cluster.unlessRescued(sweeps::start).ifPresent(start::keep);
+        start.keep(history.start());
+        start.keep(pipelines.start());
+    }
+
+    private KafkaTableSettings.SessionDefaults kafkaDefaults() {
+        SettingValues profile = config.profile();
+        return new KafkaTableSettings.SessionDefaults(profile.get(QuerySettings.KAFKA_DISABLE_NUM_CONSUMERS_LIMIT),
+                profile.get(QuerySettings.STREAM_FLUSH_INTERVAL_MS), profile.get(QuerySettings.STREAM_POLL_TIMEOUT_MS),
+                profile.get(QuerySettings.MAX_INSERT_BLOCK_SIZE), profile.get(QuerySettings.MAX_BLOCK_SIZE).intValue());
+    }
+
+    /** Surroundings of views, defaults and keys, which belong to no session. */
+    private Supplier<QueryContext> serverContexts() {
+        start.inForce().follow(next -> () -> serverSettings = serverSettings(next));
+        Instant startedAt = Instant.now();
+        return () -> QueryContext.builder(Principal.NODE)
+                .now(Instant.now())
+                .serverZone(config.zone())
+                .currentDatabase(Catalog.DEFAULT_DATABASE)
+                .hostName(config.nodeName())
+                .uptimeSeconds(Duration.between(startedAt, Instant.now()).toSeconds())
+                .settings(serverSettings)
+                .macros(config.macros())
+                .build();
+    }
+
+    private static SettingValues serverSettings(NodeConfig config) {
+        // Limits are for statements: nothing of a block from Kafka may be left out, or keep it from being inserted.
+        return config.profile().without(SizeLimit::isSetting);
+    }
+
+    private Optional<String> nameOf(UUID tableId) {
+        return catalog.catalog()
+                .tables()
+                .filter(table -> table.uuid().equals(tableId))
+                .findFirst()
+                .map(table -> table.name().toString());
+    }
+}

@@ -1,0 +1,146 @@
+package io.millrace.server.zkrecovery;
+
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.KnownWriter;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.znode.ConfirmedRead;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.storage.call.PeerCalls;
+import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.zkrecovery.ClusterSuccessor;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The recoveries that this node leads, one at a time. For any thread. */
+public final class ZkRecovery {
+    public enum Outcome {
+        /** Nothing was changed. */
+        PLANNED,
+        /** The tree is complete, and the nodes start again. */
+        REBUILT,
+        /** The same, by an earlier command. */
+        REBUILT_BEFORE,
+        /** There is nothing to recover. */
+        SOUND
+    }
+
+    private final ZkRecoveryNode node;
+    private final PeerCalls calls;
+    private final AtomicBoolean isRunning = new AtomicBoolean();
+
+    /** @param calls to the rescue doors */
+    public ZkRecovery(ZkRecoveryNode node, PeerCalls calls) {
+        this.node = node;
+        this.calls = calls;
+    }
+
+    /** @throws UserException it is refused or has failed, and says what to do; ABORTED if it is worth another try as it is */
+    public Outcome run(ZkRecoveryRequest request, ZkRecoveryListener listener) {
+        try {
+            return node.restart().isBegun() ? Outcome.REBUILT_BEFORE : lead(request, listener);
+        } catch (UserException e) {
+            if (node.restart().isBegun()) { // which has ended the calls
+                return Outcome.REBUILT_BEFORE;
+            }
+            throw e;
+        }
+    }
+
+    private Outcome lead(ZkRecoveryRequest request, ZkRecoveryListener listener) {
+        if (isRunning.getAndSet(true)) {
+            throw busy(node.name());
+        }
+        try (Znodes znodes = node.connect(); MemberCalls gathering = new MemberCalls(node, calls)) {
+            ConfirmedRead.passThroughLeader(znodes);
+
+            gathering.callAll(request.addresses(), idIfKnownIn(znodes).isPresent() ? Members.live(znodes) : List.of(),
+                    request.leftOut());
+            // Another server gets the identity of this node only while a move can be under way.
+            try (FormerZooKeeper former = request.from()
+                    .filter(_ -> node.fence().rescue().isOn())
+                    .map(from -> FormerZooKeeper.open(from, node))
+                    .orElse(null)) {
+                String clusterId = node.memory()
+                        .clusterId()
+                        .or(() -> gathering.members()
+                                .stream()
+                                .map(member -> member.report().clusterId())
+                                .filter(id -> !id.isEmpty())
+                                .findFirst())
+                        .or(() -> idIfKnownIn(former == null ? znodes : former.znodes()))
+                        .orElseGet(() -> UUID.randomUUID().toString());
+                return new ZkRecoveryRun(node, request, listener, znodes, gathering, clusterId)
+                        .run(Optional.ofNullable(former));
+            }
+        } catch (PeerLostException | ConflictException e) {
+            throw new UserException(ErrorCode.ABORTED,
+                    "The recovery was interrupted: " + e.getMessage() + ". Run it again", e);
+        } catch (RetriableException | UnknownOutcomeException e) {
+            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    "The recovery cannot use ZooKeeper: " + e.getMessage() + ". Run it again when ZooKeeper answers",
+                    e);
+        } finally {
+            isRunning.set(false);
+        }
+    }
+
+    /** The id of that tree's cluster, if it has this data directory. */
+    private Optional<String> idIfKnownIn(Znodes znodes) {
+        return Members.readClusterId(znodes)
+                .filter(_ -> KnownWriter.list(znodes)
+                        .stream()
+                        .anyMatch(known -> known.installationId().equals(node.fence().installationId())));
+    }
+
+    static UserException busy(String leader) {
+        return new UserException(ErrorCode.ABORTED,
+                "Another recovery is running on node " + leader + ". Wait for its end");
+    }
+
+    /**
+     * Of the nodes that took part in the last recovery.
+     *
+     * @throws RetriableException ZooKeeper does not tell now
+     */
+    public List<NodeProgress> progress() {
+        if (node.fence().rescue().isOn()) {
+            return List.of(new NodeProgress(node.name(), "it is still in rescue mode", List.of()));
+        }
+        String clusterId = node.memory()
+                .clusterId()
+                .orElseThrow(
+                        () -> new RetriableException("node " + node.name() + " has not stored the id of its cluster"));
+        List<String> known = KnownWriter.names(node.session());
+        List<String> names = ClusterSuccessor.last(node.session(), clusterId)
+                .map(ClusterSuccessor::nodes)
+                .orElse(List.of())
+                .stream()
+                .filter(known::contains)
+                .toList();
+        Map<String, NodeInfo> live = Members.live(node.session())
+                .stream()
+                .collect(Collectors.toMap(NodeInfo::name, Function.identity()));
+        try (MemberCalls gathering = new MemberCalls(node, calls)) {
+            return MemberCalls.onAll(names, name -> {
+                NodeInfo callee = live.get(name);
+                try {
+                    return callee == null ? new NodeProgress(name, "it has not joined the cluster yet", List.of())
+                            : NodeProgress
+                                    .decode(MemberCalls.ask(gathering.call(callee), ZkRecoveryCall.Kind.PROGRESS, clusterId));
+                } catch (PeerLostException | RetriableException e) {
+                    return new NodeProgress(name, String.valueOf(e.getMessage()), List.of());
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package io.millrace.server.zkrecovery;
+
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.ConfirmedRead;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.ddl.CatalogSnapshot;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.storage.call.NodeCalls;
+import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.zkrecovery.DiskSurvey;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's share of a recovery. It answers leaders, each on the thread of its call. In rescue mode the thread {@code rebuild-watch} looks
+ * for a tree to adopt, so a node needs no leader to come back.
+ */
+public final class ZkRecoveryMember implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ZkRecoveryMember.class);
+    private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
+    /** Heartbeats end the call of a leader that is gone. */
+    private static final Duration LONGEST_SILENCE = Duration.ofDays(1);
+
+    private final ZkRecoveryNode node;
+    private final AtomicReference<@Nullable PeerCall> leader = new AtomicReference<>();
+    // Guarded by this.
+    private @Nullable Task watch;
+    private boolean isClosed;
+
+    public ZkRecoveryMember(ZkRecoveryNode node) {
+        this.node = node;
+    }
+
+    /** @param calls those of the rescue door */
+    public void start(NodeCalls calls) {
+        calls.serve(ZkRecoveryCall.SERVICE, this::serve);
+        node.fence().rescue().whenEntered(this::startWatch);
+    }
+
+    private void serve(PeerCall call) {
+        try {
+            while (true) {
+                ZkRecoveryCall ask = ZkRecoveryCall.decode(call.receive(Deadline.after(Ticker.SYSTEM, LONGEST_SILENCE)));
+                Catalog catalog = node.catalog().get();
+                call.send(answer(ask, catalog, call).getBytes(StandardCharsets.UTF_8));
+                if (ask.kind() == ZkRecoveryCall.Kind.REPORT) {
+                    call.send(DiskSurvey.read(node.store(), node.name(), node.fence().installationId(),
+                            CatalogLogs.seats(catalog, new Macros(node.config().macros()))).encode());
+                } else if (ask.kind() == ZkRecoveryCall.Kind.ADOPT) {
+                    return;
+                }
+            }
+        } finally {
+            leader.compareAndSet(call, null);
+        }
+    }
+
+    private String answer(ZkRecoveryCall ask, Catalog catalog, PeerCall call) {
+        return switch (ask.kind()) {
+            case REPORT -> report(catalog).encode();
+            case PROBE -> probe(ask.argument());
+            case STOP -> stop(call, ask.argument());
+            case SAVED_TREE -> new SavedTrees(node.config().path()).text(UUID.fromString(ask.argument()));
+            case ADOPT -> {
+                node.restart().begin();
+                yield "";
+            }
+            case PROGRESS -> progress(ask.argument()).encode();
+        };
+    }
+
+    private NodeReport report(Catalog catalog) {
+        Map<String, String> groups = new HashMap<>();
+        catalog.tables().filter(table -> table.kind() == TableKind.KAFKA).forEach(table -> {
+            if (node.tables().engine(table.uuid()).orElse(null) instanceof KafkaEngine kafka) {
+                groups.put(table.uuid().toString(), kafka.settings().group());
+            }
+        });
+        return new NodeReport(node.name(), node.fence().installationId(), node.config().macros(),
+                node.memory().clusterId().orElse(""),
+                node.memory().formerIds(), node.fence().rescue().finding().orElse(""),
+                Optional.ofNullable(leader.get()).map(PeerCall::peer).orElse(""), node.zooKeeperText(), groups,
+                catalog.ddlIndex(),
+                CatalogSnapshot.of(catalog).text());
+    }
+
+    private String probe(String path) {
+        try (Znodes znodes = node.connect()) {
+            ConfirmedRead.passThroughLeader(znodes);
+            return znodes.exists(path) ? "" : "is configured with another ZooKeeper, " + node.zooKeeperText();
+        } catch (RetriableException e) {
+            return "cannot use " + node.zooKeeperText() + ": " + e.getMessage();
+        }
+    }
+
+    // step 2
+    private String stop(PeerCall call, String clusterId) {
+        // A node leads one recovery at a time, so an earlier call of it is about to end.
+        PeerCall other = leader.updateAndGet(held -> held == null || held.peer().equals(call.peer()) ? call : held);
+        if (other != null && !other.equals(call)) {
+            return other.peer();
+        }
+        var _ = node.fence().rescue().enter("node " + call.peer() + " has stopped it for a recovery of ZooKeeper");
+        if (node.memory().clusterId().isEmpty()) { // an earlier release has used the disk until now
+            node.memory().adopt(clusterId, List.of());
+        }
+        return "";
+    }
+
+    private NodeProgress progress(String clusterId) {
+        return new NodeProgress(node.name(),
+                node.memory().clusterId().filter(clusterId::equals).isEmpty() ? "it has not started again yet"
+                        : node.notReady().get().stream().findFirst().orElse(""),
+                node.adopted().orElse(List.of()));
+    }
+
+    private synchronized void startWatch() {
+        if (!isClosed) {
+            watch = Threads.PLATFORM.start("rebuild-watch", this::watch);
+        }
+    }
+
+    private void watch() {
+        if (!pause()) {
+            return;
+        }
+        try (Znodes znodes = node.connect()) {
+            while (leader.get() != null || !isRebuilt(znodes)) {
+                if (!pause()) {
+                    return;
+                }
+            }
+            node.restart().begin();
+        } catch (CorruptionException e) {
+            LOG.warn("This node will not notice a recovery of ZooKeeper until it is restarted: {}", e.getMessage());
+        }
+    }
+
+    private boolean isRebuilt(Znodes znodes) {
+        try {
+            return node.isToAdopt(znodes);
+        } catch (RetriableException e) {
+            LOG.debug("ZooKeeper cannot be asked whether it was rebuilt: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    private static boolean pause() {
+        return Deadline.after(Ticker.SYSTEM, WATCH_INTERVAL).sleep(WATCH_INTERVAL);
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        Task running;
+        synchronized (this) {
+            isClosed = true;
+            running = watch;
+        }
+        if (running != null) {
+            running.interrupt();
+            var _ = running.join(STOP_PATIENCE);
+        }
+    }
+}

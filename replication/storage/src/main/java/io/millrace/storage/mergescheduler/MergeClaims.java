@@ -1,0 +1,89 @@
+package io.millrace.storage.mergescheduler;
+
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Which parts of one table this node is merging, and whether it may merge at all. For any thread. */
+final class MergeClaims {
+    /** The blocks of a table partition that background merges leave to an OPTIMIZE. */
+    record Reservation(String partition, long lastBlock) {}
+
+    private final Set<PartId> claimed = new HashSet<>();
+    /** Those of the claimed parts that are being moved to another disk. */
+    private final Set<PartId> relocated = new HashSet<>();
+    private final List<Reservation> reservations = new ArrayList<>();
+    private volatile boolean isStopped;
+    private volatile boolean isClosed;
+
+    /** Claims all of the parts or none. */
+    synchronized boolean claim(List<PartId> parts) {
+        requireRunning();
+        return parts.stream().noneMatch(claimed::contains) && claimed.addAll(parts);
+    }
+
+    /** As {@link #claim}, but also while merges are stopped. An OPTIMIZE that waits for the part goes first. */
+    synchronized boolean claimToRelocate(PartFact part) {
+        requireOpen();
+        return isFree(part) && claimed.add(part.partId()) && relocated.add(part.partId());
+    }
+
+    synchronized void release(List<PartId> parts) {
+        parts.forEach(claimed::remove);
+        parts.forEach(relocated::remove);
+    }
+
+    synchronized boolean isClaimed(PartId part) {
+        return claimed.contains(part);
+    }
+
+    /** Whether work is under way that has to end now. Moves have to only when the table closes. */
+    synchronized boolean hasClaims() {
+        return claimed.size() > (isClosed ? 0 : relocated.size());
+    }
+
+    synchronized void reserve(Reservation blocks) {
+        reservations.add(blocks);
+    }
+
+    synchronized void unreserve(Reservation blocks) {
+        reservations.remove(blocks);
+    }
+
+    synchronized boolean isFree(PartFact part) {
+        return !claimed.contains(part.partId()) && reservations.stream()
+                .noneMatch(blocks -> blocks.partition().equals(part.tablePartition())
+                        && part.minBlock() <= blocks.lastBlock());
+    }
+
+    void setStopped(boolean stopped) {
+        isStopped = stopped;
+    }
+
+    void close() {
+        isClosed = true;
+    }
+
+    boolean isRunning() {
+        return !isStopped && !isClosed;
+    }
+
+    void requireOpen() {
+        if (isClosed) {
+            throw new UserException(ErrorCode.ABORTED, "The table was detached or dropped, or the node is stopping");
+        }
+    }
+
+    void requireRunning() {
+        requireOpen();
+        if (isStopped) {
+            throw new UserException(ErrorCode.ABORTED,
+                    "Cancelled merging parts: merges are stopped; run SYSTEM START MERGES");
+        }
+    }
+}

@@ -1,0 +1,307 @@
+package io.millrace.storage.mergescheduler;
+
+import io.millrace.coordination.commit.ChangeOutcome;
+import io.millrace.coordination.commit.Committer;
+import io.millrace.coordination.commit.TableChange;
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.MutationEvent;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.TableGoneException;
+import io.millrace.coordination.oncluster.ClusterTask;
+import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.storage.replica.ReplicaPhase;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.table.PartIndex;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Commits one merge or drop to the table's log. Used once, by one thread. */
+final class MergePublisher {
+    private static final Logger LOG = LoggerFactory.getLogger(MergePublisher.class);
+    private static final Duration POLL = Duration.ofMillis(200);
+    /** These two keep a transaction well below ZooKeeper's limit of 1 MB. */
+    private static final int MAX_DROPPED_PARTS = 10_000;
+    private static final int MAX_DROPPED_PARTITIONS = 1000;
+
+    /** The failpoints of a replacement. */
+    record Stops(String afterWrite, String afterCheck, String afterCommit, String afterApply) {
+        static final Stops OF_A_MERGE = new Stops(MergeFailpoints.AFTER_WRITE, MergeFailpoints.AFTER_CHECK,
+                MergeFailpoints.AFTER_COMMIT, MergeFailpoints.AFTER_APPLY);
+    }
+
+    private final MergeContext context;
+    private final TableReplica replica;
+    private final Duration timeout;
+    private final Deadline deadline;
+    private final Runnable checkpoint;
+    /** Whether an entry was sent that is not known to be refused. */
+    private boolean mayBeLogged;
+
+    /** @param checkpoint throws to cancel */
+    MergePublisher(MergeContext context, TableReplica replica, Duration timeout, Runnable checkpoint) {
+        this.context = context;
+        this.replica = replica;
+        this.timeout = timeout;
+        this.deadline = context.deadline(timeout);
+        this.checkpoint = checkpoint;
+    }
+
+    /**
+     * Steps 2 to 4 of a merge. Takes care of the prepared result, whatever happens.
+     *
+     * @throws SourcesGoneException nothing was committed
+     */
+    void replace(String token, List<PartFact> sources, Optional<PartFact> result, boolean hasMutations,
+            Runnable confirmation) {
+        replace(token, sources, result, hasMutations, confirmation, Stops.OF_A_MERGE);
+    }
+
+    void replace(String token, List<PartFact> sources, Optional<PartFact> result, boolean hasMutations,
+            Runnable confirmation, Stops stops) {
+        String partition = sources.getFirst().tablePartition();
+        List<PartId> prepared = ids(result.stream().toList());
+        LogEntry entry = result.isPresent()
+                ? new LogEntry.PartsReplaced(token, replica.replica(), ids(sources), result.get())
+                : new LogEntry.PartsDropped(token, replica.replica(), ids(sources), "a merge left no rows");
+        long logIndex;
+        try {
+            context.reach(stops.afterWrite());
+            logIndex = repeat(() -> {
+                Map<String, Integer> versions = catchUp(
+                        hasMutations ? List.of(partition, TableStorage.MUTATIONS) : List.of(partition)); // step 2
+                requireNeighbours(replica.storage().index(), sources);
+                confirmation.run();
+                context.reach(stops.afterCheck());
+                return append(entry, versions); // step 3
+            });
+        } catch (RuntimeException | Error e) {
+            if (mayBeLogged) {
+                replica.changes().settleLater(prepared);
+            } else {
+                replica.changes().discard(prepared);
+            }
+            throw e;
+        }
+        replica.changes().logged(logIndex, prepared);
+        context.reach(stops.afterCommit());
+        awaitVisible(logIndex); // step 4
+        context.reach(stops.afterApply());
+    }
+
+    /** @throws SourcesGoneException unless the sources are exactly the parts of the set in their block range */
+    static void requireNeighbours(PartIndex index, List<PartFact> sources) {
+        PartFact first = sources.getFirst();
+        List<PartRecord> found = index.between(first.tablePartition(), first.minBlock(),
+                sources.getLast().maxBlock() + 1);
+        if (!found.stream().map(PartRecord::partId).toList().equals(ids(sources))) {
+            throw new SourcesGoneException();
+        }
+    }
+
+    /** Returns the dropped parts. */
+    List<PartFact> drop(Predicate<PartFact> which, Runnable confirmation, String reason) {
+        context.reach(MergeFailpoints.BEFORE_CHOICE);
+        sync();
+        List<PartFact> dropped = new ArrayList<>();
+        List<PartFact> matching = replica.storage().partSet().stream().map(PartRecord::fact).filter(which).toList();
+        for (List<String> partitions : partitionsOf(matching).stream()
+                .gather(Gatherers.windowFixed(MAX_DROPPED_PARTITIONS))
+                .toList()) {
+            List<PartFact> some;
+            do {
+                some = repeat(() -> tryDrop(partitions, which, confirmation, reason));
+                dropped.addAll(some);
+                context.reach(MergeFailpoints.AFTER_DROP);
+            } while (some.size() == MAX_DROPPED_PARTS);
+        }
+        return dropped;
+    }
+
+    private Optional<List<PartFact>> tryDrop(List<String> partitions, Predicate<PartFact> which, Runnable confirmation,
+            String reason) {
+        Map<String, Integer> versions = catchUp(partitions); // step 1
+        List<PartFact> parts = replica.storage()
+                .partSet()
+                .stream()
+                .map(PartRecord::fact)
+                .filter(part -> versions.containsKey(part.tablePartition()))
+                .filter(which)
+                .limit(MAX_DROPPED_PARTS)
+                .toList();
+        checkpoint.run(); // a closed table looks empty
+        if (parts.isEmpty()) {
+            return Optional.of(parts);
+        }
+        confirmation.run();
+        context.reach(MergeFailpoints.AFTER_CHOICE);
+        String token = "drop-" + context.replicas().partIds().get();
+        Optional<Long> logIndex = append(new LogEntry.PartsDropped(token, replica.replica(), ids(parts), reason),
+                versions, ClusterTask.marks()); // step 2
+        logIndex.ifPresent(this::awaitVisible);
+        return logIndex.map(_ -> parts);
+    }
+
+    /** Logs the event, if any. Between the decision and the entry, no mutation is submitted, killed or applied by a merge. */
+    OptionalLong decide(Supplier<Optional<MutationEvent>> decision) {
+        OptionalLong logIndex = repeat(() -> {
+            Map<String, Integer> versions = catchUp(List.of(TableStorage.MUTATIONS));
+            Optional<MutationEvent> event = decision.get();
+            return event.isEmpty() ? Optional.of(OptionalLong.empty())
+                    : append(entryOf(event.get()), versions,
+                            event.get() instanceof MutationEvent.Submitted ? ClusterTask.marks() : List.of())
+                            .map(OptionalLong::of);
+        });
+        logIndex.ifPresent(ClusterTask::logged);
+        logIndex.ifPresent(this::awaitVisible);
+        return logIndex;
+    }
+
+    /** Logs an event that is true whatever other replicas do meanwhile. */
+    void report(MutationEvent event) {
+        awaitVisible(repeat(() -> append(entryOf(event), Map.of())));
+    }
+
+    private LogEntry entryOf(MutationEvent event) {
+        return new LogEntry.MutationChanged("mutation-" + context.replicas().partIds().get(), replica.replica(), event);
+    }
+
+    void declareLost(PartFact missing, PartId lost, String reason, Runnable confirmation) {
+        LogEntry entry = new LogEntry.PartLost("lost-" + context.replicas().partIds().get(), replica.replica(), lost,
+                reason);
+        awaitVisible(repeat(() -> {
+            Map<String, Integer> versions = catchUp(List.of(missing.tablePartition()));
+            requireNeighbours(replica.storage().index(), List.of(missing));
+            if (replica.storage().index().describe(missing.partId()).isPresent()) {
+                throw new SourcesGoneException();
+            }
+            confirmation.run();
+            return append(entry, versions);
+        }));
+    }
+
+    void raiseStructureVersions() {
+        repeat(() -> Optional.of(new Tables(context.replicas().znodes()).raiseStructureVersions(replica.path())));
+    }
+
+    /** Applies all that was committed before this call, also if this node's ZooKeeper server lags. */
+    void sync() {
+        repeat(() -> Optional.of(context.replicas().fence().readSettled(() -> {
+            try {
+                context.replicas().fence().writeOnce(List.of()); // reads after a write see all earlier writes
+            } catch (UnknownOutcomeException e) {
+                throw new RetriableException("the connection to ZooKeeper was lost", e);
+            }
+            return catchUp(List.of());
+        })));
+    }
+
+    /** Reads the structure versions and applies every entry that they count. One session ensures that the log is not older. */
+    private Map<String, Integer> catchUp(List<String> partitions) {
+        if (replica.view().phase() != ReplicaPhase.FOLLOWING) {
+            throw new RetriableException("the replica of " + replica.path() + " is " + replica.view().phase());
+        }
+        Tables tables = new Tables(context.replicas().znodes());
+        Map<String, Integer> versions = new HashMap<>();
+        long end = context.replicas().fence().readSettled(() -> {
+            partitions
+                    .forEach(partition -> versions.put(partition, tables.structureVersion(replica.path(), partition)));
+            return replica.changes().endOfLog();
+        });
+        while (replica.view().appliedIndex() < end) {
+            checkpoint.run();
+            Deadline poll = context.deadline(POLL);
+            if (!replica.awaitApplied(end, poll) && (deadline.isPassed() || !poll.isPassed())) {
+                throw new RetriableException("the replica of " + replica.path() + " has applied the log up to "
+                        + replica.view().appliedIndex() + " of " + end);
+            }
+        }
+        return versions;
+    }
+
+    /** The entry's log index; empty if a structure version has moved. */
+    private Optional<Long> append(LogEntry entry, Map<String, Integer> versions) {
+        return append(entry, versions, List.of());
+    }
+
+    private Optional<Long> append(LogEntry entry, Map<String, Integer> versions, List<ZnodeOp> alongside) {
+        checkpoint.run();
+        Committer committer = context.replicas().committer();
+        ChangeOutcome outcome;
+        mayBeLogged = true;
+        try {
+            outcome = committer
+                    .append(new TableChange(replica.path(), entry, versions, OptionalInt.empty(), List.of(),
+                            alongside));
+        } finally {
+            committer.forget(entry.token());
+        }
+        mayBeLogged = outcome instanceof ChangeOutcome.Appended;
+        return switch (outcome) {
+            case ChangeOutcome.Appended appended -> Optional.of(appended.logIndex());
+            case ChangeOutcome.StructureMoved _,ChangeOutcome.SchemaMoved _ -> Optional.empty();
+            case ChangeOutcome.TableGone _ -> throw new TableGoneException(replica.path());
+        };
+    }
+
+    /** Repeats an attempt that gives nothing or fails for now, until the deadline. */
+    private <T> T repeat(Supplier<Optional<T>> attempt) {
+        Retry retry = Retry.doubling(Duration.ofMillis(5), POLL);
+        while (true) {
+            checkpoint.run();
+            RetriableException failure;
+            try {
+                Optional<T> done = attempt.get();
+                if (done.isPresent()) {
+                    return done.get();
+                }
+                failure = new RetriableException("other merges or drops keep changing the parts of " + replica.path());
+            } catch (RetriableException e) {
+                failure = e;
+            } catch (SupersededException e) {
+                throw e;
+            } catch (ConflictException e) {
+                throw new UserException(ErrorCode.ABORTED, "The table was dropped: " + e.getMessage(), e);
+            }
+            if (!retry.pause(deadline)) {
+                throw failure;
+            }
+        }
+    }
+
+    private void awaitVisible(long logIndex) {
+        if (!replica.awaitApplied(logIndex, context.deadline(timeout))) {
+            LOG.info("Entry {} of {} is committed, but not applied here yet", logIndex, replica.path());
+        }
+    }
+
+    private static List<PartId> ids(List<PartFact> parts) {
+        return parts.stream().map(PartFact::partId).toList();
+    }
+
+    private static List<String> partitionsOf(List<PartFact> parts) {
+        return parts.stream().map(PartFact::tablePartition).distinct().toList();
+    }
+}

@@ -1,0 +1,117 @@
+package io.millrace.storage.partrepair;
+
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.storage.mergescheduler.Merges;
+import io.millrace.storage.mergescheduler.SourcesGoneException;
+import io.millrace.storage.mergescheduler.TableMerges;
+import io.millrace.storage.replica.Fetch;
+import io.millrace.storage.replica.PeriodicTask;
+import io.millrace.storage.replica.ReplicaChanges;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.Replicas;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides when to recover which part, on the thread {@code recovery}. Close it before the merges. */
+public final class LostPartRepair implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LostPartRepair.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Retry PAUSES = Retry.doubling(INTERVAL, Duration.ofSeconds(15));
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    private final RepairContext context;
+    private final Replicas replicas;
+    private final Merges merges;
+    private final Map<Fetch, PartRepair> recoveries = new HashMap<>();
+    private final Map<Fetch, Deadline> pauses = new HashMap<>();
+    private final PeriodicTask task;
+
+    /** @param patience how long a merged part is left to a repair, and a loss is doubted; other waits are fractions of it */
+    public LostPartRepair(ReplicaContext node, Replicas replicas, Merges merges, BlockReplay replay, Duration patience,
+            Meters meters) {
+        this.context = new RepairContext(node, replay, patience,
+                meters.counter("millrace_rebuilt_parts_total",
+                        "Parts that this node has read from Kafka again, because no replica had them."));
+        this.replicas = replicas;
+        this.merges = merges;
+        this.task = new PeriodicTask(node, "recovery", "recovering parts", INTERVAL, this::doRound);
+    }
+
+    private void doRound(BooleanSupplier isStopping) {
+        Set<Fetch> fetches = new LinkedHashSet<>(replicas.fetches());
+        recoveries.keySet().retainAll(fetches);
+        pauses.values().removeIf(Deadline::isPassed);
+        Map<TableReplica, PartHistory> histories = new HashMap<>();
+        for (Fetch fetch : fetches) {
+            if (isStopping.getAsBoolean()) {
+                return;
+            }
+            try {
+                merges.find(fetch.table().tableId())
+                        .filter(table -> isDue(fetch, table))
+                        .ifPresent(table -> recover(fetch, table, histories));
+            } catch (SupersededException e) {
+                throw e;
+            } catch (SourcesGoneException e) {
+                LOG.debug("Another replica has dealt with part {}", fetch.part().name(), e);
+            } catch (RetriableException | ConflictException | UnknownOutcomeException | UserException e) {
+                postpone(fetch, String.valueOf(e.getMessage()));
+            } catch (RuntimeException e) {
+                // A failed try has changed nothing, so even a bug in a view must not stop ingestion.
+                LOG.warn("Recovering part {} of {} failed", fetch.part().name(), fetch.table().path(), e);
+                postpone(fetch, e.toString());
+            }
+        }
+    }
+
+    /** The waits only save work: an absent replica may return, and the one that merges the table partition goes first. */
+    private boolean isDue(Fetch fetch, TableMerges table) {
+        PartFact part = fetch.part();
+        Duration delay = context.patience().dividedBy(fetch.isAbsent() ? 30 : part.level() == 0 ? 10 : 1);
+        ReplicaChanges changes = fetch.table().changes();
+        return !pauses.containsKey(fetch) && changes.isUnavailable(part.partId(), delay) && !fetch.isCovered()
+                && (changes.isUnavailable(part.partId(), delay.multipliedBy(2))
+                        || table.isExecutorOf(part.tablePartition()));
+    }
+
+    private void recover(Fetch fetch, TableMerges table, Map<TableReplica, PartHistory> histories) {
+        PartRepair recovery = recoveries.computeIfAbsent(fetch, _ -> {
+            PartHistory history = histories.computeIfAbsent(fetch.table(), _ -> new PartHistory());
+            history.read(fetch.table().log());
+            return new PartRepair(context, fetch, table.repairs(), history);
+        });
+        try (Allowance allowance = merges.newAllowance()) {
+            recovery.attempt(allowance);
+        }
+    }
+
+    private void postpone(Fetch fetch, String reason) {
+        if (!reason.equals(fetch.postponement().reason())) {
+            LOG.warn("No live replica has part {} of {}, and its recovery waits: {}", fetch.part().name(),
+                    fetch.table().path(), reason);
+        }
+        pauses.put(fetch, context.deadline(PAUSES.pauseAfter(fetch.postponement().count())));
+        fetch.postpone(reason, context.replicas().clock().millis());
+    }
+
+    @Override
+    public void close() {
+        task.stop(STOP_TIMEOUT);
+    }
+}

@@ -1,0 +1,257 @@
+package io.millrace.storage.partrepair;
+
+import io.millrace.coordination.commit.DroppedBlocks;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.Mutation;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.storage.mergescheduler.RepairCommits;
+import io.millrace.storage.mergescheduler.SourcesGoneException;
+import io.millrace.storage.replica.Fetch;
+import io.millrace.storage.replica.PartCopies;
+import io.millrace.storage.replica.PartLosses;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The tries to recover one part. Owned by the thread {@code recovery}. */
+final class PartRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(PartRepair.class);
+    private static final int OTHERS_PATIENCES = 10;
+
+    private final RepairContext context;
+    private final Fetch fetch;
+    private final TableReplica replica;
+    private PartFact missing;
+    private final RepairCommits repairs;
+    /** Kept, because the log may be truncated while a replica is waited for. */
+    private PartHistory history;
+    /** Why gaps could not be rebuilt at the last try. */
+    private final Map<PartId, String> refusals = new LinkedHashMap<>();
+    /** When the refusals are old enough to be believed. */
+    private Deadline confirmation;
+    /** Whether some rows could be saved at the last try. */
+    private boolean hasPieces;
+    /** Until when other replicas are expected to save them. */
+    private Deadline othersTurn;
+    private boolean hasMissedChecksum;
+
+    PartRepair(RepairContext context, Fetch fetch, RepairCommits repairs, PartHistory ofTable) {
+        this.context = context;
+        this.fetch = fetch;
+        this.replica = fetch.table();
+        this.missing = fetch.part();
+        this.repairs = repairs;
+        this.history = ofTable.copyFor(missing.partId());
+        this.othersTurn = context.deadline(context.patience().multipliedBy(OTHERS_PATIENCES));
+        this.confirmation = context.deadline(context.patience());
+    }
+
+    /** @throws RetriableException with what it waits for */
+    void attempt(Allowance allowance) {
+        context.reach(RepairFailpoints.BEFORE_CENSUS);
+        repairs.sync(); // step 1
+        PartRecord record = replica.storage().index().find(missing.partId()).orElse(null);
+        if (record == null) {
+            return;
+        }
+        missing = record.fact(); // its data version may have risen
+        readLog();
+        PartCopies.Census census = replica.copies().census();
+        List<PartRecord> holdings = census.holdings().values().stream().flatMap(List::stream).toList();
+        if (holdings.stream().anyMatch(part -> part.partId().equals(missing.partId()) && part.state().hasBytes())) {
+            return;
+        }
+        RepairPlan plan = new RepairPlan(record, history, holdings);
+        context.reach(RepairFailpoints.AFTER_CENSUS);
+        requireNoPurgedRows(plan);
+        refusals.keySet().retainAll(plan.gaps().stream().map(RepairPlan.Gap::part).toList());
+        requireMayLose(plan, census); // before the work too, so that Kafka is not read again and again in vain
+        List<PartFact> rebuilt = new ArrayList<>();
+        try {
+            rebuild(plan, rebuilt, allowance); // step 2
+            context.reach(RepairFailpoints.AFTER_REBUILD);
+            hasPieces = !rebuilt.isEmpty() || !plan.copies().isEmpty();
+            requireMayLose(plan, census);
+            declareLosses(plan); // step 3
+            if (hasPieces) {
+                replace(plan, rebuilt, allowance); // step 4
+            }
+        } finally {
+            discard(rebuilt);
+        }
+    }
+
+    /** This replica has told that its disk has no rows from before a mutation. One that still has them recovers the part. */
+    private void requireNoPurgedRows(RepairPlan plan) {
+        for (Mutation mutation : replica.storage().index().mutations().unfinished()) {
+            if (mutation.purgedBy().contains(replica.replica())
+                    && plan.copies().stream().anyMatch(mutation::isPendingFor)) {
+                throw new RetriableException("its sources are from before mutation " + mutation.name()
+                        + ", which is done here; the replica that has them makes the part again");
+            }
+        }
+    }
+
+    private void readLog() {
+        history = context.replicas().fence().readSettled(() -> {
+            history.read(replica.log());
+            return history.copyFor(missing.partId());
+        });
+    }
+
+    private void discard(List<PartFact> rebuilt) {
+        replica.changes().discard(rebuilt.stream().map(PartFact::partId).toList());
+        rebuilt.clear();
+    }
+
+    private void rebuild(RepairPlan plan, List<PartFact> rebuilt, Allowance allowance) {
+        Map<PartId, String> refused = new LinkedHashMap<>();
+        for (RepairPlan.Gap gap : hasMissedChecksum ? List.<RepairPlan.Gap> of() : plan.gaps()) {
+            try {
+                PartFact fact = gap.fact()
+                        .orElseThrow(() -> new NotRebuildableException("the log no longer has its Kafka offsets"));
+                allowance.checkRunning();
+                rebuilt.add(new PartRebuild(context.replicas(), replica.storage(), fact).run(context.replay(),
+                        Instant.ofEpochMilli(gap.loggedAtMs())));
+            } catch (NotRebuildableException e) {
+                refused.put(gap.part(), String.valueOf(e.getMessage()));
+            }
+        }
+        if (hasMissedChecksum || (!refused.isEmpty() && mayHaveDeletedRows(plan))) {
+            discard(rebuilt);
+            plan.gaps()
+                    .forEach(gap -> refused.putIfAbsent(gap.part(),
+                            "reading it from Kafka again could bring deleted rows back"));
+        }
+        if (!refusals.keySet().containsAll(refused.keySet())) {
+            confirmation = context.deadline(context.patience());
+        }
+        refusals.clear();
+        refusals.putAll(refused);
+    }
+
+    private boolean mayHaveDeletedRows(RepairPlan plan) {
+        return !plan.hasKeptAllRows() || replica.storage().index().mutations().mayHaveChanged(missing);
+    }
+
+    private void requireMayLose(RepairPlan plan, PartCopies.Census census) {
+        if (refusals.isEmpty()) {
+            return;
+        }
+        Optional<String> obstacle = obstacle(plan, census);
+        // With pieces, another replica may be about to save most rows. With replicas away, more pieces may come.
+        if (census.silent().isEmpty()
+                && ((!hasPieces && plan.copies().isEmpty()) || (obstacle.isPresent() && othersTurn.isPassed()))) {
+            fetch.markBeyondRecovery();
+        }
+        if (!census.silent().isEmpty()) {
+            othersTurn = context.deadline(context.patience().multipliedBy(OTHERS_PATIENCES));
+        }
+        if (obstacle.isPresent() || !confirmation.isPassed()) {
+            throw new RetriableException("it cannot be rebuilt: " + reasons() + "; it is not declared lost: "
+                    + obstacle.orElse("that needs a second try after " + context.patience().toSeconds() + " s"));
+        }
+    }
+
+    private Optional<String> obstacle(RepairPlan plan, PartCopies.Census census) {
+        List<String> holders = census.possibleHolders(missing.partId());
+        if (!holders.isEmpty()) {
+            return Optional
+                    .of("these replicas had the part, or may have a good or damaged copy: "
+                            + String.join(", ", holders));
+        }
+        if (!plan.doubtful().isEmpty()) {
+            return Optional.of("part " + plan.doubtful().getFirst().name() + " may hold some of its rows");
+        }
+        return replica.firstFill().isComplete() ? Optional.empty() : Optional.of("this replica is new");
+    }
+
+    private String reasons() {
+        return refusals.values().stream().distinct().limit(3).collect(Collectors.joining("; "));
+    }
+
+    private void declareLosses(RepairPlan plan) {
+        if (!hasPieces) {
+            declare(missing.partId(), Optional.of(missing),
+                    refusals.isEmpty() ? "all its sources are lost" : reasons());
+            return;
+        }
+        for (RepairPlan.Gap gap : plan.gaps()) {
+            String why = refusals.get(gap.part());
+            if (why != null) {
+                declare(gap.part(), gap.fact(), why);
+            }
+        }
+    }
+
+    private void declare(PartId part, Optional<PartFact> fact, String why) {
+        context.reach(RepairFailpoints.BEFORE_LOSS);
+        String what = fact.map(known -> known.name() + " (" + part + "): " + PartLosses.describe(known))
+                .orElse("source " + part + " of " + missing.name());
+        repairs.declareLost(missing, part, what + "; " + why, () -> {
+            requireUndeclared(part);
+            // Before the entry: after a crash nobody would do it, and a repeated INSERT would be dropped as a duplicate.
+            fact.ifPresent(new DroppedBlocks(context.replicas().znodes(), context.replicas().fence(),
+                    replica.path())::forgetPart);
+        });
+        context.reach(RepairFailpoints.AFTER_LOSS);
+    }
+
+    private void requireUndeclared(PartId piece) {
+        readLog();
+        if (history.isDeclaredLost(piece)) {
+            throw new SourcesGoneException();
+        }
+    }
+
+    private void replace(RepairPlan plan, List<PartFact> rebuilt, Allowance allowance) {
+        int rebuiltCount = rebuilt.size();
+        if (rebuiltCount == 1 && rebuilt.getFirst().name().equals(missing.name())
+                && rebuilt.getFirst().contentChecksum().equals(missing.contentChecksum())) {
+            context.reach(RepairFailpoints.BEFORE_REPLACE);
+            repairs.replace(missing, rebuilt.removeFirst());
+        } else {
+            merge(plan, rebuilt, allowance);
+        }
+        context.rebuiltParts().add(rebuiltCount);
+        LOG.warn("No live replica had part {} of {}. It is made again from {} blocks in Kafka and {} source parts",
+                missing.name(), replica.path(), rebuiltCount, plan.copies().size());
+        context.reach(RepairFailpoints.AFTER_REPLACE);
+    }
+
+    private void merge(RepairPlan plan, List<PartFact> rebuilt, Allowance allowance) {
+        List<VisiblePart> pieces = new ArrayList<>();
+        try {
+            Stream.concat(plan.copies().stream(), rebuilt.stream())
+                    .sorted(Comparator.comparingLong(PartFact::minBlock))
+                    .forEachOrdered(piece -> pieces
+                            .add(new VisiblePart(replica.copies().borrow(piece), piece, replica.replica(), 0)));
+            context.reach(RepairFailpoints.BEFORE_REPLACE);
+            repairs.merge(missing, pieces, allowance, result -> {
+                if (!rebuilt.isEmpty() && mayHaveDeletedRows(plan)
+                        && !result.contentChecksum().equals(missing.contentChecksum())) {
+                    hasMissedChecksum = true;
+                    throw new UserException(ErrorCode.ABORTED, "its rebuilt sources do not merge into the same rows");
+                }
+            });
+        } finally {
+            pieces.forEach(piece -> piece.stored().release());
+        }
+    }
+}

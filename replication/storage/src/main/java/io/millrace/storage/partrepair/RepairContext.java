@@ -1,0 +1,21 @@
+package io.millrace.storage.partrepair;
+
+import io.millrace.coordination.meter.Counter;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.storage.replica.ReplicaContext;
+import java.time.Duration;
+
+/**
+ * What the recoveries of a node share.
+ *
+ * @param patience how long Kafka must have been unable to give a part before it is declared lost
+ */
+record RepairContext(ReplicaContext replicas, BlockReplay replay, Duration patience, Counter rebuiltParts) {
+    void reach(String failpoint) {
+        replicas.failpoints().reach(failpoint);
+    }
+
+    Deadline deadline(Duration timeout) {
+        return Deadline.after(replicas.ticker(), timeout);
+    }
+}

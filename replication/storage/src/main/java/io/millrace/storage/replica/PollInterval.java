@@ -1,0 +1,56 @@
+package io.millrace.storage.replica;
+
+import java.time.Duration;
+import java.util.function.IntSupplier;
+
+/**
+ * When a replica looks for work without being told, since a notice may be lost. The more tables a node has, the less often each does.
+ * Owned by the replica's thread, but for {@link #lookSoon}.
+ */
+final class PollInterval {
+    /** What failed is tried again so often. */
+    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final int WAITS_PER_LOOK = 5;
+    private static final int TABLES_PER_SECOND_OF_WAIT = 80;
+
+    private final IntSupplier tableCount;
+    /** Set by whoever knows or guesses of new entries; wakes for other reasons cost ZooKeeper nothing. */
+    private volatile boolean isLogDue = true;
+    private long lookedAtNs;
+    private boolean isIdle;
+
+    PollInterval(IntSupplier tableCount) {
+        this.tableCount = tableCount;
+    }
+
+    void lookSoon() {
+        isLogDue = true;
+    }
+
+    /** Whether the log is to be read now. */
+    boolean takeLook(long nowNs) {
+        if (!isLogDue && nowNs - lookedAtNs < WAITS_PER_LOOK * idleWait().toNanos()) {
+            return false;
+        }
+        isLogDue = false; // before looking: what comes meanwhile is looked for again
+        lookedAtNs = nowNs;
+        return true;
+    }
+
+    void setIdle(boolean idle) {
+        isIdle = idle;
+    }
+
+    /** Whether the last round found nothing to do, and nothing failed. */
+    boolean isIdle() {
+        return isIdle && !isLogDue;
+    }
+
+    Duration nextWait() {
+        return isIdle() ? idleWait() : RETRY;
+    }
+
+    private Duration idleWait() {
+        return RETRY.multipliedBy(1 + tableCount.getAsInt() / TABLES_PER_SECOND_OF_WAIT);
+    }
+}

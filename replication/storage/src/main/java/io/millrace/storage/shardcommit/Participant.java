@@ -1,0 +1,261 @@
+package io.millrace.storage.shardcommit;
+
+import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.commit.TargetResult;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.fence.FenceToken;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.call.PeerCalls;
+import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The writer's side of the call to one shard. Owned by the inserting thread. */
+final class Participant {
+    private static final Logger LOG = LoggerFactory.getLogger(Participant.class);
+    /** For connecting, and for the holder to catch up with the DDL log. */
+    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
+    /** For a holder that lives, but whose disk or ZooKeeper does not answer. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration CANCEL_CHECK = Duration.ofMillis(200);
+
+    private final ReplicaContext context;
+    private final PeerCalls calls;
+    private final String token;
+    private final String shard;
+    private final Deque<NodeInfo> untried;
+    private final List<String> refusals = new ArrayList<>();
+    private final List<ShardCommitMessage.Held> held = new ArrayList<>();
+    private @Nullable PeerCall call;
+    /** Of the present call; set by a thread of the network. */
+    private AtomicBoolean isBroken = new AtomicBoolean();
+    /** Sent, and not prepared yet. */
+    private @Nullable ShardRows pending;
+    private @Nullable FenceToken pledge;
+    private boolean isPledgeStale;
+    /** The outcome, until the holder has applied it. */
+    private ShardCommitMessage.@Nullable Apply unapplied;
+    /** Whether an answer is still to come. */
+    private boolean isAsked;
+    private boolean isCommitted;
+    private boolean isSending;
+
+    Participant(ReplicaContext context, PeerCalls calls, String token, ShardRows rows) {
+        this.context = context;
+        this.calls = calls;
+        this.token = token;
+        this.shard = rows.shard();
+        List<NodeInfo> replicas = new ArrayList<>(rows.replicas());
+        Collections.rotate(replicas, token.hashCode()); // tokens are random, so the replicas share the work
+        this.untried = new ArrayDeque<>(replicas);
+    }
+
+    String shard() {
+        return shard;
+    }
+
+    List<ShardCommitMessage.Held> held() {
+        return held;
+    }
+
+    // step 1
+    void send(ShardRows rows) {
+        pending = rows;
+        while (true) {
+            try {
+                isSending = true;
+                PeerCall to = call != null ? call : open();
+                to.send(ShardCommitCodec.encode(new ShardCommitMessage.Prepare(token)));
+                rows.messages().accept(to::send);
+                isSending = false;
+                return;
+            } catch (ShardAwayException e) {
+                throw e;
+            } catch (PeerLostException | RetriableException e) {
+                giveUpReplica(e);
+            } catch (UserException e) {
+                throw named(e);
+            }
+        }
+    }
+
+    private PeerCall open() {
+        NodeInfo node = untried.poll();
+        if (node == null) {
+            throw new ShardAwayException(shard,
+                    refusals.isEmpty() ? "none of its nodes is running" : String.join("; ", refusals));
+        }
+        PeerCall opened = calls.open(node, ParticipantCall.SERVICE, Deadline.after(context.ticker(), OPEN_TIMEOUT));
+        AtomicBoolean broken = new AtomicBoolean();
+        opened.onBroken(() -> broken.set(true));
+        isBroken = broken;
+        call = opened;
+        return opened;
+    }
+
+    private void giveUpReplica(RuntimeException why) {
+        refusals.add(String.valueOf(why.getMessage()));
+        release(true);
+        if (pledge != null) {
+            untried.clear(); // the earlier rows are not here any more
+        }
+    }
+
+    /** The answer to step 2. */
+    void awaitPrepared() {
+        while (pending != null) {
+            try {
+                ShardCommitMessage.Prepared prepared = (ShardCommitMessage.Prepared) receive(Allowance::checkCurrent);
+                pledge = prepared.pledge();
+                held.addAll(prepared.targets());
+                // The search after a lost reply begins there.
+                prepared.targets()
+                        .forEach(each -> context.committer().seen(each.target().table(), each.appliedIndex()));
+                pending = null;
+            } catch (PeerLostException | RetriableException e) {
+                giveUpReplica(e);
+                send(Objects.requireNonNull(pending));
+            } catch (UserException e) {
+                throw named(e);
+            }
+        }
+    }
+
+    private UserException named(UserException e) {
+        return new UserException(e.code(), e.getMessage() + " (on shard " + shard + ")", e);
+    }
+
+    /**
+     * For the next try of the commit. The pledge of a holder that has died stays good, but nobody could read its rows.
+     *
+     * @throws StaleBlockException the holder is lost, or cannot answer for its parts any more
+     */
+    ZnodeOp check() {
+        if (isBroken.get()) {
+            throw lost("the call has ended");
+        }
+        if (isPledgeStale) {
+            try {
+                pledge = ((ShardCommitMessage.Prepared) ask(new ShardCommitMessage.Renew())).pledge();
+                isPledgeStale = false;
+            } catch (PeerLostException | RetriableException e) {
+                throw lost(String.valueOf(e.getMessage()));
+            }
+        }
+        return Objects.requireNonNull(pledge).check();
+    }
+
+    /** If that is the znode of its pledge, the next try has a new one. */
+    void failed(String path) {
+        isPledgeStale |= Objects.requireNonNull(pledge).check().path().equals(path);
+    }
+
+    /** The next try asks whether the pledge is still good. */
+    void doubt() {
+        isPledgeStale = true;
+    }
+
+    StaleBlockException lost(String why) {
+        return new StaleBlockException("the node that had the rows for shard " + shard + " gave them up: " + why);
+    }
+
+    // before step 4
+    void committed(List<TargetResult> results) {
+        isCommitted = true;
+        unapplied = new ShardCommitMessage.Apply(results);
+        try {
+            tell(unapplied);
+        } catch (PeerLostException | RetriableException e) {
+            noteUnapplied(e);
+        }
+    }
+
+    // step 5
+    void awaitApplied() {
+        if (unapplied != null) {
+            try {
+                if (!isAsked) {
+                    tell(unapplied);
+                }
+                var _ = answer();
+                unapplied = null;
+            } catch (PeerLostException | RetriableException e) {
+                noteUnapplied(e);
+            }
+        }
+    }
+
+    private void noteUnapplied(RuntimeException why) {
+        unapplied = null;
+        LOG.warn("Insert {} is committed, but shard {} has not confirmed that it shows the rows: {}", token, shard,
+                why.getMessage());
+    }
+
+    /** Throws what the holder met, or a {@link PeerLostException}. */
+    ShardCommitMessage ask(ShardCommitMessage question) {
+        tell(question);
+        return answer();
+    }
+
+    private void tell(ShardCommitMessage message) {
+        Objects.requireNonNull(call).send(ShardCommitCodec.encode(message));
+        isAsked = true;
+    }
+
+    private ShardCommitMessage answer() {
+        isAsked = false;
+        ShardCommitMessage answer = receive(() -> {});
+        if (answer instanceof ShardCommitMessage.Failed failed) {
+            throw failed.toException(shard);
+        }
+        return answer;
+    }
+
+    private ShardCommitMessage receive(Runnable meanwhile) {
+        PeerCall from = Objects.requireNonNull(call);
+        Deadline deadline = Deadline.after(context.ticker(), ANSWER_TIMEOUT);
+        while (!deadline.isPassed()) {
+            Optional<byte[]> message = from.poll(Deadline.after(context.ticker(), CANCEL_CHECK));
+            if (message.isPresent()) {
+                return ShardCommitCodec.decode(message.get());
+            }
+            meanwhile.run();
+        }
+        from.close(); // a late answer must not be taken for that to the next question
+        throw new PeerLostException(
+                "node " + from.peer() + " has not answered within " + ANSWER_TIMEOUT.toSeconds() + " s");
+    }
+
+    /** See {@link HeldParts#release}. A holder that is not told raises its fence, which is safe but delays other commits. */
+    void release(boolean isAbsent) {
+        PeerCall ended = call;
+        call = null;
+        if (ended == null) {
+            return;
+        }
+        try (ended) {
+            // While rows are under way the holder would take the word for one of them.
+            if (isAbsent && !isCommitted && !isSending) {
+                ended.send(ShardCommitCodec.encode(new ShardCommitMessage.Discard()));
+            }
+        } catch (PeerLostException | RetriableException | UserException e) {
+            LOG.debug("Shard {} finds out by itself that insert {} is not committed: {}", shard, token, e.getMessage());
+        }
+    }
+}

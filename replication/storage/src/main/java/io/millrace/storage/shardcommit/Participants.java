@@ -1,0 +1,193 @@
+package io.millrace.storage.shardcommit;
+
+import io.millrace.coordination.commit.JointCommit;
+import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.commit.StaleBlockException;
+import io.millrace.coordination.commit.TargetCommit;
+import io.millrace.coordination.commit.TargetResult;
+import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.table.LogHead;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.storage.call.PeerCalls;
+import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.quorum.Quorum;
+import io.millrace.storage.quorum.QuorumInsert;
+import io.millrace.storage.replica.HeldParts;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writer's side of one commit: its calls to all holders. {@link #send} each shard's rows, prepare the own, {@link #awaitPrepared}, and
+ * give it to {@link PreparedParts#alsoCommit(HeldParts)}, which does the rest. Until then, end it with {@link #release}. Owned by the
+ * inserting thread.
+ */
+public final class Participants implements HeldParts {
+    private final ReplicaContext context;
+    private final PeerCalls calls;
+    private final String token;
+    private final SortedMap<String, Participant> holders = new TreeMap<>();
+    /** Null until the quorum is begun, and then those that have not confirmed it. */
+    private @Nullable Deque<Participant> withoutCopies;
+    /** The checks of tables that ZooKeeper seems to have in another life than their holders. */
+    private final Map<String, Participant> lives = new HashMap<>();
+    private @Nullable StaleBlockException stale;
+
+    /** @param token of the commit */
+    public Participants(ReplicaContext context, PeerCalls calls, String token) {
+        this.context = context;
+        this.calls = calls;
+        this.token = token;
+    }
+
+    /**
+     * Step 1. More rows for the same shard may follow after {@link #awaitPrepared}.
+     *
+     * @throws ShardAwayException no replica takes them
+     * @throws UserException      the holder refuses them, as it would refuse an insert of its own
+     */
+    public void send(ShardRows rows) {
+        context.failpoints().reach(ShardCommitFailpoints.BEFORE_SEND);
+        holders.computeIfAbsent(rows.shard(), _ -> new Participant(context, calls, token, rows)).send(rows);
+        context.failpoints().reach(ShardCommitFailpoints.AFTER_SEND);
+    }
+
+    /** Waits for step 2 of all holders. Throws as {@link #send}. Afterwards no row is kept here. */
+    public void awaitPrepared() {
+        holders.values().forEach(Participant::awaitPrepared);
+        reach(ShardCommitFailpoints.BEFORE_COMMIT);
+    }
+
+    private void reach(String failpoint) {
+        if (!holders.isEmpty()) {
+            context.failpoints().reach(failpoint);
+        }
+    }
+
+    @Override
+    public List<TargetCommit> targets() {
+        return holders.values().stream().flatMap(each -> each.held().stream()).map(ShardCommitMessage.Held::target).toList();
+    }
+
+    @Override
+    public List<ZnodeOp> ops(Map<TablePath, Versioned<LogHead>> heads) {
+        if (stale != null) {
+            throw stale;
+        }
+        List<ZnodeOp> ops = new ArrayList<>();
+        for (Participant holder : holders.values()) {
+            ops.add(holder.check());
+            for (ShardCommitMessage.Held held : holder.held()) {
+                Versioned<LogHead> head = heads.get(held.target().table());
+                String life = held.tableId().toString();
+                if (head != null && !head.value().incarnation().equals(life)) {
+                    // Either the head is outdated, and its own check fails first, or another table has taken the path.
+                    ZnodeOp check = new LogHead(life, head.value().generation(), false).sameLife(held.target().table());
+                    lives.put(check.path(), holder);
+                    ops.add(check);
+                }
+            }
+        }
+        return ops;
+    }
+
+    @Override
+    public void failed(String path) {
+        holders.values().forEach(holder -> holder.failed(path));
+        Participant outlived = lives.get(path);
+        if (outlived != null) {
+            stale = outlived.lost("its table was dropped");
+        }
+    }
+
+    /**
+     * Step 3 for a transaction that the caller sends: the entries and new pledges. Ask before each try. The holders are not told the
+     * outcome, and end with step 6.
+     */
+    public List<ZnodeOp> plan() {
+        List<ZnodeOp> ops = new ArrayList<>();
+        for (Participant holder : holders.values()) {
+            holder.doubt();
+            ops.add(holder.check());
+            Map<TablePath, List<ShardCommitMessage.Held>> byLog = holder.held()
+                    .stream()
+                    .collect(Collectors.groupingBy(each -> each.target().table(), TreeMap::new, Collectors.toList()));
+            byLog.forEach((log, held) -> ops.addAll(new JointCommit.Entries(log, held.getFirst().tableId(),
+                    Map.of(), held.stream().<LogEntry> map(each -> each.target().entry()).toList())
+                    .plan(context.znodes())));
+        }
+        return ops;
+    }
+
+    /** Does {@link QuorumInsert#begin} on all holders, unless that is done already. Throws as that does. */
+    public void beginQuorum(Supplier<Quorum> setting, List<LedgerAdvance> ledgers) {
+        if (withoutCopies != null || holders.isEmpty()) {
+            return;
+        }
+        Quorum quorum = setting.get();
+        List<Participant> asked = quorum.isOn() ? List.copyOf(holders.values()) : List.of();
+        for (Participant holder : asked) {
+            try {
+                var _ = holder.ask(new ShardCommitMessage.BeginQuorum(quorum, QuorumInsert.epochsOf(ledgers)));
+            } catch (PeerLostException e) {
+                throw holder.lost(String.valueOf(e.getMessage()));
+            }
+        }
+        withoutCopies = new ArrayDeque<>(asked);
+    }
+
+    @Override
+    public void committed(List<? extends TargetResult> results) {
+        reach(ShardCommitFailpoints.AFTER_COMMIT);
+        int from = 0;
+        for (Participant holder : holders.values()) {
+            int end = from + holder.held().size();
+            holder.committed(List.copyOf(results.subList(from, end)));
+            from = end;
+        }
+    }
+
+    @Override
+    public void awaitApplied() {
+        reach(ShardCommitFailpoints.BEFORE_ANSWERS);
+        holders.values().forEach(Participant::awaitApplied);
+        reach(ShardCommitFailpoints.AFTER_ANSWERS);
+    }
+
+    /** Does {@link QuorumInsert#awaitCopies} on all holders. Throws as that does. */
+    public void awaitCopies(Supplier<Quorum> setting, Duration patience) {
+        while (withoutCopies != null && !withoutCopies.isEmpty()) {
+            Participant holder = withoutCopies.getFirst();
+            try {
+                var _ = holder.ask(new ShardCommitMessage.AwaitCopies(setting.get(), patience));
+            } catch (PeerLostException e) {
+                throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
+                        "The rows are committed, but shard " + holder.shard()
+                                + " has not confirmed their quorum. To wait"
+                                + " again, repeat the insert with the same insert_deduplication_token. Cause: "
+                                + e.getMessage(),
+                        e);
+            }
+            withoutCopies.removeFirst();
+        }
+    }
+
+    @Override
+    public void release(boolean isAbsent) {
+        holders.values().forEach(holder -> holder.release(isAbsent));
+    }
+}

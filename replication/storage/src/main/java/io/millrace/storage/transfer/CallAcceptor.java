@@ -1,0 +1,22 @@
+package io.millrace.storage.transfer;
+
+import io.millrace.storage.call.NodeCalls;
+import java.security.MessageDigest;
+import java.util.Optional;
+
+/**
+ * Lets calls in at a port for parts.
+ *
+ * @param instanceId of this process. A caller must name it, so a call never reaches another node that has got the address since. The
+ *                   port does not tell it, so to reach the port is not enough even where there is no secret
+ * @param rescue     for callers that cannot know it
+ */
+public record CallAcceptor(String instanceId, NodeCalls calls, Optional<RescueAcceptor> rescue) {
+    public CallAcceptor(String instanceId, NodeCalls calls) {
+        this(instanceId, calls, Optional.empty());
+    }
+
+    boolean opensFor(byte[] shownInstanceId) {
+        return MessageDigest.isEqual(shownInstanceId, Frames.utf8(instanceId));
+    }
+}

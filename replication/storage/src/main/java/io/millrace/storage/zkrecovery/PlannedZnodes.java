@@ -1,0 +1,194 @@
+package io.millrace.storage.zkrecovery;
+
+import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.shard.Placement;
+import io.millrace.coordination.shard.Placements;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.znode.Znode;
+import io.millrace.coordination.znode.ZnodeName;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.storage.journal.Intent;
+import io.millrace.storage.journal.JournalPaths;
+import io.millrace.storage.journal.Mirror;
+import io.millrace.storage.table.PendingSwap;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Step 6: the mirror, advanced by the kept transactions that came after it. Used once, by the planner's thread. */
+final class PlannedZnodes {
+
+    /** Transactions from a little before the mirror are replayed too, as clocks differ and a mirror takes its time. */
+    private static final long OVERLAP_MS = 60_000;
+    private static final String QUEUES = JournalPaths.ORDERS + "/queues/";
+    private static final String KEEPER_MAPS = "/keeper-maps/";
+
+    private final PlanLines lines;
+    private final SortedMap<String, Mirror.Copy> znodes = new TreeMap<>();
+    /** By root: the mirror that it is taken from. */
+    private final Map<String, Mirror> sources = new HashMap<>();
+
+    PlannedZnodes(HistorySides sides, PlanLines lines) {
+        this.lines = lines;
+        List<Mirror> mirrors = sides.kept().stream().flatMap(each -> each.report().mirror().stream()).toList();
+        for (String root : JournalPaths.MIRRORED) {
+            // Transaction numbers start again with each rebuild, so they count only within one cluster id.
+            mirrors.stream()
+                    .max(Comparator
+                            .<Mirror, Boolean> comparing(
+                                    mirror -> !sides.formerClusterIds().contains(mirror.clusterId()))
+                            .thenComparingInt(mirror -> mirror.formerClusterIds().isEmpty()
+                                    && sides.formerClusterIds().contains(mirror.clusterId()) ? 0 : 1)
+                            .thenComparingLong(
+                                    mirror -> inRoot(mirror, root).mapToLong(each -> each.getValue().writtenTxn())
+                                            .max()
+                                            .orElse(0))
+                            .thenComparingLong(Mirror::takenAtMs))
+                    .ifPresent(newest -> {
+                        sources.put(root, newest);
+                        inRoot(newest, root).forEach(each -> znodes.put(each.getKey(), each.getValue()));
+                    });
+        }
+        znodes.keySet().removeIf(JournalPaths::isLedger);
+    }
+
+    private static Stream<Map.Entry<String, Mirror.Copy>> inRoot(Mirror mirror, String root) {
+        return PlannedLog.below(mirror.znodes(), root)
+                .entrySet()
+                .stream()
+                .filter(each -> JournalPaths.rootOf(each.getKey()).equals(Optional.of(root)));
+    }
+
+    void replay(Collection<KnownCommit> kept) {
+        kept.stream()
+                .flatMap(commit -> commit.intents().stream())
+                .sorted(Comparator.comparingLong(Intent::atMs))
+                .forEach(intent -> intent.ops()
+                        .stream()
+                        .filter(op -> !JournalPaths.isLedger(op.path()))
+                        .forEach(op -> replay(intent, op)));
+    }
+
+    private void replay(Intent intent, ZnodeOp op) {
+        Mirror source = JournalPaths.rootOf(op.path()).map(sources::get).orElse(null);
+        boolean isReceipt = JournalPaths.isChildOf("receipts", op.path());
+        boolean isLater = source == null ? JournalPaths.isMirrored(op.path())
+                : !source.formerClusterIds().contains(intent.clusterId())
+                        && intent.atMs() >= source.takenAtMs() - OVERLAP_MS;
+        if (!isReceipt && !isLater) {
+            return;
+        }
+        Mirror.Copy old = isReceipt ? null : znodes.get(op.path());
+        IntPredicate fits = expected -> old == null || expected == Znodes.ANY_VERSION || expected >= old.version();
+        switch (op) {
+            case ZnodeOp.Create create when old == null -> znodes.put(op.path(), new Mirror.Copy(create.text(), 0, 0));
+            case ZnodeOp.SetData set when fits.test(set.expectedVersion()) ->
+                znodes.put(op.path(), new Mirror.Copy(set.text(),
+                        Math.max(set.expectedVersion(), old == null ? 0 : old.version()) + 1, 0));
+            case ZnodeOp.Delete delete when fits.test(delete.expectedVersion()) -> znodes.remove(op.path());
+            case ZnodeOp _ -> {
+                // The mirror has it already.
+            }
+        }
+    }
+
+    /**
+     * Thaws the placements. One that may not fit the rows is no longer enforced, so that no query skips a shard by it.
+     *
+     * @param isAllInDoubt whether transactions are not known that may have moved rows, or put them out of place
+     */
+    void settlePlacements(Set<UUID> tables, List<KnownCommit> givenUp, boolean isAllInDoubt) {
+        Map<String, Long> lostMoves = new HashMap<>();
+        givenUp.stream()
+                .filter(commit -> !commit.missing().isEmpty())
+                .flatMap(commit -> commit.intents().stream())
+                .forEach(intent -> PlannedLog.below(intent.written(), JournalPaths.PLACEMENTS + "/")
+                        .forEach((path, text) -> lostMoves.merge(path, Placement.decode(text, path).moves(),
+                                Math::min)));
+        for (UUID table : new TreeSet<>(tables)) {
+            znodes.computeIfPresent(Placements.path(table), (path, copy) -> {
+                Placement found = Placement.decode(copy.text(), path).thawed();
+                boolean isInDoubt = isAllInDoubt || found.moves() >= lostMoves.getOrDefault(path, Long.MAX_VALUE);
+                if (isInDoubt && found.isEnforced()) {
+                    lines.tell("Queries of " + lines.table(table)
+                            + " ask all shards, until a rebalance has checked that each row is in its place");
+                }
+                return new Mirror.Copy(found.withEnforced(found.isEnforced() && !isInDoubt).encode(), copy.version(),
+                        0);
+            });
+        }
+    }
+
+    /** Gives up the orders that a node which has not reported may have run, since running them again could change rows twice. */
+    void settleOrders(Predicate<String> isShardInDoubt) {
+        for (String path : List.copyOf(PlannedLog.below(znodes, QUEUES).keySet())) {
+            String[] names = path.substring(QUEUES.length()).split("/", -1);
+            if (names.length == 2 && names[1].chars().allMatch(Character::isDigit)
+                    && isShardInDoubt.test(ZnodeName.unescape(names[0]))) {
+                znodes.remove(path);
+                lines.warn("It is not known whether shard " + ZnodeName.unescape(names[0])
+                        + " has run ON CLUSTER statement "
+                        + Long.parseLong(names[1])
+                        + " of system.distributed_ddl_queue. Look, and run it there if it has not");
+            }
+        }
+    }
+
+    /** What belongs to single tables. Call it before {@link #replay}. */
+    void addOwn(Collection<LogBase> logs, SortedMap<String, Znode> tree) {
+        for (LogBase log : logs) {
+            TablePath table = log.id().path();
+            log.agreeing()
+                    .stream()
+                    .flatMap(disk -> disk.report().mirror().stream())
+                    .flatMap(mirror -> Stream.ofNullable(mirror.znodes().get(table.schema())))
+                    .forEach(copy -> znodes.put(table.schema(), copy));
+            PlannedLog.below(tree, table.receipts() + "/")
+                    .forEach((path, znode) -> znodes.put(path, Mirror.Copy.of(znode)));
+            // It makes a replica that clones show all rows of a swap or none.
+            String swaps = table.structure(PendingSwap.STRUCTURE);
+            if (tree.containsKey(swaps)
+                    || log.known().entries().values().stream().anyMatch(LogEntry.SwapMark.class::isInstance)) {
+                znodes.put(swaps, new Mirror.Copy("", 0, 0));
+            }
+        }
+        PlannedLog.below(tree, KEEPER_MAPS).forEach((path, znode) -> {
+            if (!path.contains("/receipt-")) {
+                znodes.put(path, Mirror.Copy.of(znode));
+            }
+        });
+    }
+
+    /** Texts by path. Receipts of tables that do not go on are left out. */
+    SortedMap<String, String> texts(Collection<LogBase> logs) {
+        Set<String> receipts = logs.stream().map(log -> log.id().path().receipts()).collect(Collectors.toSet());
+        SortedMap<String, String> texts = new TreeMap<>();
+        znodes.forEach((path, copy) -> {
+            if (JournalPaths.isMirrored(path) || !JournalPaths.isChildOf("receipts", path)
+                    || receipts.contains(path.substring(0, path.lastIndexOf('/')))) {
+                texts.put(path, copy.text());
+            }
+        });
+        return texts;
+    }
+
+    SortedMap<String, Integer> versions() {
+        SortedMap<String, Integer> versions = new TreeMap<>();
+        Optional.ofNullable(znodes.get(JournalPaths.ORDERS))
+                .ifPresent(head -> versions.put(JournalPaths.ORDERS, head.version()));
+        return versions;
+    }
+}
