@@ -108,7 +108,10 @@ public final class Fields {
 
     /** The number that must be there and fit. */
     public int intValue(String name) {
-        long value = longValue(name);
+        return toInt(name, longValue(name));
+    }
+
+    static int toInt(String name, long value) {
         if (value != (int) value) {
             throw new CorruptionException("field " + name + "=" + value + " does not fit 32 bits");
         }
@@ -175,7 +178,7 @@ public final class Fields {
         return out;
     }
 
-    private static CorruptionException wrongType(String name, @Nullable Object value) {
+    static CorruptionException wrongType(String name, @Nullable Object value) {
         return new CorruptionException(value == null
                 ? "field '" + name + "' is missing"
                 : "field '" + name + "' has the wrong type: " + value.getClass().getSimpleName());

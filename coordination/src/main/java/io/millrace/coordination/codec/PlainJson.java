@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,10 @@ final class PlainJson {
             }
             case null, default -> throw new IllegalArgumentException("no JSON form for " + value);
         }
+    }
+
+    static Object readValue(String text) {
+        return Objects.requireNonNull(readObject("{\"value\":" + text + "}").get("value"));
     }
 
     static Map<String, Object> readObject(String text) {

@@ -1,9 +1,16 @@
 package io.millrace.coordination.ephemeral;
 
+import io.millrace.coordination.loop.Loop;
+
 /** One ephemeral that is being kept. For any thread. */
-public interface Hold extends AutoCloseable {
+public interface Hold extends Loop.Lease {
     /** As of the latest round; a hint. */
     HoldState state();
+
+    @Override
+    default boolean isHeld() {
+        return state() == HoldState.HELD;
+    }
 
     /** The value of the one who has it, when blocked; empty text otherwise. */
     String blockedBy();

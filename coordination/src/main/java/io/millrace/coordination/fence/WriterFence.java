@@ -186,6 +186,10 @@ public final class WriterFence {
         return record.installationId();
     }
 
+    Znodes znodes() {
+        return znodes;
+    }
+
     /**
      * Applies a write exactly once (steps 2 and 3).
      *

@@ -3,6 +3,7 @@ package io.millrace.server.health;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
@@ -17,13 +18,16 @@ import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.ReplicaSummary;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.PartIndex;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -205,7 +209,7 @@ public final class Readiness implements NodeHealth {
             return List.of("Not ready: " + waitingFor);
         }
         List<String> reasons = new ArrayList<>();
-        Map<UUID, Missing> missing = missingParts(now, fetch -> !fetch.isAbsent());
+        Map<UUID, Missing> missing = missingParts(now, fetch -> !fetch.isAbsent(), true);
         int tolerated = toleratedParts.getAsInt();
         if (missing.values().stream().mapToInt(Missing::partCount).sum() > tolerated) {
             missing.forEach((table, parts) -> reasons
@@ -241,7 +245,7 @@ public final class Readiness implements NodeHealth {
         Known now = known;
         List<String> lines = new ArrayList<>();
         if (now != null) {
-            missingParts(now, Fetch::isAbsent).forEach((table, parts) -> lines
+            missingParts(now, Fetch::isAbsent, false).forEach((table, parts) -> lines
                     .add("Ready, except for " + name(now.catalog.catalog(), table) + ": " + parts + " on no replica"));
         }
         return lines;
@@ -253,7 +257,7 @@ public final class Readiness implements NodeHealth {
         if (now == null || rescue.isPresent()) {
             return List.of(new ReplicaDelay("system", "replicas", 0, 0, rescue.orElse("Not known yet: " + waitingFor)));
         }
-        Map<UUID, Missing> missing = missingParts(now, _ -> true);
+        Map<UUID, Missing> missing = missingParts(now, _ -> true, true);
         List<ReplicaDelay> delays = new ArrayList<>();
         for (TableReplica replica : now.replicas.all()) {
             Missing parts = missing.get(replica.tableId());
@@ -267,15 +271,28 @@ public final class Readiness implements NodeHealth {
         return delays;
     }
 
-    private Map<UUID, Missing> missingParts(Known now, Predicate<Fetch> which) {
+    private Map<UUID, Missing> missingParts(Known now, Predicate<Fetch> which, boolean withUnqueued) {
         long nowNs = ticker.nanoTime();
         Map<UUID, Missing> missing = new HashMap<>();
+        Set<PartId> queued = new HashSet<>();
         for (Fetch fetch : now.replicas.fetches()) {
+            queued.add(fetch.part().partId());
             boolean counts = fetch.queuedAtNs() - now.learnedAtNs <= 0 || nowNs - fetch.queuedAtNs() > USUAL_NS
                     || fetch.isAbsent() || fetch.table().storage().index().hasHole(fetch.part());
             if (counts && which.test(fetch) && !fetch.isCovered()) {
                 missing.merge(fetch.table().tableId(), new Missing(1, fetch.part().rowCount(), fetch.queuedAtNs()),
                         Missing::and);
+            }
+        }
+        if (withUnqueued) {
+            // Queries fail as soon as a part has left a hole, and its fetch is queued only afterwards.
+            for (TableReplica replica : now.replicas.all()) {
+                PartIndex index = replica.storage().index();
+                index.absent()
+                        .stream()
+                        .filter(part -> index.hasHole(part) && !queued.contains(part.partId()))
+                        .forEach(part -> missing.merge(replica.tableId(), new Missing(1, part.rowCount(), nowNs),
+                                Missing::and));
             }
         }
         now.catalog.catalog().stagedTables().forEach(table -> missing.remove(table.uuid())); // no query reads them

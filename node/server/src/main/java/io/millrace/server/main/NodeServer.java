@@ -3,6 +3,7 @@ package io.millrace.server.main;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.loop.Loops;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.access.Directory;
@@ -105,6 +106,7 @@ final class NodeServer implements AutoCloseable {
             PartStore store = PartStore.open(medium, failpoints, InstantSource.system());
             started.keep(store);
             store.room().keepFree(config.keepFreeBytes());
+            Loops loops = new Loops(Threads.PLATFORM, InstantSource.system(), end);
             MeterList meters = new MeterList();
             ColdDisks coldDisks = config.cold().openDisks(meters);
             started.keep(coldDisks);
@@ -159,7 +161,7 @@ final class NodeServer implements AutoCloseable {
             NodeWiring.Doors doors = new NodeWiring.Doors(authentication, sqlPorts, queries, armed);
             NodeRuns runs = new NodeRuns(inForce, meters, readiness, queries);
             Consumer<StartedComponents> run = pieces -> new NodeWiring(new Startup(inForce, inForce.get(), store,
-                    certificates, meters, failpoints, readiness, end, pieces, runs, audit), doors, schemas)
+                    certificates, meters, failpoints, readiness, end, pieces, runs, audit, loops), doors, schemas)
                     .start(servers, installationId, initial);
             return new NodeServer(inForce, readiness, http, tcp, started, runs, Thread.ofPlatform()
                     .daemon()

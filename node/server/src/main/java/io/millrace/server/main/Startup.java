@@ -1,6 +1,7 @@
 package io.millrace.server.main;
 
 import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.loop.Loops;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.audit.AuditTrail;
 import io.millrace.database.meter.MeterList;
@@ -17,7 +18,7 @@ import io.millrace.storage.store.PartStore;
  */
 record Startup(ConfigInForce inForce, NodeConfig config, PartStore store, NodeCertificates certificates,
         MeterList meters, Failpoints failpoints, Readiness readiness, ProcessEnd end, StartedComponents started,
-        NodeRuns runs, AuditTrail audit) {
+        NodeRuns runs, AuditTrail audit, Loops loops) {
 
     /** The piece is closed when the node stops, before those that were kept earlier. */
     <T extends AutoCloseable> T keep(T piece) {

@@ -32,7 +32,7 @@ final class NeedCases implements AutoCloseable {
     private static final String HOST = "host:9092";
     private static final String TABLES = """
             CREATE DATABASE db
-            CREATE ROLE taskGroup
+            CREATE ROLE crew
             CREATE TABLE db.t (a UInt8, b UInt8, c UInt8, day Date DEFAULT '2026-01-01') ENGINE = MergeTree PARTITION BY a ORDER BY a
             CREATE TABLE db.other AS db.t
             CREATE TABLE db.stopped AS db.t
@@ -96,7 +96,7 @@ final class NeedCases implements AutoCloseable {
                 }
             }
         }
-        admin(List.of("DROP DATABASE db", "DROP USER " + String.join(", ", users.values()), "DROP ROLE taskGroup",
+        admin(List.of("DROP DATABASE db", "DROP USER " + String.join(", ", users.values()), "DROP ROLE crew",
                 "DROP NAMED COLLECTION brokers", "DROP NAMED COLLECTION bucket"));
         softly.assertAll();
     }

@@ -37,14 +37,14 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
     private final CallNetwork network;
     private final Threads threads;
     private final Ticker ticker;
-    private final Map<String, Service> services = new ConcurrentHashMap<>();
+    private final Map<String, Handler> services = new ConcurrentHashMap<>();
     private final List<CallGate> gates = new CopyOnWriteArrayList<>();
     private volatile LongSupplier ddlIndex = () -> 0;
     // Guarded by this.
     private final Map<CallEnd.Inbox, Task> served = new LinkedHashMap<>();
     private boolean isClosed;
 
-    private record Service(Consumer<PeerCall> handler, Semaphore places) {}
+    private record Handler(Consumer<PeerCall> body, Semaphore places) {}
 
     public NodeCalls(String node, CallNetwork network, Threads threads, Ticker ticker) {
         this.node = node;
@@ -69,8 +69,18 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
     }
 
     @Override
+    public Ticker ticker() {
+        return ticker;
+    }
+
+    @Override
+    public Threads threads() {
+        return threads;
+    }
+
+    @Override
     public void serve(String service, Consumer<PeerCall> handler) {
-        if (services.putIfAbsent(service, new Service(handler, new Semaphore(MAX_CALLS))) != null) {
+        if (services.putIfAbsent(service, new Handler(handler, new Semaphore(MAX_CALLS))) != null) {
             throw new IllegalStateException("service " + service + " is served already");
         }
     }
@@ -99,7 +109,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
 
     /** @return why not */
     private synchronized Optional<String> start(CallRequest request, CallEnd.Inbox inbox, CallEnd call) {
-        Service service = services.get(request.service());
+        Handler service = services.get(request.service());
         if (isClosed) {
             return Optional.of("is stopping");
         }
@@ -126,13 +136,13 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
         served.remove(inbox);
     }
 
-    private CallOutcome run(CallRequest request, Service service, CallEnd.Inbox inbox, CallEnd call) {
+    private CallOutcome run(CallRequest request, Handler service, CallEnd.Inbox inbox, CallEnd call) {
         try {
             Optional<String> closed = awaitGates(request, inbox); // step 2
             if (closed.isPresent()) {
                 return refusal(closed.get());
             }
-            service.handler().accept(call); // step 3
+            service.body().accept(call); // step 3
             return CallOutcome.lost("node " + node + " has ended the call");
         } catch (UserException e) {
             return CallOutcome.of(e);

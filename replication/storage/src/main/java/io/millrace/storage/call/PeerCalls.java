@@ -2,7 +2,9 @@ package io.millrace.storage.call;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.values.error.UserException;
 import java.util.function.Consumer;
 
@@ -24,4 +26,9 @@ public interface PeerCalls {
      * as a {@link PeerLostException}.
      */
     void serve(String service, Consumer<PeerCall> handler);
+
+    /** The clock of the deadlines. */
+    Ticker ticker();
+
+    Threads threads();
 }

@@ -6,6 +6,9 @@
  * of its own. Each side has an <i>end</i>, and sends <i>messages</i> to the other. A <i>gate</i> keeps calls waiting while the callee
  * must not serve them.
  *
+ * <p>A feature declares a {@link Service} with the codecs of its messages. {@link Service#askAll} puts one question to many nodes, and a
+ * {@link FanOut} holds a longer exchange with them.
+ *
  * <h2>Steps</h2>
  * <ol>
  * <li>The caller sends its name, the service, how far it has applied the DDL log, and how long it will wait. Messages may follow at once.

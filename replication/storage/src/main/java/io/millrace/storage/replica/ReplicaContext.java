@@ -6,6 +6,7 @@ import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.FaultHandler;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.loop.Loops;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
@@ -25,12 +26,12 @@ import java.util.function.Supplier;
 public record ReplicaContext(PartStore store, Znodes znodes, WriterFence fence, Committer committer,
         Ephemerals ephemerals, Members members, PartTransfers transfers, Ticker ticker, Threads threads,
         InstantSource clock, Supplier<PartId> partIds, Failpoints failpoints, FaultHandler faults,
-        ReplicaMeters meters) {
+        ReplicaMeters meters, Loops loops) {
     /** Nobody watches. */
     public ReplicaContext(PartStore store, Znodes znodes, WriterFence fence, Committer committer,
             Ephemerals ephemerals, Members members, PartTransfers transfers, Ticker ticker, Threads threads,
             InstantSource clock, Supplier<PartId> partIds, Failpoints failpoints, FaultHandler faults) {
         this(store, znodes, fence, committer, ephemerals, members, transfers, ticker, threads, clock, partIds,
-                failpoints, faults, new ReplicaMeters(Meters.NONE));
+                failpoints, faults, new ReplicaMeters(Meters.NONE), new Loops(threads, clock, faults));
     }
 }

@@ -19,7 +19,9 @@ import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.call.PeerCall;
@@ -87,6 +89,16 @@ final class ParticipantsTest {
                 @Override
                 public PeerCall open(NodeInfo node, String service, Deadline deadline) {
                     return calls.open(node, service, deadline);
+                }
+
+                @Override
+                public Ticker ticker() {
+                    return calls.ticker();
+                }
+
+                @Override
+                public Threads threads() {
+                    return calls.threads();
                 }
 
                 @Override
