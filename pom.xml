@@ -25,7 +25,12 @@
     <module>kafka-ingest/formats</module>
     <module>kafka-ingest/ingest</module>
     <module>node/sql</module>
+    <module>node/catalog</module>
     <module>node/database</module>
+    <module>node/backup</module>
+    <module>node/lake</module>
+    <module>node/rebalance</module>
+    <module>node/pipelines</module>
     <module>node/api</module>
     <module>node/client</module>
     <module>node/console</module>
@@ -233,6 +238,43 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-catalog</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-catalog</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-lake</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-lake</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-rebalance</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-pipelines</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

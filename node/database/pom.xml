@@ -20,27 +20,11 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-ingest</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.millrace</groupId>
-      <artifactId>millrace-sql</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>at.favre.lib</groupId>
-      <artifactId>bcrypt</artifactId>
+      <artifactId>millrace-catalog</artifactId>
     </dependency>
     <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.iceberg</groupId>
-      <artifactId>iceberg-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.iceberg</groupId>
-      <artifactId>iceberg-bundled-guava</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -55,6 +39,12 @@
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-catalog</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -79,7 +69,7 @@
 
   <build>
     <plugins>
-      <!-- Catalogs made of statements, for the tests of the server. -->
+      <!-- Tables without a node, for the tests of features. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -91,8 +81,7 @@
               <!-- Maven wants to resolve this jar even with -Dmaven.test.skip. -->
               <skip>false</skip>
               <includes>
-                <include>**/Catalogs*.class</include>
-                <include>**/SmallCatalog*.class</include>
+                <include>**/TableFixture*.class</include>
               </includes>
             </configuration>
           </execution>

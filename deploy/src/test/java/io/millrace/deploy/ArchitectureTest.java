@@ -14,7 +14,7 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
-import io.millrace.database.access.credential.Password;
+import io.millrace.catalog.access.credential.Password;
 import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
 import java.io.IOException;
@@ -55,6 +55,9 @@ final class ArchitectureTest {
         }
     }
 
+    private static final String BELOW_CATALOG = "coordination values storage formats ingest sql";
+    private static final String BELOW_FEATURES = BELOW_CATALOG + " catalog database";
+    private static final String FEATURES = " backup lake rebalance pipelines";
     private static final List<MavenModule> MODULES = List.of(
             new MavenModule("coordination", "", "failure failpoint meter thread", "time loop", "tls codec", "znode egress",
                     "zkrecovery", "ephemeral fence table",
@@ -81,20 +84,23 @@ final class ArchitectureTest {
                     "operator projection rule",
                     "analysis",
                     "execution explain"),
-            new MavenModule("node/database", "coordination values storage formats ingest sql",
-                    "access file lake resource namedcollection", "meter session catalog", "audit definer", "limit",
-                    "deadletter activity",
-                    "ddl system",
-                    "table",
-                    "statement gauge backup", "refresh pipeline rebalance"),
+            new MavenModule("node/catalog", BELOW_CATALOG, "access namedcollection", "definition", "definer",
+                    "deadletter", "ddl"),
+            new MavenModule("node/database", BELOW_CATALOG + " catalog", "file resource", "meter session", "audit",
+                    "limit", "activity", "system", "table", "statement gauge cut", "refresh", "feature"),
+            new MavenModule("node/backup", BELOW_FEATURES, "place job", "format", "plan offsets load write schedule",
+                    "restore", "statement", "feature"),
+            new MavenModule("node/lake", BELOW_FEATURES, "api", "schema place", "data", "iceberg", "table", "feature"),
+            new MavenModule("node/rebalance", BELOW_FEATURES, "move", "job", "feature"),
+            new MavenModule("node/pipelines", BELOW_FEATURES + " lake", "proposal state", "topic", "feature"),
             new MavenModule("node/api", "coordination values", "configfile http rpc terminal"),
             new MavenModule("node/client", "coordination values sql api", "login", "admin sql", "load", "doctor pipe"),
-            new MavenModule("node/server", "coordination values storage formats ingest sql database api", "config",
+            new MavenModule("node/server", BELOW_FEATURES + FEATURES + " api", "config",
                     "outbound", "login formatschema", "initial failpoint identity console", "wire zkrecovery",
                     "http tcp rpc",
                     "health logging",
                     "main"),
-            new MavenModule("deploy", "coordination values storage formats ingest sql database api client server",
+            new MavenModule("deploy", BELOW_FEATURES + FEATURES + " api client server",
                     "cli events doctor",
                     "broker zookeeper",
                     "produce local", "demo", "train", "completion"));
@@ -197,7 +203,7 @@ final class ArchitectureTest {
     void passwordsAreComparedInOnePlace() {
         check(noClasses().that()
                 .resideOutsideOfPackages(tree("server.login"), tree("server.config"),
-                        tree("database.access.credential"))
+                        tree("catalog.access.credential"))
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(Password.class));
@@ -226,7 +232,7 @@ final class ArchitectureTest {
         livesOnlyIn(List.of(tree("coordination"), tree("deploy")), "org.apache.curator..",
                 "org.apache.zookeeper..");
         livesOnlyIn(List.of(tree("server.login.token")), "com.nimbusds..");
-        livesOnlyIn(List.of(tree("database.lake")), "org.apache.iceberg..", "org.apache.avro..");
+        livesOnlyIn(List.of(tree("lake")), "org.apache.iceberg..", "org.apache.avro..");
         livesOnlyIn(List.of(tree("storage.rocks")), "org.rocksdb..");
         livesOnlyIn(List.of(tree("storage.s3")), "software.amazon.awssdk.services.s3..");
         livesOnlyIn(List.of(tree("ingest"), tree("deploy")), "org.apache.kafka..", "kafka..");

@@ -1,13 +1,13 @@
 package io.millrace.jmh.stage;
 
-import io.millrace.database.lake.LakeDescription;
-import io.millrace.database.lake.LakePlace;
-import io.millrace.database.lake.iceberg.FitRows;
-import io.millrace.database.lake.schema.LakeTypes;
-import io.millrace.database.lake.schema.MatchedColumns;
 import io.millrace.formats.parquet.ParquetOptions;
 import io.millrace.formats.parquet.ParquetWriter;
 import io.millrace.jmh.workload.Workload;
+import io.millrace.lake.api.LakeDescription;
+import io.millrace.lake.api.LakePlace;
+import io.millrace.lake.iceberg.FitRows;
+import io.millrace.lake.schema.LakeTypes;
+import io.millrace.lake.schema.MatchedColumns;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;

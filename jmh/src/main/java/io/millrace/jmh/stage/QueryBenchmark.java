@@ -1,8 +1,8 @@
 package io.millrace.jmh.stage;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogMachine;
-import io.millrace.database.catalog.Completion;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogMachine;
+import io.millrace.catalog.definition.Completion;
 import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.jmh.workload.Workload;

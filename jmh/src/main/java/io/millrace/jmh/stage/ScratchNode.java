@@ -1,5 +1,7 @@
 package io.millrace.jmh.stage;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Ephemerals;
@@ -14,8 +16,6 @@ import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.table.definition.KafkaServices;

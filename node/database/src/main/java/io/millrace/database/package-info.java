@@ -1,4 +1,4 @@
-/** The catalog, tables and statements of a node. Listens on no port and reads no configuration file. */
+/** The tables and statements of a node. Listens on no port and reads no configuration file. */
 @NullMarked
 package io.millrace.database;
 

@@ -2,10 +2,10 @@ package io.millrace.database.gauge;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.system.NodeFacts;
 import io.millrace.storage.replica.Fetch;
 import io.millrace.storage.replica.FetchState;

@@ -1,7 +1,7 @@
 package io.millrace.database.gauge;
 
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.database.catalog.Catalog;
 import io.millrace.storage.tier.Tiers;
 import java.util.function.Supplier;
 

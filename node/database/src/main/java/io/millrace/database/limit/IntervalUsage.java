@@ -1,6 +1,6 @@
 package io.millrace.database.limit;
 
-import io.millrace.database.access.QuotaResource;
+import io.millrace.catalog.access.QuotaResource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

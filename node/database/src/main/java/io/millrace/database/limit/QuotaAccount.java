@@ -1,6 +1,6 @@
 package io.millrace.database.limit;
 
-import io.millrace.database.access.QuotaResource;
+import io.millrace.catalog.access.QuotaResource;
 import io.millrace.database.session.UserErrors;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Statement;

@@ -1,7 +1,7 @@
 package io.millrace.database.limit;
 
-import io.millrace.database.access.Quota;
-import io.millrace.database.access.QuotaResource;
+import io.millrace.catalog.access.Quota;
+import io.millrace.catalog.access.QuotaResource;
 import io.millrace.sql.syntax.AccessStatement.QuotaInterval;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.millrace.database.limit;
 
-import io.millrace.database.access.Directory;
-import io.millrace.database.access.Quota;
-import io.millrace.database.access.SharedMap;
+import io.millrace.catalog.access.Directory;
+import io.millrace.catalog.access.Quota;
+import io.millrace.catalog.access.SharedMap;
 import io.millrace.database.session.ClientFacts;
 import io.millrace.sql.access.Principal;
 import java.time.InstantSource;

@@ -1,5 +1,8 @@
 package io.millrace.database.refresh;
 
+import io.millrace.catalog.definer.ViewErrors;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
@@ -8,9 +11,6 @@ import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.definer.ViewErrors;
 import io.millrace.database.statement.insert.BackgroundInsert;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.database.table.distributed.RefreshShare;

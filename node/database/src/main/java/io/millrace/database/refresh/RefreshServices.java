@@ -1,8 +1,8 @@
 package io.millrace.database.refresh;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;

@@ -1,5 +1,7 @@
 package io.millrace.database.refresh;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
@@ -10,8 +12,6 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Watch;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.session.UserErrors;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.sql.settings.QuerySettings;

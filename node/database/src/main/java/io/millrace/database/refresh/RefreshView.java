@@ -1,9 +1,9 @@
 package io.millrace.database.refresh;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.RefreshClause;

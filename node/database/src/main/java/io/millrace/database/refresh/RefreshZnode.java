@@ -1,5 +1,10 @@
 package io.millrace.database.refresh;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.DroppedTable;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.FencedWrite;
@@ -9,11 +14,6 @@ import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.DroppedTable;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.settings.RefreshSettings;
 import io.millrace.sql.syntax.RefreshClause;

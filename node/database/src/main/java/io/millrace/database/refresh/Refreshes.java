@@ -1,14 +1,14 @@
 package io.millrace.database.refresh;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.database.table.LiveTables;

@@ -1,7 +1,7 @@
 package io.millrace.database.session;
 
-import io.millrace.database.access.Directory;
-import io.millrace.database.access.Principals;
+import io.millrace.catalog.access.Directory;
+import io.millrace.catalog.access.Principals;
 import io.millrace.sql.access.Principal;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;

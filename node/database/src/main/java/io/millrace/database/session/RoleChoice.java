@@ -1,6 +1,6 @@
 package io.millrace.database.session;
 
-import io.millrace.database.access.Principals;
+import io.millrace.catalog.access.Principals;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.Privilege;

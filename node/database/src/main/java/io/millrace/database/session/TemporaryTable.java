@@ -1,6 +1,6 @@
 package io.millrace.database.session;
 
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.BlockStream;

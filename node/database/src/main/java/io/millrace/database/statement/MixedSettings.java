@@ -1,6 +1,6 @@
 package io.millrace.database.statement;
 
-import io.millrace.database.catalog.MergeTreeSettings;
+import io.millrace.catalog.definition.MergeTreeSettings;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.ParsedStatement;

@@ -1,12 +1,12 @@
 package io.millrace.database.statement;
 
+import io.millrace.catalog.access.Principals;
+import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.definer.Invoker;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.database.access.Principals;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.TrackedQuery;
 import io.millrace.database.audit.AuditTrail;
-import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.definer.Invoker;
 import io.millrace.database.limit.Exemptions;
 import io.millrace.database.limit.SessionCounts;
 import io.millrace.database.resource.QueryResources;

@@ -1,7 +1,7 @@
 package io.millrace.database.statement;
 
-import io.millrace.database.access.ConfiguredProfiles;
-import io.millrace.database.access.Profiles;
+import io.millrace.catalog.access.ConfiguredProfiles;
+import io.millrace.catalog.access.Profiles;
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.KnownSetting;

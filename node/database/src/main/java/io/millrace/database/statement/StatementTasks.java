@@ -37,7 +37,7 @@ public final class StatementTasks {
         actions.forEach(action -> commands.put(action, task));
     }
 
-    /** @throws UserException NOT_IMPLEMENTED (48) for a SYSTEM command without a task */
+    /** @throws UserException NOT_IMPLEMENTED (48) for a SYSTEM command without a task, SUPPORT_IS_DISABLED (344) for others */
     public QueryResult run(Statement statement, StatementCall call) {
 
         Optional<Entry<?>> taking = entries.stream()
@@ -51,7 +51,8 @@ public final class StatementTasks {
             return task.run(command, call);
         }
         return taking
-                .orElseThrow(() -> new IllegalStateException("no task takes " + statement.getClass().getSimpleName()))
+                .orElseThrow(() -> new UserException(ErrorCode.SUPPORT_IS_DISABLED,
+                        "This node runs without the feature for this statement"))
                 .run(statement, call);
     }
 }

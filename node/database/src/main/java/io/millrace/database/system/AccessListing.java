@@ -1,11 +1,11 @@
 package io.millrace.database.system;
 
-import io.millrace.database.access.DirectGrants;
-import io.millrace.database.access.Directory;
-import io.millrace.database.access.NameSet;
-import io.millrace.database.access.Principals;
-import io.millrace.database.access.RowPolicy;
-import io.millrace.database.access.StoredUser;
+import io.millrace.catalog.access.DirectGrants;
+import io.millrace.catalog.access.Directory;
+import io.millrace.catalog.access.NameSet;
+import io.millrace.catalog.access.Principals;
+import io.millrace.catalog.access.RowPolicy;
+import io.millrace.catalog.access.StoredUser;
 import io.millrace.sql.access.Identity;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;

@@ -1,11 +1,11 @@
 package io.millrace.database.system;
 
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.DatabaseEntry;
-import io.millrace.database.catalog.DroppedTable;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.ViewSources;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.DatabaseEntry;
+import io.millrace.catalog.definition.DroppedTable;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;

@@ -1,7 +1,7 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.ColdPlace;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.storage.tier.MoveBacklog;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.millrace.database.system;
 
-import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;

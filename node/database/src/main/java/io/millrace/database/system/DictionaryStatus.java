@@ -1,6 +1,6 @@
 package io.millrace.database.system;
 
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.GrantTarget;

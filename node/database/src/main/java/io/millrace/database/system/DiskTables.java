@@ -1,9 +1,9 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.database.activity.IdleLimits;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.storage.cold.ColdDisk;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,7 +27,6 @@ final class DiskTables {
     /** Open, because clickhouse-client reads them when it starts. They name any table. */
     private static final Disclosure WARNINGS = Disclosure.OPEN.where((viewer,
             row) -> Disclosure.isGranted(viewer, row.systemTable()) && viewer.may(Need.global(Privilege.SHOW_TABLES)));
-    private static final String NO_BACKUPS = "The schedule of backups has failed: {}";
     private static final String MISSING_PARTS = "Queries of table {} may fail, because {}";
     private static final String COPIED = "The nodes {} run on copies of one data directory, so upgrades and the DDL log"
             + " wait for only one of them. Stop each copy, delete its file installation_id, and start it again";
@@ -137,7 +137,7 @@ final class DiskTables {
         return policies;
     }
 
-    static RowTable warnings(NodeFacts node, StorageFacts storage, IdleLimits limits, BackupTables.Facts backups) {
+    static RowTable warnings(NodeFacts node, StorageFacts storage, IdleLimits limits, Supplier<List<ShardWarning>> others) {
         return new RowTable("warnings", WARNINGS, """
                 message String
                 message_format_string LowCardinality(String)
@@ -149,7 +149,7 @@ final class DiskTables {
             missingParts(node).forEach(message -> sink.row(message, MISSING_PARTS));
             new ColdWarnings(node, storage).addTo(sink);
             node.shardWarnings().forEach(warning -> sink.row(warning.message(), warning.format()));
-            backups.warning().get().ifPresent(why -> sink.row(NO_BACKUPS.replace("{}", why), NO_BACKUPS));
+            others.get().forEach(warning -> sink.row(warning.message(), warning.format()));
             limits.warnings().forEach(message -> sink.row(message, IdleLimits.FORMAT));
         });
     }

@@ -1,10 +1,10 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.Gap;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.ingest.consume.ConsumerStatus;
 import java.time.Instant;
 import java.time.InstantSource;

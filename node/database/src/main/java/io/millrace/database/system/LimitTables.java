@@ -1,9 +1,9 @@
 package io.millrace.database.system;
 
-import io.millrace.database.access.Principals;
-import io.millrace.database.access.ProfileElements;
-import io.millrace.database.access.Quota;
-import io.millrace.database.access.QuotaResource;
+import io.millrace.catalog.access.Principals;
+import io.millrace.catalog.access.ProfileElements;
+import io.millrace.catalog.access.Quota;
+import io.millrace.catalog.access.QuotaResource;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.limit.IntervalUsage;
 import io.millrace.database.limit.Quotas;

@@ -1,10 +1,10 @@
 package io.millrace.database.system;
 
-import io.millrace.database.access.DirectGrants;
-import io.millrace.database.access.LoginMethod;
-import io.millrace.database.access.NameSet;
-import io.millrace.database.access.ProfileElements;
-import io.millrace.database.access.StoredUser;
+import io.millrace.catalog.access.DirectGrants;
+import io.millrace.catalog.access.LoginMethod;
+import io.millrace.catalog.access.NameSet;
+import io.millrace.catalog.access.ProfileElements;
+import io.millrace.catalog.access.StoredUser;
 import io.millrace.sql.syntax.UserClauses.Host;
 import io.millrace.sql.syntax.UserClauses.MethodKind;
 import java.time.Instant;

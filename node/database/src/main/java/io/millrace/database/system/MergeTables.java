@@ -1,8 +1,8 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.storage.merge.MergeProgress;
 import io.millrace.storage.mergescheduler.RunningMerge;
 import io.millrace.storage.part.PartLayout;

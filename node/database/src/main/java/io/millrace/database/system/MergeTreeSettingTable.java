@@ -1,6 +1,6 @@
 package io.millrace.database.system;
 
-import io.millrace.database.catalog.MergeTreeSettings;
+import io.millrace.catalog.definition.MergeTreeSettings;
 import java.util.List;
 
 /** {@code system.merge_tree_settings}: what a MergeTree table may have in SETTINGS. */

@@ -1,9 +1,9 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationEvent;
 import io.millrace.coordination.log.PartFact;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.storage.mergescheduler.MergeHistory;
 import io.millrace.storage.table.PartIndex;
 import java.time.Instant;

@@ -1,12 +1,12 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.shard.Topology;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;

@@ -1,6 +1,6 @@
 package io.millrace.database.system;
 
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.TableEntry;
 import java.time.Instant;
 import java.util.Optional;
 

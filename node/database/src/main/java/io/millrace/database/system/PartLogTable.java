@@ -1,10 +1,10 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.storage.merge.MergeProgress;
 import io.millrace.storage.mergescheduler.FinishedMerge;
 import io.millrace.storage.mergescheduler.RunningMerge;

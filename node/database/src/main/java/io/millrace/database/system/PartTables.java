@@ -1,8 +1,8 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.PartFact;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.storage.detached.DetachedParts;
 import io.millrace.storage.detached.FrozenParts;
 import io.millrace.storage.detached.PartFolder;

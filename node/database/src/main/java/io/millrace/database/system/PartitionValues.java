@@ -1,8 +1,8 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.CorruptionException;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.TableDefinition;

@@ -1,7 +1,7 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.PartFact;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;

@@ -1,9 +1,9 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.replica.ReplicaStatus;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.storage.replica.Fetch;
 import io.millrace.storage.replica.FetchState;
 import io.millrace.storage.replica.ReplicaPhase;

@@ -1,7 +1,7 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.PartId;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.storage.replica.Fetch;
 import io.millrace.storage.replica.FetchState;
 import io.millrace.storage.replica.TableReplica;

@@ -1,6 +1,6 @@
 package io.millrace.database.system;
 
-import io.millrace.database.definer.Invoker;
+import io.millrace.catalog.definer.Invoker;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.table.BlockStream;

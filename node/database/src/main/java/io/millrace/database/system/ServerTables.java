@@ -1,7 +1,7 @@
 package io.millrace.database.system;
 
-import io.millrace.database.catalog.EngineName;
-import io.millrace.database.catalog.TableKind;
+import io.millrace.catalog.definition.EngineName;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.sql.settings.KnownSetting;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.Profile;

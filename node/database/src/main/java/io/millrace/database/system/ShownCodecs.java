@@ -1,6 +1,6 @@
 package io.millrace.database.system;
 
-import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;

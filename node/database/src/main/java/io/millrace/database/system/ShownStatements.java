@@ -1,12 +1,12 @@
 package io.millrace.database.system;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.KeeperMapDefinition;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.UnreadDefinition;
-import io.millrace.database.namedcollection.CollectionArguments;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.KeeperMapDefinition;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.UnreadDefinition;
+import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.builtin.BuiltInFunctions;

@@ -1,10 +1,10 @@
 package io.millrace.database.system;
 
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.TableSetting;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.SqlText;

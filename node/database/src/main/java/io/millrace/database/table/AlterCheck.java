@@ -1,28 +1,27 @@
 package io.millrace.database.table;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.StoredCast;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
-import io.millrace.database.table.iceberg.IcebergDefinition;
+import io.millrace.database.table.iceberg.IcebergSetting;
 import io.millrace.database.table.kafka.KafkaSettingNames;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.ttl.TableTtl;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
-import io.millrace.sql.table.TableResolver;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses, before it is logged, an ALTER that would make rows unreadable or stop ingestion. Used by one thread, once. */
-record AlterCheck(TableEntry before, TableEntry after, TableServices services, TableResolver live) {
+record AlterCheck(TableEntry before, TableEntry after, TableServices services, LiveTables live) {
     /** @param running the table as it is open here */
     void run(Catalog old, Catalog next, @Nullable TableEngine running) {
         boolean changesColumns = !after.keepsColumnsOf(before);
@@ -40,7 +39,7 @@ record AlterCheck(TableEntry before, TableEntry after, TableServices services, T
                     .toList());
         }
         if (after.kind() == TableKind.ICEBERG) {
-            new IcebergDefinition(after).requirePlaceOf(before);
+            IcebergSetting.requireSamePlace(before, after);
         }
         if (!after.columns().equals(before.columns()) || after.kind() == TableKind.KAFKA) {
             new ViewCheck(old, next, services, live).ofTable(before, after);

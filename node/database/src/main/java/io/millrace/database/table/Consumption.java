@@ -1,13 +1,13 @@
 package io.millrace.database.table;
 
+import io.millrace.catalog.deadletter.DeadLetterTables;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.StagedRestore;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.BlockStage;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.StagedRestore;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.ViewSources;
-import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.system.ShardWarning;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.KeyedTables;
@@ -80,12 +80,12 @@ public final class Consumption implements AutoCloseable {
     private record Running(TableEntry entry, String group, KafkaTableConsumer consumer) {}
 
     Consumption(TableServices services, Function<TableEntry, InsertPlan> plans, ShardWrites shards,
-            Supplier<Catalog> planned) {
+            Supplier<Catalog> planned, NewFields newFields) {
         this.shards = shards;
         this.planned = planned;
         this.services = services;
         this.plans = plans;
-        this.newFields = new NewFields(services, planned);
+        this.newFields = newFields;
     }
 
     public NewFields newFields() {

@@ -1,13 +1,12 @@
 package io.millrace.database.table;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.definer.Definers;
+import io.millrace.catalog.definer.Definers;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.definition.ForwardingResolver;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.dictionary.DictionaryDefinition;
-import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.QualifiedName;
@@ -74,7 +73,7 @@ public record DefinerCheck(LiveTables tables, Definers definers) implements Forw
         return tables.catalog()
                 .attached(QualifiedName.of(database, name))
                 .filter(entry -> entry.kind() == TableKind.VIEW)
-                .map(view -> TableEngine.of(view, new TableServices(server(), live.storage(), live.kafka()), this)
+                .map(view -> tables.newEngine(view, new TableServices(server(), live.storage(), live.kafka()), this)
                         .rows())
                 .or(() -> tables.table(database, name));
     }

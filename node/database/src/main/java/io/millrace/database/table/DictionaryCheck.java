@@ -1,9 +1,9 @@
 package io.millrace.database.table;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.DictionaryUses;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.DictionaryUses;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;

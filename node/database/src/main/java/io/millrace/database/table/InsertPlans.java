@@ -1,10 +1,10 @@
 package io.millrace.database.table;
 
+import io.millrace.catalog.definer.Definers;
+import io.millrace.catalog.definer.ViewErrors;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.definer.Definers;
-import io.millrace.database.definer.ViewErrors;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;

@@ -1,15 +1,17 @@
 package io.millrace.database.table;
 
-import io.millrace.database.access.Principals;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.catalog.access.Principals;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.engine.TableEngines;
 import io.millrace.database.table.file.FileFunctions;
+import io.millrace.database.table.newfield.NewFields;
 import io.millrace.database.table.remote.ShardReads;
 import io.millrace.database.table.s3.S3Access;
 import io.millrace.sql.execution.SelectExecutor;
@@ -30,7 +32,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The tables that run on this node. {@link TableLifecycle} changes it; everybody reads. Nothing here is durable: it is made of the
@@ -44,37 +47,49 @@ public final class LiveTables implements TableResolver {
     private final InsertPlans inserts;
     private final Consumption consumption;
     private final ShardReads reads;
+    private final Additions additions;
     private volatile Catalog catalog = Catalog.EMPTY;
-    private volatile @Nullable SystemTables systemTables;
-    private volatile @Nullable TopicTables topics;
-    private volatile Principals principals = Principals.of(() -> catalog.directory());
 
+    /**
+     * What queries can name besides the catalog, and who runs them. System tables and functions themselves read these tables, so their
+     * registries are filled afterwards, before the first table is opened.
+     */
+    public record Additions(Principals principals, SystemTables systemTables, Supplier<Optional<TopicTables>> topics,
+            TableEngines engines) {}
+
+    /** Without features, system tables and configured users. */
     public LiveTables(TableServices services) {
+        this(services, catalog -> new Additions(Principals.of(() -> catalog.get().directory()), new SystemTables(),
+                Optional::empty, TableEngines.BUILT_IN));
+    }
+
+    public LiveTables(TableServices services, Additions additions) {
+        this(services, _ -> additions);
+    }
+
+    private LiveTables(TableServices services, Function<Supplier<Catalog>, Additions> additions) {
+        this.additions = additions.apply(this::catalog);
         this.services = new TableServices(
                 services.server().withDictionaries(this).withDefiners(name -> principals().definer(name)),
                 services.storage(),
                 services.kafka());
         this.reads = new ShardReads(services.storage(), this.services.server(), this, () -> catalog);
         this.inserts = new InsertPlans(this, this.services);
-        this.consumption = new Consumption(this.services, inserts::planOf, inserts.shards(), this::catalog);
+        this.consumption = new Consumption(this.services, inserts::planOf, inserts.shards(), this::catalog,
+                new NewFields(this.services, this::catalog, entry -> newEngine(entry, this.services, this)));
+    }
+
+    /** An engine that is not open; see {@link TableEngines#of}. */
+    public TableEngine newEngine(TableEntry entry, TableServices under, TableResolver resolver) {
+        return additions.engines().of(entry, under, resolver);
     }
 
     public TableServices services() {
         return services;
     }
 
-    /** Names the system tables, which themselves look at this. */
-    public void systemTables(SystemTables system) {
-        this.systemTables = system;
-    }
-
-    /** Call this before the start, to bring in the node's configuration. */
-    public void principals(Principals ofNode) {
-        this.principals = ofNode;
-    }
-
     public Principals principals() {
-        return principals;
+        return additions.principals();
     }
 
     Map<UUID, TableEngine> engines() {
@@ -158,15 +173,9 @@ public final class LiveTables implements TableResolver {
         return reads;
     }
 
-    /** Names what answers the functions on topics, which itself looks at this. */
-    public void useTopics(TopicTables functions) {
-        this.topics = functions;
-    }
-
     @Override
     public TopicTables topics(String function) {
-        TopicTables functions = topics;
-        return functions != null ? functions : TableResolver.super.topics(function);
+        return additions.topics().get().orElseGet(() -> TableResolver.super.topics(function));
     }
 
     @Override
@@ -195,7 +204,7 @@ public final class LiveTables implements TableResolver {
     }
 
     public VisibleNames names() {
-        return new VisibleNames(catalog, systemTables);
+        return new VisibleNames(catalog, additions.systemTables());
     }
 
     /** The columns that a view's query answers now, as they would be written; none when it cannot run. */

@@ -1,9 +1,9 @@
 package io.millrace.database.table;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.deadletter.ViewErrorMode;
+import io.millrace.catalog.deadletter.ViewErrorMode;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.RefreshSettings;
 import io.millrace.sql.settings.Settings;

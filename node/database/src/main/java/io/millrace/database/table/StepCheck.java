@@ -1,14 +1,14 @@
 package io.millrace.database.table;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogStep;
-import io.millrace.database.catalog.CatalogStep.Effect;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.TtlClauses;
-import io.millrace.database.catalog.ViewSources;
-import io.millrace.database.deadletter.DeadLetterTables;
-import io.millrace.database.deadletter.ViewErrorMode;
+import io.millrace.catalog.deadletter.DeadLetterTables;
+import io.millrace.catalog.deadletter.ViewErrorMode;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogStep;
+import io.millrace.catalog.definition.CatalogStep.Effect;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.TtlClauses;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.TableServices;
@@ -166,7 +166,7 @@ record StepCheck(TableServices services, LiveTables tables) {
     }
 
     private TableEngine engineOf(TableEntry entry) {
-        return TableEngine.of(entry, services, tables);
+        return tables.newEngine(entry, services, tables);
     }
 
     boolean sharePlace(TableEntry one, TableEntry other) {

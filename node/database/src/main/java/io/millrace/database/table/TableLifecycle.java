@@ -1,15 +1,15 @@
 package io.millrace.database.table;
 
+import io.millrace.catalog.ddl.TableHost;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogStep;
+import io.millrace.catalog.definition.CatalogStep.Effect;
+import io.millrace.catalog.definition.StagedRestore;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.Placements;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogStep;
-import io.millrace.database.catalog.CatalogStep.Effect;
-import io.millrace.database.catalog.StagedRestore;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.ddl.TableHost;
-import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
@@ -116,7 +116,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
 
     /** A new engine, not open. */
     private TableEngine engineOf(TableEntry entry) {
-        return TableEngine.of(entry, services, tables);
+        return tables.newEngine(entry, services, tables);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.millrace.database.table;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.Shard;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.KeyedTables;

@@ -1,14 +1,13 @@
 package io.millrace.database.table;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.ViewSources;
-import io.millrace.database.definer.DefinerNeeds;
+import io.millrace.catalog.definer.DefinerNeeds;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.database.table.definition.ForwardingResolver;
 import io.millrace.database.table.definition.TableServices;
-import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
@@ -32,7 +31,7 @@ import java.util.stream.Stream;
  * Refuses, before it is logged, a statement after which a materialized view would fail on every row, and so stop ingestion. Used by one
  * thread, once.
  */
-record ViewCheck(Catalog old, Catalog next, TableServices services, TableResolver live) {
+record ViewCheck(Catalog old, Catalog next, TableServices services, LiveTables live) {
     /** For a view that is created or attached, or gets another query. */
     void ofView(TableEntry view) {
         InsertPlanner planner = planner(next, live);
@@ -124,7 +123,7 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, TableResolve
     }
 
     private InsertPlanner planner(Catalog catalog, TableResolver resolver) {
-        return new InsertPlanner(catalog, entry -> TableEngine.of(entry, services, resolver), resolver,
+        return new InsertPlanner(catalog, entry -> live.newEngine(entry, services, resolver), resolver,
                 services.server().zone(), services.contexts(), services.server().definers()).forChecks();
     }
 
@@ -134,7 +133,7 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, TableResolve
             @Override
             public Optional<TableSource> table(String database, String name) {
                 return changed.name().equals(QualifiedName.of(database, name))
-                        ? Optional.of(TableEngine.of(changed, services, live).withoutRows())
+                        ? Optional.of(live.newEngine(changed, services, live).withoutRows())
                         : live.table(database, name);
             }
 

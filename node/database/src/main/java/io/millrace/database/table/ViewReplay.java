@@ -1,13 +1,13 @@
 package io.millrace.database.table;
 
+import io.millrace.catalog.deadletter.DeadLetterTables;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.ViewSources;
-import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.distributed.ShardRouter;
 import io.millrace.database.table.engine.KafkaEngine;

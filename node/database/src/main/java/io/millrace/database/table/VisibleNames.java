@@ -1,6 +1,6 @@
 package io.millrace.database.table;
 
-import io.millrace.database.catalog.Catalog;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.database.system.SystemTables;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.TableDefinition;
@@ -9,25 +9,19 @@ import io.millrace.values.error.NearestNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The names that a query can use: those of one catalog, and the system tables.
- *
- * @param systemTables null while the node starts
- */
-public record VisibleNames(Catalog catalog, @Nullable SystemTables systemTables) {
+/** The names that a query can use: those of one catalog, and the system tables. */
+public record VisibleNames(Catalog catalog, SystemTables systemTables) {
     /** A system table or standard view. A stored table that had the name first keeps it. */
     public Optional<TableSource> builtIn(QualifiedName name) {
-        return Optional.ofNullable(systemTables)
-                .flatMap(system -> system.table(name))
+        return systemTables.table(name)
                 .filter(_ -> SystemTables.DATABASE.equals(name.database()) || catalog.entry(name).isEmpty());
     }
 
     /** All that {@link #builtIn} finds, by name. */
     public List<TableDefinition> systemTableDefinitions() {
-        return Stream.ofNullable(systemTables)
-                .flatMap(system -> system.all().stream())
+        return systemTables.all()
+                .stream()
                 .map(TableSource::definition)
                 .filter(t -> builtIn(QualifiedName.of(t.database(), t.name())).isPresent())
                 .toList();

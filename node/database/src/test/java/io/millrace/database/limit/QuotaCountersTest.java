@@ -3,8 +3,8 @@ package io.millrace.database.limit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.database.access.Quota;
-import io.millrace.database.access.QuotaResource;
+import io.millrace.catalog.access.Quota;
+import io.millrace.catalog.access.QuotaResource;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.AccessStatement;
 import java.time.Instant;

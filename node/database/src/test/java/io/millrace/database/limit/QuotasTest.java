@@ -3,8 +3,8 @@ package io.millrace.database.limit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.database.access.Directories;
-import io.millrace.database.access.QuotaResource;
+import io.millrace.catalog.access.Directories;
+import io.millrace.catalog.access.QuotaResource;
 import io.millrace.database.session.ClientFacts;
 import io.millrace.sql.access.Identity;
 import io.millrace.sql.access.Principal;

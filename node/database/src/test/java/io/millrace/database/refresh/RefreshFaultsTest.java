@@ -3,13 +3,13 @@ package io.millrace.database.refresh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.Catalogs;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.log.LogIndexes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.MultiFault;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.replica.ReplicaFailpoints;

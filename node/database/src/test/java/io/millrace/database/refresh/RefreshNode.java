@@ -2,6 +2,9 @@ package io.millrace.database.refresh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.Catalogs;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Ephemerals;
@@ -18,9 +21,6 @@ import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Catalogs;
-import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.resource.QueryThreads;

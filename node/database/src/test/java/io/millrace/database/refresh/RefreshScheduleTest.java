@@ -2,7 +2,7 @@ package io.millrace.database.refresh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.database.catalog.Catalogs;
+import io.millrace.catalog.definition.Catalogs;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.sql.syntax.SqlText;

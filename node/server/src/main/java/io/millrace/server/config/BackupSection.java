@@ -1,7 +1,7 @@
 package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.database.backup.place.BackupConfig;
+import io.millrace.backup.place.BackupConfig;
 import io.millrace.database.table.definition.S3Endpoint;
 import io.millrace.storage.s3.S3Options;
 import java.nio.file.Path;

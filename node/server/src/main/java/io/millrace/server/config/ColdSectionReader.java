@@ -2,7 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.database.backup.place.BackupConfig;
+import io.millrace.backup.place.BackupConfig;
 import io.millrace.database.table.definition.S3Endpoint;
 import io.millrace.sql.settings.SettingType;
 import io.millrace.storage.cold.CacheSpace;

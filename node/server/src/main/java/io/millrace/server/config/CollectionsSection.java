@@ -1,7 +1,7 @@
 package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Literal;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.backup.place.BackupConfig;
 import io.millrace.coordination.egress.Egress;
 import io.millrace.coordination.egress.ProxyRules;
-import io.millrace.database.backup.place.BackupConfig;
 import io.millrace.database.table.definition.S3Endpoint;
 import io.millrace.storage.s3.S3Address;
 import io.millrace.storage.s3.S3Login;

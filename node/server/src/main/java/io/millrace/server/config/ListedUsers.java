@@ -1,10 +1,10 @@
 package io.millrace.server.config;
 
-import io.millrace.database.access.DirectGrants;
-import io.millrace.database.access.NameSet;
-import io.millrace.database.access.ProfileElements;
-import io.millrace.database.access.credential.Origin;
-import io.millrace.database.catalog.Catalog;
+import io.millrace.catalog.access.DirectGrants;
+import io.millrace.catalog.access.NameSet;
+import io.millrace.catalog.access.ProfileElements;
+import io.millrace.catalog.access.credential.Origin;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.database.system.AccessListing;
 import io.millrace.database.system.ListedUser;
 import io.millrace.database.system.ListedUser.Login;

@@ -1,11 +1,11 @@
 package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.database.access.AccessConfig;
-import io.millrace.database.access.ConfiguredProfiles;
-import io.millrace.database.backup.place.BackupConfig;
-import io.millrace.database.backup.schedule.BackupSchedule;
-import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.backup.place.BackupConfig;
+import io.millrace.backup.schedule.BackupSchedule;
+import io.millrace.catalog.access.AccessConfig;
+import io.millrace.catalog.access.ConfiguredProfiles;
+import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.table.definition.AllowedHosts;
 import io.millrace.sql.settings.SettingValues;

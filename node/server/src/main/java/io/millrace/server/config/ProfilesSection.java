@@ -2,8 +2,8 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.database.access.ConfiguredProfiles;
-import io.millrace.database.access.ProfileElements;
+import io.millrace.catalog.access.ConfiguredProfiles;
+import io.millrace.catalog.access.ProfileElements;
 import io.millrace.sql.settings.CustomSettings;
 import io.millrace.sql.settings.Profile;
 import io.millrace.sql.settings.SettingValues;

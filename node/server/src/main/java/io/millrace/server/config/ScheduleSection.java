@@ -2,7 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.database.backup.schedule.BackupSchedule;
+import io.millrace.backup.schedule.BackupSchedule;
 import io.millrace.sql.parser.BackupPieces;
 import io.millrace.values.error.UserException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.millrace.server.config;
 
-import io.millrace.database.access.LoginMethod;
-import io.millrace.database.access.credential.Networks;
-import io.millrace.database.access.credential.Password;
-import io.millrace.database.catalog.Catalog;
+import io.millrace.catalog.access.LoginMethod;
+import io.millrace.catalog.access.credential.Networks;
+import io.millrace.catalog.access.credential.Password;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.sql.access.Identity;
 import io.millrace.sql.settings.SettingValues;
 import java.util.List;

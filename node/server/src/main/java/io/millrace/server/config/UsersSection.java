@@ -2,12 +2,12 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.database.access.ConfiguredProfiles;
-import io.millrace.database.access.LoginMethod;
-import io.millrace.database.access.credential.Networks;
-import io.millrace.database.access.credential.Origin;
-import io.millrace.database.access.credential.Password;
-import io.millrace.database.catalog.Catalog;
+import io.millrace.catalog.access.ConfiguredProfiles;
+import io.millrace.catalog.access.LoginMethod;
+import io.millrace.catalog.access.credential.Networks;
+import io.millrace.catalog.access.credential.Origin;
+import io.millrace.catalog.access.credential.Password;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.UserClauses;

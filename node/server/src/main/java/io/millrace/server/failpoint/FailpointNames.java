@@ -1,18 +1,18 @@
 package io.millrace.server.failpoint;
 
+import io.millrace.backup.restore.RestoreFailpoints;
+import io.millrace.backup.write.BackupFailpoints;
+import io.millrace.catalog.ddl.DdlFailpoints;
 import io.millrace.coordination.commit.CommitFailpoints;
 import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.fence.FenceFailpoints;
 import io.millrace.coordination.oncluster.OnClusterFailpoints;
-import io.millrace.database.backup.restore.RestoreFailpoints;
-import io.millrace.database.backup.write.BackupFailpoints;
-import io.millrace.database.ddl.DdlFailpoints;
 import io.millrace.database.refresh.RefreshFailpoints;
-import io.millrace.database.table.iceberg.IcebergFailpoints;
 import io.millrace.database.table.kafka.ProduceFailpoints;
 import io.millrace.database.table.newfield.NewColumnFailpoints;
 import io.millrace.database.table.outbox.topic.OutboxFailpoints;
 import io.millrace.ingest.consume.ConsumerFailpoints;
+import io.millrace.lake.table.IcebergFailpoints;
 import io.millrace.storage.cut.CutFailpoints;
 import io.millrace.storage.load.LoadFailpoints;
 import io.millrace.storage.mergescheduler.MergeFailpoints;

@@ -1,10 +1,10 @@
 package io.millrace.server.health;
 
+import io.millrace.catalog.access.Principals;
 import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.access.Principals;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;

@@ -1,7 +1,7 @@
 package io.millrace.server.health;
 
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.log.PartId;
-import io.millrace.database.catalog.Catalog;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;

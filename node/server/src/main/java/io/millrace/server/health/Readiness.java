@@ -1,5 +1,9 @@
 package io.millrace.server.health;
 
+import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
@@ -7,10 +11,6 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.server.http.NodeHealth;
 import io.millrace.server.http.ReplicaDelay;
 import io.millrace.storage.replica.Fetch;

@@ -1,7 +1,7 @@
 package io.millrace.server.http;
 
 import io.millrace.api.http.ResponseCompression;
-import io.millrace.database.access.Principals;
+import io.millrace.catalog.access.Principals;
 import io.millrace.database.session.ClientFacts;
 import io.millrace.database.session.ClientLink;
 import io.millrace.database.session.QueryProgress;

@@ -1,5 +1,6 @@
 package io.millrace.server.identity;
 
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
@@ -9,7 +10,6 @@ import io.millrace.coordination.member.ClusterRoot;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.storage.journal.RollbackDetector;

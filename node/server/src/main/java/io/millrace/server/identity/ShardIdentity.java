@@ -1,6 +1,8 @@
 package io.millrace.server.identity;
 
 import io.millrace.api.configfile.ConfigException;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.KnownWriter;
@@ -12,8 +14,6 @@ import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.distributed.ReplicaSearch;
 import io.millrace.database.table.distributed.ShardPaths;

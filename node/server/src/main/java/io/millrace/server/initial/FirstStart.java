@@ -1,6 +1,7 @@
 package io.millrace.server.initial;
 
 import io.millrace.api.configfile.ConfigException;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.ephemeral.HoldState;
@@ -8,7 +9,6 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;

@@ -1,10 +1,10 @@
 package io.millrace.server.login;
 
-import io.millrace.database.access.LoginMethod;
-import io.millrace.database.access.StoredUser;
-import io.millrace.database.access.credential.Networks;
-import io.millrace.database.access.credential.Secret;
-import io.millrace.database.catalog.Catalog;
+import io.millrace.catalog.access.LoginMethod;
+import io.millrace.catalog.access.StoredUser;
+import io.millrace.catalog.access.credential.Networks;
+import io.millrace.catalog.access.credential.Secret;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.server.config.User;
 import io.millrace.sql.access.Identity;
 import io.millrace.sql.settings.SettingValues;

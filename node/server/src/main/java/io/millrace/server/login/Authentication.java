@@ -1,14 +1,14 @@
 package io.millrace.server.login;
 
 import io.millrace.api.http.Credentials;
+import io.millrace.catalog.access.Directory;
+import io.millrace.catalog.access.credential.Networks;
+import io.millrace.catalog.access.credential.Password;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.access.Directory;
-import io.millrace.database.access.credential.Networks;
-import io.millrace.database.access.credential.Password;
 import io.millrace.database.audit.AuditTrail;
-import io.millrace.database.catalog.Catalog;
 import io.millrace.database.session.ClientFacts;
 import io.millrace.server.config.User;
 import io.millrace.server.login.Verdict.Known;

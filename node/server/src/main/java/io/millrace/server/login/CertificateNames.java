@@ -1,6 +1,6 @@
 package io.millrace.server.login;
 
-import io.millrace.database.access.LoginMethod;
+import io.millrace.catalog.access.LoginMethod;
 import io.millrace.sql.syntax.UserClauses;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;

@@ -1,8 +1,9 @@
 package io.millrace.server.login;
 
 import io.millrace.api.http.Credentials;
-import io.millrace.database.access.credential.Password;
-import io.millrace.database.access.credential.Secret;
+import io.millrace.catalog.access.credential.Password;
+import io.millrace.catalog.access.credential.Secret;
+import io.millrace.values.error.UserException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.millrace.server.login;
 
-import io.millrace.database.access.credential.Networks;
+import io.millrace.catalog.access.credential.Networks;
 import io.millrace.server.config.User;
 import java.util.Map;
 import org.slf4j.Logger;

@@ -1,5 +1,6 @@
 package io.millrace.server.main;
 
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.member.Members;
@@ -12,7 +13,6 @@ import io.millrace.coordination.znode.Znodes;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import io.millrace.coordination.zookeeper.ZooKeeperInspector;
-import io.millrace.database.catalog.Catalog;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.server.config.NodeConfig;

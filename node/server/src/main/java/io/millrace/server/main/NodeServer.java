@@ -1,14 +1,15 @@
 package io.millrace.server.main;
 
 import io.millrace.api.configfile.ConfigException;
+import io.millrace.catalog.access.Directory;
+import io.millrace.catalog.access.Principals;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.loop.Loops;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.access.Directory;
-import io.millrace.database.access.Principals;
 import io.millrace.database.audit.AuditTrail;
+import io.millrace.database.feature.Feature;
 import io.millrace.database.gauge.ProcessGauges;
 import io.millrace.database.meter.MeterList;
 import io.millrace.server.config.Availability;
@@ -84,14 +85,15 @@ final class NodeServer implements AutoCloseable {
 
     /** Without statements for the first start. */
     static NodeServer start(ConfigInForce inForce, ProcessEnd end) {
-        return start(inForce, List.of(), end);
+        return start(inForce, List.of(), NodeFeatures.all(inForce), end);
     }
 
     /**
      * @param initial for the cluster's first start
      * @throws ConfigException ports taken, directory in use: a sentence that says what to do
      */
-    static NodeServer start(ConfigInForce inForce, List<InitialStatement> initial, ProcessEnd end) {
+    static NodeServer start(ConfigInForce inForce, List<InitialStatement> initial, List<Feature> features,
+            ProcessEnd end) {
         NodeConfig config = inForce.get();
         LOG.info("Starting with {}", config);
         UsersWithoutPassword.tell(config.users());
@@ -161,7 +163,7 @@ final class NodeServer implements AutoCloseable {
             NodeWiring.Doors doors = new NodeWiring.Doors(authentication, sqlPorts, queries, armed);
             NodeRuns runs = new NodeRuns(inForce, meters, readiness, queries);
             Consumer<StartedComponents> run = pieces -> new NodeWiring(new Startup(inForce, inForce.get(), store,
-                    certificates, meters, failpoints, readiness, end, pieces, runs, audit, loops), doors, schemas)
+                    certificates, meters, failpoints, readiness, end, pieces, runs, audit, loops), doors, schemas, features)
                     .start(servers, installationId, initial);
             return new NodeServer(inForce, readiness, http, tcp, started, runs, Thread.ofPlatform()
                     .daemon()

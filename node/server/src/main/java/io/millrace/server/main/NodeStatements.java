@@ -1,11 +1,9 @@
 package io.millrace.server.main;
 
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.RecentLevel;
+import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.coordination.oncluster.ClusterQueueRunner;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.Activity;
-import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.refresh.RefreshCommands;
 import io.millrace.database.statement.StatementTasks;
 import io.millrace.database.statement.access.ChangeAccess;
@@ -51,7 +49,6 @@ import io.millrace.database.statement.system.FlushOutbox;
 import io.millrace.database.statement.system.ReloadDictionaries;
 import io.millrace.database.statement.system.ReplayDeadLetters;
 import io.millrace.database.statement.system.SyncReplica;
-import io.millrace.database.statement.topic.TopicFunctions;
 import io.millrace.database.system.AccessListing;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
@@ -64,7 +61,6 @@ import io.millrace.sql.syntax.ShowAccess;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SystemAction;
 import io.millrace.storage.mergescheduler.Merges;
-import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
 import java.util.Set;
 
@@ -93,9 +89,6 @@ final class NodeStatements {
     }
 
     void addQueries(Activity activity, AccessListing access) {
-        ReplicaContext replicas = tables.services().storage().context();
-        tables.useTopics(new TopicFunctions(catalog::catalog, tables,
-                new RecentLevel(new ClusterLevel(replicas.znodes()), replicas.ticker())));
         tasks.add(Statement.SelectStatement.class,
                 new OwnShardNotice(new SelectRows(tables), tables.services().storage().topologies(), catalog::catalog));
         tasks.add(Statement.Explain.class, new ExplainStatement(tables));

@@ -2,13 +2,15 @@ package io.millrace.server.main;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.rpc.DrainAccess;
+import io.millrace.backup.job.BackupJobs;
+import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.rebalance.Rebalancer;
+import io.millrace.database.feature.Feature;
+import io.millrace.database.feature.OpenNode;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.statement.StatementRunner;
 import io.millrace.database.statement.alter.AlterParts;
@@ -21,6 +23,7 @@ import io.millrace.database.statement.insert.Inserts;
 import io.millrace.database.statement.oncluster.AllNodes;
 import io.millrace.database.statement.oncluster.OnClusterExecution;
 import io.millrace.database.table.LiveTables;
+import io.millrace.rebalance.job.Rebalancer;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.failpoint.StartFailpoints;
@@ -31,6 +34,7 @@ import io.millrace.server.initial.FirstStart;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.rpc.AdminServer;
+import io.millrace.server.rpc.BackupService;
 import io.millrace.server.rpc.CallRights;
 import io.millrace.server.rpc.DrainService;
 import io.millrace.server.zkrecovery.RestoreReplica;
@@ -61,6 +65,7 @@ final class NodeWiring {
     private final NodeConfig config;
     private final Doors doors;
     private final NodeSchemas schemas;
+    private final List<Feature> features;
     private final Ticker ticker = Ticker.SYSTEM;
     private final Drain drain;
 
@@ -74,7 +79,8 @@ final class NodeWiring {
     record Doors(Authentication authentication, Map<String, Integer> sqlPorts, AwaitedQueries queries,
             Optional<ArmedFailpoints> armed) {}
 
-    NodeWiring(Startup start, Doors doors, NodeSchemas schemas) {
+    NodeWiring(Startup start, Doors doors, NodeSchemas schemas, List<Feature> features) {
+        this.features = features;
         this.start = start;
         this.config = start.config();
         this.doors = doors;
@@ -87,17 +93,15 @@ final class NodeWiring {
         try {
             ClusterWiring cluster = new ClusterWiring(start, zooKeeperServers, installationId); // step 3
             StorageWiring storage = StorageWiring.open(start, cluster); // step 4
-            TableWiring tables = new TableWiring(start, cluster, storage, schemas);
+            TableWiring tables = new TableWiring(start, cluster, storage, schemas, features);
             if (cluster.onDisk.tables().findAny().isPresent()) {
                 enterShard(cluster, tables); // it may have rows
             }
-            Rebalancer rebalancer = new Rebalancer(tables.live, tables.catalog::catalog, tables.resources,
-                    start.meters());
             ZkRecoveryWiring rebuild = ZkRecoveryWiring.open(start, cluster, storage, tables);
             NodeInfo self = register(cluster, storage,
                     start.runs()
                             .bind("rpc_port", config.rpcPort(),
-                                    port -> openAdminPort(port, rebalancer, rebuild, tables)));
+                                    port -> openAdminPort(port, rebuild, tables)));
             start.failpoints().reach(StartFailpoints.AFTER_REGISTRATION);
             TableWiring.Opened opened = tables.open(); // step 5
             start.keep(drain)
@@ -105,7 +109,6 @@ final class NodeWiring {
                             tables.catalog::catalog, tables.live, opened.ddl()::followConsumers, storage.merges(),
                             storage.calls(), tables.refreshes, tables.activity::runningIds, opened.asyncInserts()));
             start.failpoints().reach(StartFailpoints.AFTER_TABLES);
-            start.keep(rebalancer).follow();
             StatementRunner statements = statements(rebuild, storage, tables, opened, self);
             AllNodes.serve(storage.calls(), statements, ticker);
             start.keep(tables.live.consumption()
@@ -114,7 +117,7 @@ final class NodeWiring {
                             () -> tables.log.lastIndex().orElse(-1) <= opened.applier().appliedIndex()));
             runInitial(initial, cluster, tables, statements);
             serve(statements, cluster, storage, tables);
-            tables.backups.startSchedule(statements);
+            tables.registry.serving(statements);
         } catch (RuntimeException | Error e) {
             if (start.isStopping()) {
                 return;
@@ -134,14 +137,16 @@ final class NodeWiring {
         });
     }
 
-    private int openAdminPort(int port, Rebalancer rebalancer, ZkRecoveryWiring rebuild, TableWiring tables) {
+    private int openAdminPort(int port, ZkRecoveryWiring rebuild, TableWiring tables) {
         DrainService drainer = new DrainService(drain);
         AdminServer admin = start.keep(AdminServer.start(config.listenHost(), port,
                 new RunningNodeAdmin(tables.running, tables.live.services().kafka().ledgers(), ticker,
                         Optional.of(drainer)),
                 doors.authentication(), new CallRights(tables.live.principals(), start.audit()),
-                start.certificates().rpc(config), doors.armed(), Optional.of(rebalancer),
-                Optional.of(rebuild.rebuilds()), Optional.of(tables.backups.service(doors.queries()))));
+                start.certificates().rpc(config), doors.armed(), tables.registry.provided(Rebalancer.class),
+                Optional.of(rebuild.rebuilds()), tables.registry.provided(BackupJobs.class)
+                        .map(jobs -> new BackupService(config.nodeName(), doors.queries(), jobs::all,
+                                () -> start.inForce().get().schedule()))));
         admin.followReadiness(() -> start.readiness().missing().isEmpty());
         tellDrainAccess(admin.port(), drainer.secret());
         return admin.port();
@@ -180,7 +185,7 @@ final class NodeWiring {
         ShardChanges changes = new ShardChanges(
                 new AlterParts(targets, tables, parts.retention,
                         new PartitionMoves(targets, new Partitions(storage.context()), tables.services().contexts())),
-                new LoggedDdl(catalog, opened.ddl(), tables, inserts, inForce));
+                new LoggedDdl(catalog, opened.ddl(), tables, inserts, inForce, parts.registry.ddlHooks()));
         start.keep(parts.orders)
                 .start(new OnClusterExecution(changes, parts.resources, opened.applier()::appliedIndex),
                         opened.applier()::wake);
@@ -192,7 +197,7 @@ final class NodeWiring {
                 parts.orders);
         kinds.addTableCommands(storage.merges(), parts.retention, opened.asyncInserts(), parts.refreshes.commands());
         kinds.addNodeCommands(start.inForce(), schemas, storage.replicas());
-        parts.backups.addStatements(kinds.tasks(), parts, opened, changes.logged(), self);
+        parts.registry.opened(new OpenNode(kinds.tasks(), changes.logged(), opened.staging(), self));
         return new StatementRunner(inForce, kinds.tasks(), catalog, tables, opened.asyncInserts(), parts.resources,
                 parts.activity, start.audit(), start.meters());
     }

@@ -1,5 +1,9 @@
 package io.millrace.server.main;
 
+import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
@@ -7,10 +11,6 @@ import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.shard.Topology;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.refresh.Refreshes;
 import io.millrace.database.system.DictionaryStatus;
 import io.millrace.database.system.EmptiedShardWarning;

@@ -1,5 +1,6 @@
 package io.millrace.server.main;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.ledger.Counters;
@@ -8,7 +9,6 @@ import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.statement.system.ControlConsumers;
 import io.millrace.database.table.Consumption;
 import io.millrace.database.table.definition.StorageServices;

@@ -130,7 +130,7 @@ public final class ServerCommand {
         ProcessEnd end = new ProcessEnd();
         Thread.setDefaultUncaughtExceptionHandler(end::uncaught);
         CountDownLatch closed = new CountDownLatch(1);
-        NodeServer server = NodeServer.start(inForce, initial, end);
+        NodeServer server = NodeServer.start(inForce, initial, NodeFeatures.all(inForce), end);
         Hangup.reloads(inForce);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             end.stop();

@@ -1,11 +1,11 @@
 package io.millrace.server.main;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogCodec;
-import io.millrace.database.catalog.DroppedTable;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.ddl.CatalogRecords;
-import io.millrace.database.ddl.CatalogStore;
+import io.millrace.catalog.ddl.CatalogRecords;
+import io.millrace.catalog.ddl.CatalogStore;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogCodec;
+import io.millrace.catalog.definition.DroppedTable;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.storage.store.MetaSpace;
 import java.util.List;
 import java.util.Optional;

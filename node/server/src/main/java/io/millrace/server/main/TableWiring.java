@@ -1,5 +1,15 @@
 package io.millrace.server.main;
 
+import io.millrace.catalog.access.AccessConfig;
+import io.millrace.catalog.access.Principals;
+import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.ddl.CatalogSnapshot;
+import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.ddl.DdlApplier;
+import io.millrace.catalog.ddl.DdlService;
+import io.millrace.catalog.ddl.FirstCatalog;
+import io.millrace.catalog.ddl.StagingLog;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlProgress;
 import io.millrace.coordination.ddl.DdlSnapshots;
@@ -11,26 +21,18 @@ import io.millrace.coordination.oncluster.ClusterQueueRunner;
 import io.millrace.coordination.shard.OwnNode;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.access.AccessConfig;
-import io.millrace.database.access.Principals;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.MeterHistory;
-import io.millrace.database.backup.cut.ClusterCuts;
-import io.millrace.database.backup.cut.Cuts;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.ddl.CatalogSnapshot;
-import io.millrace.database.ddl.CurrentCatalog;
-import io.millrace.database.ddl.DdlApplier;
-import io.millrace.database.ddl.DdlService;
-import io.millrace.database.ddl.FirstCatalog;
-import io.millrace.database.ddl.StagingLog;
+import io.millrace.database.cut.ClusterCuts;
+import io.millrace.database.cut.Cuts;
+import io.millrace.database.feature.Feature;
+import io.millrace.database.feature.FeatureContext;
+import io.millrace.database.feature.FeatureRegistry;
 import io.millrace.database.file.NodeFiles;
 import io.millrace.database.gauge.KafkaGauges;
 import io.millrace.database.gauge.TableGauges;
 import io.millrace.database.gauge.TierGauges;
 import io.millrace.database.meter.MeterList;
-import io.millrace.database.pipeline.ClusterPipelines;
 import io.millrace.database.refresh.Refreshes;
 import io.millrace.database.resource.CpuShare;
 import io.millrace.database.resource.QueryResources;
@@ -39,6 +41,7 @@ import io.millrace.database.resource.TemporaryDisk;
 import io.millrace.database.system.AccessListing;
 import io.millrace.database.system.AccessTables;
 import io.millrace.database.system.AuditTables;
+import io.millrace.database.system.BackgroundTaskTable;
 import io.millrace.database.system.LimitTables;
 import io.millrace.database.system.ShardWarning;
 import io.millrace.database.system.StorageFacts;
@@ -55,7 +58,7 @@ import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaSearch;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.distributed.SweptCatalog;
-import io.millrace.database.table.move.LiveMoves;
+import io.millrace.database.table.engine.TableEngines;
 import io.millrace.database.table.remote.FragmentService;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.settings.KafkaTableSettings;
@@ -69,6 +72,7 @@ import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
+import io.millrace.sql.table.TopicTables;
 import io.millrace.storage.cut.NodeCuts;
 import io.millrace.storage.partrepair.LostPartRepair;
 import io.millrace.storage.replica.BlockInserter;
@@ -84,11 +88,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** The catalog and the tables: made in step 4 of the start, opened in step 5. Used by the thread {@code startup}. */
 final class TableWiring {
@@ -108,7 +113,7 @@ final class TableWiring {
     final RunningNode running;
     final Activity activity;
     final AccessListing listing;
-    final NodeBackups backups;
+    final FeatureRegistry registry;
     private final Startup start;
     private final NodeConfig config;
     private final ClusterWiring cluster;
@@ -118,7 +123,6 @@ final class TableWiring {
     private final ShardWatch shards;
     private final Sweeps sweeps;
     private final MeterHistory history;
-    private final ClusterPipelines pipelines;
     /** Of the default profile, for what belongs to no session. Follows the configuration. */
     private volatile SettingValues serverSettings;
     /** Follows the configuration too. */
@@ -130,7 +134,8 @@ final class TableWiring {
     record Opened(DdlService ddl, DdlApplier applier, AsyncInserts asyncInserts, StagingLog staging) {}
 
     /** Loads the catalog, and opens no table yet. */
-    TableWiring(Startup start, ClusterWiring cluster, StorageWiring storage, NodeSchemas schemas) {
+    TableWiring(Startup start, ClusterWiring cluster, StorageWiring storage, NodeSchemas schemas,
+            List<Feature> features) {
         this.start = start;
         this.config = start.config();
         this.cluster = cluster;
@@ -154,13 +159,18 @@ final class TableWiring {
                 new Tiers(storage.context(), storage.merges(), config.cold().policies(), meters));
         sweeps = new Sweeps(storage.context(), storage.replicas(), storage.calls(),
                 new SweptCatalog(current, new ShardPaths(cluster.znodes, macros)), config.cold().grace(), meters);
-        live = new LiveTables(services(schemas));
         access = start.inForce().get().access();
         start.inForce().follow(next -> () -> access = next.access());
-        live.principals(new Principals(() -> catalog.catalog().directory(), () -> access,
-                () -> knowsAllItCan.getAsBoolean() || cluster.rescue.isOn(), Ticker.SYSTEM, InstantSource.system()));
+        Principals principals = new Principals(() -> catalog.catalog().directory(), () -> access,
+                () -> knowsAllItCan.getAsBoolean() || cluster.rescue.isOn(), Ticker.SYSTEM, InstantSource.system());
+        SystemTables systemTables = new SystemTables();
+        registry = new FeatureRegistry(systemTables, start::keep, action -> start.inForce().follow(_ -> action));
+        TableEngines engines = new TableEngines(features.stream()
+                .flatMap(feature -> feature.engines().entrySet().stream())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+        live = new LiveTables(services(schemas),
+                new LiveTables.Additions(principals, systemTables, () -> registry.provided(TopicTables.class), engines));
         live.inserts().holdForOtherShards();
-        new LiveMoves(live).serve();
         heldCuts = new NodeCuts(storage.context(), storage.replicas());
         heldCuts.serve(storage.calls());
         cuts = new ClusterCuts(live, current, heldCuts);
@@ -180,17 +190,18 @@ final class TableWiring {
         });
         activity = Activity.of(() -> start.inForce().get().database());
         history = new MeterHistory(meters);
-        pipelines = new ClusterPipelines(running, live, InstantSource.system());
-        backups = new NodeBackups(start, cluster);
-        listing = new AccessListing(live.principals(), () -> ListedUsers.of(start.inForce().get()));
-        live.systemTables(new SystemTables(running, meters,
+        listing = new AccessListing(principals, () -> ListedUsers.of(start.inForce().get()));
+        systemTables.add(SystemTables.builtIn(running, meters,
                 new StorageFacts(start.store(), storage.merges().history(), sweeps, cluster.inspector,
                         live.services().contexts()),
-                Ticker.SYSTEM, live::collections, activity, history, backups.facts(),
-                Stream.of(AuditTables.of(config.nodeName(), start.audit()), AccessTables.of(listing),
-                        pipelines.systemTables(), LimitTables.of(live.principals(), activity))
-                        .flatMap(List::stream)
-                        .toList()));
+                Ticker.SYSTEM, live::collections, activity, history, registry::warnings));
+        systemTables.add(AuditTables.of(config.nodeName(), start.audit()));
+        systemTables.add(AccessTables.of(listing));
+        systemTables.add(LimitTables.of(principals, activity));
+        systemTables.add(List.of(BackgroundTaskTable.of(start.loops())));
+        FeatureContext context = new FeatureContext(live, live.services(), catalog::catalog, running, resources, cuts,
+                heldCuts, meters);
+        features.forEach(feature -> feature.register(context, registry));
         KafkaGauges.showIn(meters, running, InstantSource.system());
         TableGauges.showIn(meters, running, Ticker.SYSTEM);
         TierGauges.showIn(meters, catalog::catalog, retention.tiers());
@@ -290,7 +301,6 @@ final class TableWiring {
         start.keep(retention.tiers()).start();
         cluster.unlessRescued(sweeps::start).ifPresent(start::keep);
         start.keep(history.start());
-        start.keep(pipelines.start());
     }
 
     private KafkaTableSettings.SessionDefaults kafkaDefaults() {

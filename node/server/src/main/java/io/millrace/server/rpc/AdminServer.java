@@ -8,7 +8,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.rpc.CurrentSslContext;
 import io.millrace.api.rpc.proto.AdminGrpc;
-import io.millrace.database.rebalance.Rebalancer;
+import io.millrace.rebalance.job.Rebalancer;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.zkrecovery.ZkRecovery;

@@ -1,17 +1,17 @@
 package io.millrace.server.zkrecovery;
 
+import io.millrace.catalog.ddl.CatalogSnapshot;
+import io.millrace.catalog.ddl.CatalogStore;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.ddl.DdlSeed;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.ddl.CatalogSnapshot;
-import io.millrace.database.ddl.CatalogStore;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.server.identity.ClusterMemory;
 import io.millrace.storage.detached.DetachedParts;

@@ -1,9 +1,9 @@
 package io.millrace.server.zkrecovery;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.distributed.ShardRemains;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;

@@ -1,5 +1,12 @@
 package io.millrace.server.zkrecovery;
 
+import io.millrace.catalog.access.AccessEntity;
+import io.millrace.catalog.access.Directory;
+import io.millrace.catalog.ddl.CatalogSnapshot;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlSeed;
 import io.millrace.coordination.fence.KnownWriter;
@@ -7,13 +14,6 @@ import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.TopologyNode;
 import io.millrace.coordination.table.TableSchema;
-import io.millrace.database.access.AccessEntity;
-import io.millrace.database.access.Directory;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.ViewSources;
-import io.millrace.database.ddl.CatalogSnapshot;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.distributed.ShardRemains;
 import io.millrace.database.table.distributed.ShardingKey;

@@ -1,8 +1,8 @@
 package io.millrace.server.zkrecovery;
 
-import io.millrace.database.access.DirectGrants;
-import io.millrace.database.access.Directory;
-import io.millrace.database.access.Grantee;
+import io.millrace.catalog.access.DirectGrants;
+import io.millrace.catalog.access.Directory;
+import io.millrace.catalog.access.Grantee;
 import io.millrace.sql.access.GrantListing;
 import io.millrace.sql.syntax.SqlText;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.millrace.server.zkrecovery;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogCodec;
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.shard.TopologyNode;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogCodec;
 import io.millrace.database.table.definition.Macros;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

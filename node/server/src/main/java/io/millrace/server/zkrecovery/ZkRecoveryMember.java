@@ -1,5 +1,8 @@
 package io.millrace.server.zkrecovery;
 
+import io.millrace.catalog.ddl.CatalogSnapshot;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.thread.Task;
@@ -8,9 +11,6 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.ddl.CatalogSnapshot;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.storage.call.NodeCalls;

@@ -1,12 +1,12 @@
 package io.millrace.server.zkrecovery;
 
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
-import io.millrace.database.catalog.Catalog;
 import io.millrace.database.table.LiveTables;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.identity.ClusterMemory;

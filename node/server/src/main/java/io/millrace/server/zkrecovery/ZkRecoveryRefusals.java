@@ -1,5 +1,6 @@
 package io.millrace.server.zkrecovery;
 
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlSeed;
@@ -19,7 +20,6 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
 import io.millrace.server.zkrecovery.MemberCalls.Member;
 import io.millrace.storage.journal.DiskReport;
 import io.millrace.storage.journal.ReplicaReport;

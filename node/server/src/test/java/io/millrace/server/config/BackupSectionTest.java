@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.database.backup.format.BackupLink;
-import io.millrace.database.backup.place.BackupConfig;
-import io.millrace.database.backup.place.BackupPlace;
-import io.millrace.database.backup.place.BackupPlaces;
+import io.millrace.backup.format.BackupLink;
+import io.millrace.backup.place.BackupConfig;
+import io.millrace.backup.place.BackupPlace;
+import io.millrace.backup.place.BackupPlaces;
 import io.millrace.database.table.definition.S3Endpoint;
 import io.millrace.database.table.definition.S3Endpoints;
 import io.millrace.storage.object.ObjectStore;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigFiles;
-import io.millrace.database.access.credential.Networks;
-import io.millrace.database.access.credential.Password;
+import io.millrace.catalog.access.credential.Networks;
+import io.millrace.catalog.access.credential.Password;
 import io.millrace.sql.settings.SettingValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigFiles;
-import io.millrace.database.access.credential.Password;
+import io.millrace.catalog.access.credential.Password;
 import io.millrace.server.config.ConfigInForce.Reloaded;
 import java.util.ArrayList;
 import java.util.List;

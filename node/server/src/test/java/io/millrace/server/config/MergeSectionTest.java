@@ -3,8 +3,8 @@ package io.millrace.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.database.catalog.Catalogs;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.Catalogs;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.mergetree.MergeTreeRecipe;
 import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.mergescheduler.MergeLimits;

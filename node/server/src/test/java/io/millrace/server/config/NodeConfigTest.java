@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.database.access.credential.Password;
+import io.millrace.catalog.access.credential.Password;
 import io.millrace.server.main.ServerCommand;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.storage.replica.MaintenanceLimits;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.configfile.ConfigFiles;
-import io.millrace.database.access.Directory;
-import io.millrace.database.access.Profiles;
+import io.millrace.catalog.access.Directory;
+import io.millrace.catalog.access.Profiles;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.Profile;
 import io.millrace.sql.syntax.SettingsChange.Writability;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.database.backup.schedule.BackupSchedule;
+import io.millrace.backup.schedule.BackupSchedule;
 import io.millrace.sql.parser.BackupPieces;
 import java.time.Duration;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.configfile.ConfigException;
-import io.millrace.database.access.credential.Networks;
-import io.millrace.database.access.credential.Origin;
+import io.millrace.catalog.access.credential.Networks;
+import io.millrace.catalog.access.credential.Origin;
 import io.millrace.sql.settings.QuerySettings;
 import java.net.InetAddress;
 import java.util.List;

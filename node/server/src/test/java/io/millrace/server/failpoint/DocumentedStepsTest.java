@@ -67,20 +67,20 @@ final class DocumentedStepsTest {
                     "Steps of putting a part aside"),
             new Protocol("open", "replication/storage/src/main/java/io/millrace/storage/store", "Steps of opening"),
             new Protocol("cut", "replication/storage/src/main/java/io/millrace/storage/cut", "Steps"),
-            new Protocol("backup", "node/database/src/main/java/io/millrace/database/backup/write",
+            new Protocol("backup", "node/backup/src/main/java/io/millrace/backup/write",
                     "Steps of a backup"),
-            new Protocol("erase", "node/database/src/main/java/io/millrace/database/backup/write",
+            new Protocol("erase", "node/backup/src/main/java/io/millrace/backup/write",
                     "Steps of a deletion"),
-            new Protocol("restore", "node/database/src/main/java/io/millrace/database/backup/restore", "Steps"),
-            new Protocol("load", "node/database/src/main/java/io/millrace/database/backup/load", "Steps"),
+            new Protocol("restore", "node/backup/src/main/java/io/millrace/backup/restore", "Steps"),
+            new Protocol("load", "node/backup/src/main/java/io/millrace/backup/load", "Steps"),
             new Protocol("outbox", "node/database/src/main/java/io/millrace/database/table/outbox/topic", "Steps"),
-            new Protocol("iceberg", "node/database/src/main/java/io/millrace/database/table/iceberg", "Steps"),
+            new Protocol("iceberg", "node/lake/src/main/java/io/millrace/lake/table", "Steps"),
             new Protocol("columns", "node/database/src/main/java/io/millrace/database/table/newfield", "Steps"),
             new Protocol("refresh", "node/database/src/main/java/io/millrace/database/refresh", "Steps of a refresh"),
             new Protocol("order", "coordination/src/main/java/io/millrace/coordination/oncluster", "Steps"),
             new Protocol("fence", "coordination/src/main/java/io/millrace/coordination/fence", "Steps"),
             new Protocol("commit", "coordination/src/main/java/io/millrace/coordination/commit", "Steps"),
-            new Protocol("ddl", "node/database/src/main/java/io/millrace/database/catalog", "Steps of a statement"),
+            new Protocol("ddl", "node/catalog/src/main/java/io/millrace/catalog/definition", "Steps of a statement"),
             new Protocol("rebuild", "node/server/src/main/java/io/millrace/server/zkrecovery", "Steps"),
             new Protocol("start", "node/server/src/main/java/io/millrace/server/main", "Start"));
 
@@ -206,7 +206,8 @@ final class DocumentedStepsTest {
     void everyProtocolIsHere() throws IOException {
         List<String> known = PROTOCOLS.stream().map(Protocol::packageInfo).toList();
         List<String> forgotten = new ArrayList<>();
-        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/database",
+        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/catalog",
+                "node/database", "node/backup", "node/lake", "node/rebalance", "node/pipelines",
                 "node/server")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 for (Path file : files.filter(f -> f.endsWith("package-info.java")).toList()) {
@@ -229,7 +230,8 @@ final class DocumentedStepsTest {
     @Test
     void everyClassOfNamesIsListed() throws IOException {
         Set<String> found = new TreeSet<>();
-        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/database",
+        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/catalog",
+                "node/database", "node/backup", "node/lake", "node/rebalance", "node/pipelines",
                 "node/server")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 files.filter(f -> f.getFileName().toString().matches("\\w+Failpoints\\.java"))

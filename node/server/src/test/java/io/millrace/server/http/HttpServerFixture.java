@@ -1,8 +1,8 @@
 package io.millrace.server.http;
 
+import io.millrace.catalog.access.credential.Password;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.access.credential.Password;
 import io.millrace.database.meter.MeterList;
 import io.millrace.server.config.HttpLimits;
 import io.millrace.server.config.User;

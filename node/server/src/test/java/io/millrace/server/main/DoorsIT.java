@@ -200,7 +200,7 @@ final class DoorsIT {
         write(name, more);
         ConfigInForce inForce = new ConfigInForce(() -> ConfigFiles.load(dir.resolve(name + ".yaml")));
         configurations.put(name, inForce);
-        started.add(NodeServer.start(inForce, INITIAL, new ProcessEnd()));
+        started.add(NodeServer.start(inForce, INITIAL, NodeFeatures.all(inForce), new ProcessEnd()));
     }
 
     @AfterAll

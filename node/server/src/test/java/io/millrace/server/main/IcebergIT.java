@@ -3,8 +3,8 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.http.NoticeHeader;
-import io.millrace.database.lake.iceberg.SmallCatalog;
 import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.lake.iceberg.SmallCatalog;
 import io.millrace.storage.s3.S3Address;
 import io.millrace.storage.s3.S3Limits;
 import io.millrace.storage.s3.S3Login;

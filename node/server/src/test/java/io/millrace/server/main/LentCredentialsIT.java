@@ -2,9 +2,9 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.catalog.ddl.DdlFailpoints;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.ddl.DdlFailpoints;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

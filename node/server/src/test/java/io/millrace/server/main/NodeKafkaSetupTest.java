@@ -3,9 +3,9 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.configfile.ConfigFiles;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Catalogs;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.Catalogs;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.KafkaSetup;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.kafka.KafkaDefinition;

@@ -4,9 +4,9 @@ import static io.millrace.server.main.RightsRig.denied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.millrace.backup.write.BackupFailpoints;
+import io.millrace.catalog.ddl.DdlFailpoints;
 import io.millrace.coordination.oncluster.OnClusterFailpoints;
-import io.millrace.database.backup.write.BackupFailpoints;
-import io.millrace.database.ddl.DdlFailpoints;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;

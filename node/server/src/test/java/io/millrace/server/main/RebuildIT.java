@@ -3,7 +3,7 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.millrace.database.table.iceberg.IcebergFailpoints;
+import io.millrace.lake.table.IcebergFailpoints;
 import io.millrace.storage.zkrecovery.ZkRecoveryFailpoints;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.backup.restore.RestoreFailpoints;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.backup.restore.RestoreFailpoints;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;

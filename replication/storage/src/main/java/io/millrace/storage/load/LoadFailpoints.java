@@ -1,6 +1,6 @@
 package io.millrace.storage.load;
 
-/** The failpoints of a load, named after the steps in {@code database.backup.load}. */
+/** The failpoints of a load, named after the steps in {@code backup.load}. */
 public final class LoadFailpoints {
     /** The coordinator is about to write placements and KeeperMap rows. */
     public static final String BEFORE_LOAD = "load.1.before";

@@ -1,5 +1,5 @@
 /**
- * Loads the files of parts from elsewhere into a table that nobody uses yet. {@code database.backup.load} has the whole protocol, with its
+ * Loads the files of parts from elsewhere into a table that nobody uses yet. {@code backup.load} has the whole protocol, with its
  * steps; steps 2 and 3 are here.
  *
  * <h2>Terms</h2>

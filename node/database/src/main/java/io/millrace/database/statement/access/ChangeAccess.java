@@ -1,10 +1,10 @@
 package io.millrace.database.statement.access;
 
-import io.millrace.database.access.Directory;
-import io.millrace.database.access.PolicyDefiner;
-import io.millrace.database.access.Resolution;
-import io.millrace.database.access.change.AccessChange;
-import io.millrace.database.catalog.AccessStep;
+import io.millrace.catalog.access.Directory;
+import io.millrace.catalog.access.PolicyDefiner;
+import io.millrace.catalog.access.Resolution;
+import io.millrace.catalog.access.change.AccessChange;
+import io.millrace.catalog.definition.AccessStep;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;

@@ -1,9 +1,9 @@
 package io.millrace.database.statement.access;
 
-import io.millrace.database.access.Directory;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.ViewSources;
-import io.millrace.database.definer.Definers;
+import io.millrace.catalog.access.Directory;
+import io.millrace.catalog.definer.Definers;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.database.table.DefinerCheck;
 import io.millrace.database.table.LiveTables;
 import io.millrace.sql.syntax.AccessStatement;

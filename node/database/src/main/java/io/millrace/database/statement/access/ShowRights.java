@@ -1,8 +1,8 @@
 package io.millrace.database.statement.access;
 
-import io.millrace.database.access.AccessEntity;
-import io.millrace.database.access.RowPolicy;
-import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.catalog.access.AccessEntity;
+import io.millrace.catalog.access.RowPolicy;
+import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;

@@ -1,8 +1,8 @@
 package io.millrace.database.statement.access;
 
-import io.millrace.database.access.NameSet;
-import io.millrace.database.access.Role;
-import io.millrace.database.access.RowPolicy;
+import io.millrace.catalog.access.NameSet;
+import io.millrace.catalog.access.Role;
+import io.millrace.catalog.access.RowPolicy;
 import io.millrace.database.system.ListedUser;
 import io.millrace.sql.syntax.AccessStatement;
 import io.millrace.sql.syntax.AccessStatement.Verb;

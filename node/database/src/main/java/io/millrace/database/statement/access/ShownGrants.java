@@ -1,6 +1,6 @@
 package io.millrace.database.statement.access;
 
-import io.millrace.database.access.Directory;
+import io.millrace.catalog.access.Directory;
 import io.millrace.database.system.AccessListing;
 import io.millrace.database.system.AccessListing.Holder;
 import io.millrace.sql.access.GrantListing;

@@ -1,9 +1,9 @@
 package io.millrace.database.statement.access;
 
-import io.millrace.database.access.LoginMethod;
-import io.millrace.database.access.change.AccessChange;
-import io.millrace.database.access.credential.Networks;
-import io.millrace.database.access.credential.PasswordHash;
+import io.millrace.catalog.access.LoginMethod;
+import io.millrace.catalog.access.change.AccessChange;
+import io.millrace.catalog.access.credential.Networks;
+import io.millrace.catalog.access.credential.PasswordHash;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.UserClauses;
 import io.millrace.sql.syntax.UserClauses.MethodKind;

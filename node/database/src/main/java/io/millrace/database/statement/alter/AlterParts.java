@@ -1,8 +1,8 @@
 package io.millrace.database.statement.alter;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TtlClauses;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TtlClauses;
 import io.millrace.database.statement.RescueRule;
 import io.millrace.database.statement.define.DropLimits;
 import io.millrace.database.table.LiveTables;

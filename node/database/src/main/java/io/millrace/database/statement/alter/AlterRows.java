@@ -1,7 +1,7 @@
 package io.millrace.database.statement.alter;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.ddl.DdlService;
+import io.millrace.catalog.ddl.DdlService;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;

@@ -1,9 +1,9 @@
 package io.millrace.database.statement.alter;
 
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TtlClauses;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TtlClauses;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;

@@ -1,11 +1,11 @@
 package io.millrace.database.statement.alter;
 
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.DictionaryUses;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.MutationCommand;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.DictionaryUses;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.storage.mergescheduler.TableMerges;

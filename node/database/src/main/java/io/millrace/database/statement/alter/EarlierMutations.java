@@ -1,10 +1,10 @@
 package io.millrace.database.statement.alter;
 
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.mutation.CompiledMutation;
 import io.millrace.sql.syntax.AlterAction;

@@ -1,7 +1,7 @@
 package io.millrace.database.statement.alter;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.Mutation;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
@@ -18,6 +18,7 @@ import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.mergescheduler.TableMutations;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.millrace.database.statement.alter;
 
+import io.millrace.catalog.ddl.DdlService;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.MutationCommand;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.ddl.DdlService;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.database.table.mergetree.MergeTreeSource;

@@ -1,7 +1,7 @@
 package io.millrace.database.statement.alter;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.mergetree.DeduplicateRule;

@@ -1,10 +1,10 @@
 package io.millrace.database.statement.alter;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TtlClauses;
 import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationCommand;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TtlClauses;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.mutation.SharedValues;

@@ -1,10 +1,10 @@
 package io.millrace.database.statement.alter;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.EngineClause;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.EngineClause;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.engine.SmallEngine;
 import io.millrace.database.table.keyvalue.RowEdit;

@@ -1,8 +1,8 @@
 package io.millrace.database.statement.alter;
 
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.log.PartFact;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.sql.syntax.PartitionCommand;

@@ -1,13 +1,13 @@
 package io.millrace.database.statement.alter;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.deadletter.DeadLetterTables;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.ddl.CurrentCatalog;
-import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.distributed.TablePlacements;

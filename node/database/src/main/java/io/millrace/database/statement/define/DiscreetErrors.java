@@ -1,11 +1,11 @@
 package io.millrace.database.statement.define;
 
-import io.millrace.database.backup.plan.Renaming;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.HiddenNames;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.namedcollection.CollectionArguments;
-import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.HiddenNames;
+import io.millrace.catalog.definition.Renaming;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.namedcollection.CollectionArguments;
+import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.DdlStatement;

@@ -1,34 +1,34 @@
 package io.millrace.database.statement.define;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.outbox.Outbox;
-import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The size limits of one statement for what it drops. Sizes are those of this node's shard. */
 public record DropLimits(LiveTables tables, SettingValues settings) {
     /** Checks the tables that a statement drops or replaces. */
-    void check(DdlStatement statement, Catalog catalog, String database, Principal author) {
+    void check(DdlStatement statement, Catalog catalog, String database, QueryContext context, List<DdlHook> hooks) {
         for (TableEntry table : dropped(statement, catalog, database).toList()) {
             if (table.kind() != TableKind.ICEBERG) {
                 checkTable(table);
-            } else if (!settings.get(QuerySettings.ICEBERG_DISCARD_UNSENT_ROWS)) {
-                new LakeStatements(tables).requireSent(table, catalog, author);
             }
+            hooks.forEach(hook -> hook.checkDrop(table, catalog, context));
         }
     }
 

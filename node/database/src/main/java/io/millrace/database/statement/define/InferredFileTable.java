@@ -1,6 +1,6 @@
 package io.millrace.database.statement.define;
 
-import io.millrace.database.catalog.EngineName;
+import io.millrace.catalog.definition.EngineName;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.file.FileFunction;
 import io.millrace.database.table.file.FileTable;

@@ -1,14 +1,14 @@
 package io.millrace.database.statement.define;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.NestedColumns;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.ddl.DdlGuard;
-import io.millrace.database.ddl.DdlService;
-import io.millrace.database.definer.PrivilegeEscalation;
-import io.millrace.database.definer.SecurityClauses;
-import io.millrace.database.namedcollection.CollectionArguments;
+import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.ddl.DdlGuard;
+import io.millrace.catalog.ddl.DdlService;
+import io.millrace.catalog.definer.PrivilegeEscalation;
+import io.millrace.catalog.definer.SecurityClauses;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.NestedColumns;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
@@ -41,14 +41,14 @@ import java.util.function.UnaryOperator;
 
 /** Sends a statement through the DDL log, and fills the table that it creates. Any thread. */
 public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts inserts,
-        Supplier<DatabaseConfig> config) implements StatementTask<DdlStatement> {
+        Supplier<DatabaseConfig> config, List<DdlHook> hooks) implements StatementTask<DdlStatement> {
     private static final long LARGE_BLOCK_BYTES = 256 << 20;
 
     @Override
     public QueryResult run(DdlStatement written, StatementCall call) {
         QueryContext context = call.context();
         String database = context.currentDatabase();
-        DdlStatement statement = new LakeStatements(tables).named(withSecurity(written, context), database);
+        DdlStatement statement = completed(withSecurity(written, context), database);
         if (!(statement instanceof DdlStatement.CreateDatabase) && !(statement instanceof DdlStatement.Drop)) {
             tables.requireDatabase(database);
         }
@@ -66,6 +66,14 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
             execution.run();
         }
         return call.done();
+    }
+
+    private DdlStatement completed(DdlStatement written, String database) {
+        DdlStatement statement = written;
+        for (DdlHook hook : hooks) {
+            statement = hook.complete(statement, database);
+        }
+        return statement;
     }
 
     private static DdlStatement withSecurity(DdlStatement statement, QueryContext context) {
@@ -93,7 +101,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
     /** Refuses an ALTER, or the loss of a table, as {@link #run} would on this node, and changes nothing. */
     public void check(DdlStatement statement, QueryContext context) {
         String database = context.currentDatabase();
-        new DropLimits(tables, context.settings()).check(statement, catalog.catalog(), database, context.principal());
+        new DropLimits(tables, context.settings()).check(statement, catalog.catalog(), database, context, hooks);
         if (statement instanceof DdlStatement.AlterTable) {
             discreetly(statement, context,
                     () -> ddl.check(new NestedColumns(catalog.catalog(), database, context.settings())
@@ -115,7 +123,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         // IF NOT EXISTS leaves a table that is there alone, with its rows.
         boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
                 && catalog.catalog().entry(create.name().inDatabase(database)).isPresent();
-        new DropLimits(tables, settings).check(statement, catalog.catalog(), database, context.principal());
+        new DropLimits(tables, settings).check(statement, catalog.catalog(), database, context, hooks);
         if (!isThere && !settings.get(QuerySettings.ALLOW_NAMED_COLLECTION_OVERRIDE_BY_DEFAULT)) {
             CollectionArguments.requireOverridable(statement, tables.collections());
         }
@@ -125,17 +133,16 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         if (isThere && inferred.isNeeded(statement)) {
             return; // its data may be gone, and nothing would change
         }
-        FeedChanges feeds = new FeedChanges(statement, tables, context);
+        List<DdlHook.Guard> guards = hooks.stream().map(hook -> hook.guard(statement, context)).toList();
         DdlGuard guard = guard(context).and((before, step) -> {
             StatementNeeds.recheck(statement, step, new RequestScope(context, before, tables::collections));
-            new LakeStatements(tables).reach(before, step, settings);
-            feeds.check(before, step);
+            guards.forEach(each -> each.check(before, step));
         });
         UnaryOperator<DdlStatement> run = each -> {
             DdlStatement done = ddl.execute(nested.flatten(inferred.complete(TableArguments.qualify(each, database))),
                     database, timeout,
                     query -> columns(query, context), guard);
-            feeds.finish();
+            guards.forEach(DdlHook.Guard::finish);
             return done;
         };
         Optional<TableReplacement> replacement = TableReplacement.of(statement, catalog.catalog(), database);

@@ -1,6 +1,6 @@
 package io.millrace.database.statement.define;
 
-import io.millrace.database.catalog.Catalog;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;

@@ -1,14 +1,14 @@
 package io.millrace.database.statement.define;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogMachine;
-import io.millrace.database.catalog.CatalogStep;
-import io.millrace.database.catalog.ColumnTypes;
-import io.millrace.database.catalog.Completion;
-import io.millrace.database.catalog.NestedColumns;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.ddl.TableHost;
+import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.ddl.TableHost;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogMachine;
+import io.millrace.catalog.definition.CatalogStep;
+import io.millrace.catalog.definition.ColumnTypes;
+import io.millrace.catalog.definition.Completion;
+import io.millrace.catalog.definition.NestedColumns;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.database.statement.StatementCall;

@@ -1,7 +1,7 @@
 package io.millrace.database.statement.insert;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.file.FileFunction;

@@ -1,8 +1,8 @@
 package io.millrace.database.statement.insert;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.session.ClientLink;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryResult;

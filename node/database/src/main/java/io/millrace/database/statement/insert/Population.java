@@ -1,11 +1,11 @@
 package io.millrace.database.statement.insert;
 
-import io.millrace.database.catalog.NameQualifier;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.ViewSources;
-import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.definer.PrivilegeEscalation;
-import io.millrace.database.definer.SecurityClauses;
+import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.definer.PrivilegeEscalation;
+import io.millrace.catalog.definer.SecurityClauses;
+import io.millrace.catalog.definition.NameQualifier;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;

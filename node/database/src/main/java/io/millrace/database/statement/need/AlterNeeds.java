@@ -1,7 +1,7 @@
 package io.millrace.database.statement.need;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;

@@ -1,12 +1,12 @@
 package io.millrace.database.statement.need;
 
-import io.millrace.database.catalog.EngineName;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.namedcollection.CollectionArguments;
+import io.millrace.catalog.definition.EngineName;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.database.table.file.FileTable;
-import io.millrace.database.table.iceberg.IcebergAddress;
+import io.millrace.database.table.iceberg.IcebergArguments;
 import io.millrace.database.table.iceberg.IcebergSetting;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
@@ -126,7 +126,7 @@ public final class EngineNeeds {
         lakeSource(engine, asking);
         CollectionArguments.name(engine)
                 .ifPresent(collection -> asking.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION));
-        if (new IcebergAddress(storage, asking.collections().get()).hasCatalog()) {
+        if (new IcebergArguments(storage, asking.collections().get()).hasCatalog()) {
             requireBoth(Privilege.URL, asking);
         }
     }
@@ -145,7 +145,7 @@ public final class EngineNeeds {
      * @param keys those that a statement sets or deletes
      */
     static void moveLakes(String collection, Stream<String> keys, RequestScope asking) {
-        if (keys.anyMatch(IcebergAddress::namesPlace)) {
+        if (keys.anyMatch(IcebergArguments::namesPlace)) {
             asking.catalog()
                     .storedTables()
                     .filter(table -> table.kind() == TableKind.ICEBERG)

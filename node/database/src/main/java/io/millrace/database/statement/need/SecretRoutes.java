@@ -1,6 +1,6 @@
 package io.millrace.database.statement.need;
 
-import io.millrace.database.namedcollection.CollectionArguments;
+import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;

@@ -1,11 +1,11 @@
 package io.millrace.database.statement.need;
 
-import io.millrace.database.catalog.DroppedTable;
-import io.millrace.database.catalog.EngineArguments;
-import io.millrace.database.catalog.EngineName;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.namedcollection.CollectionArguments;
+import io.millrace.catalog.definition.DroppedTable;
+import io.millrace.catalog.definition.EngineArguments;
+import io.millrace.catalog.definition.EngineName;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.namedcollection.CollectionArguments;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;

@@ -1,12 +1,12 @@
 package io.millrace.database.statement.need;
 
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.CatalogStep;
-import io.millrace.database.catalog.CopiedStorage;
-import io.millrace.database.catalog.ForwardingTables;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.CatalogStep;
+import io.millrace.catalog.definition.CopiedStorage;
+import io.millrace.catalog.definition.ForwardingTables;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.database.system.SystemTables;
 import io.millrace.sql.access.Need;
@@ -23,6 +23,7 @@ import io.millrace.sql.syntax.ShowAccess;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.FileCall;
 import io.millrace.sql.table.S3Call;
+import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package io.millrace.database.statement.need;
 
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.DictionaryUses;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.DictionaryUses;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.system.SystemTables;
 import io.millrace.sql.analysis.binding.DictionaryCalls;
 import io.millrace.sql.syntax.BareCalls;

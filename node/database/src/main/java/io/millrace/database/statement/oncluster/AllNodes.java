@@ -1,13 +1,13 @@
 package io.millrace.database.statement.oncluster;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.ddl.DdlResult;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.ShardNode;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.session.ClientLink;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;

@@ -1,10 +1,10 @@
 package io.millrace.database.statement.oncluster;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.Topology;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.database.statement.StatementCall;

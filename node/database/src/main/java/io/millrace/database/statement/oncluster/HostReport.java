@@ -1,8 +1,8 @@
 package io.millrace.database.statement.oncluster;
 
+import io.millrace.catalog.ddl.DdlService;
 import io.millrace.coordination.ddl.DdlResult;
 import io.millrace.coordination.shard.ShardNode;
-import io.millrace.database.ddl.DdlService;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.system.TextRows;

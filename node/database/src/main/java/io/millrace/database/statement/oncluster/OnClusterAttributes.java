@@ -1,8 +1,8 @@
 package io.millrace.database.statement.oncluster;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.oncluster.ClusterStatement;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.statement.alter.ShardChanges;
 import io.millrace.database.table.mutation.SharedValues;
 import io.millrace.sql.access.Principal;

@@ -1,5 +1,7 @@
 package io.millrace.database.statement.oncluster;
 
+import io.millrace.catalog.ddl.DdlService;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
@@ -13,8 +15,6 @@ import io.millrace.coordination.shard.ShardNode;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.ddl.DdlService;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.syntax.SqlText;

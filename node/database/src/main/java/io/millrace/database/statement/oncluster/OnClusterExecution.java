@@ -1,14 +1,14 @@
 package io.millrace.database.statement.oncluster;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.ddl.DdlResult;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.oncluster.ClusterStatement;
 import io.millrace.coordination.oncluster.ClusterWork;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.session.UserErrors;
 import io.millrace.database.statement.alter.ShardChanges;

@@ -1,7 +1,7 @@
 package io.millrace.database.statement.oncluster;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.statement.alter.ShardChanges;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.AlterAction;

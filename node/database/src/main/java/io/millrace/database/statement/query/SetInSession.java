@@ -1,6 +1,6 @@
 package io.millrace.database.statement.query;
 
-import io.millrace.database.access.Principals;
+import io.millrace.catalog.access.Principals;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.Session;
 import io.millrace.database.statement.StatementCall;

@@ -1,7 +1,7 @@
 package io.millrace.database.statement.show;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;

@@ -1,8 +1,8 @@
 package io.millrace.database.statement.system;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;

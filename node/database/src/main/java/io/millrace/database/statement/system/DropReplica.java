@@ -1,5 +1,7 @@
 package io.millrace.database.statement.system;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.ddl.NodeRemoval;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
@@ -9,8 +11,6 @@ import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;

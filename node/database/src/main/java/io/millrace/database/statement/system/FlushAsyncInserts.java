@@ -1,6 +1,6 @@
 package io.millrace.database.statement.system;
 
-import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;

@@ -1,12 +1,12 @@
 package io.millrace.database.statement.system;
 
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ShardRemains;
 import java.util.List;

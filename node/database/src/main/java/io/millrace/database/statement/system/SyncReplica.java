@@ -1,11 +1,11 @@
 package io.millrace.database.statement.system;
 
+import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;

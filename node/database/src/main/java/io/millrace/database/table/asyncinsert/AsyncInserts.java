@@ -1,12 +1,12 @@
 package io.millrace.database.table.asyncinsert;
 
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.AsyncInsertLog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.insert.BatchCommit;
 import io.millrace.database.table.insert.SmallInsert;
 import io.millrace.database.table.insert.TableWriter;

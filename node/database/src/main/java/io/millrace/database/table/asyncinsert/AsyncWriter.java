@@ -1,11 +1,11 @@
 package io.millrace.database.table.asyncinsert;
 
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.AsyncInsertLog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.TableSetting;
 import io.millrace.database.session.ClientLink;
 import io.millrace.database.table.insert.InsertWriter;
 import io.millrace.database.table.insert.SmallInsert;

@@ -1,6 +1,6 @@
 package io.millrace.database.table.definition;
 
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;

@@ -1,12 +1,13 @@
 package io.millrace.database.table.definition;
 
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;

@@ -1,8 +1,8 @@
 package io.millrace.database.table.definition;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaSection;
 import java.util.Map;

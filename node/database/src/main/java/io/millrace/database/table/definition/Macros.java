@@ -1,6 +1,6 @@
 package io.millrace.database.table.definition;
 
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.HashMap;

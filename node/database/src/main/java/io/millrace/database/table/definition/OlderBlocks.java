@@ -1,7 +1,7 @@
 package io.millrace.database.table.definition;
 
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;

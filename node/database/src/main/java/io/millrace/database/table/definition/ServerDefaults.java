@@ -1,7 +1,7 @@
 package io.millrace.database.table.definition;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.definer.Definers;
+import io.millrace.catalog.definer.Definers;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.file.NodeFiles;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;

@@ -1,9 +1,9 @@
 package io.millrace.database.table.definition;
 
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TypeChange;
 import io.millrace.coordination.log.ContentChecksum;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TypeChange;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.Expression;

@@ -1,6 +1,6 @@
 package io.millrace.database.table.definition;
 
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.replica.TableReplica;

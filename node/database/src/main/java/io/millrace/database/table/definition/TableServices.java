@@ -1,6 +1,6 @@
 package io.millrace.database.table.definition;
 
-import io.millrace.database.catalog.Catalog;
+import io.millrace.catalog.definition.Catalog;
 import io.millrace.sql.table.QueryContext;
 import java.util.function.Supplier;
 

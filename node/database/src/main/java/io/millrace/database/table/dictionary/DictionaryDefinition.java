@@ -1,7 +1,7 @@
 package io.millrace.database.table.dictionary;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.definer.Definers;
+import io.millrace.catalog.definer.Definers;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.sql.execution.CompiledExpressions;

@@ -1,6 +1,6 @@
 package io.millrace.database.table.dictionary;
 
-import io.millrace.database.definer.Definers;
+import io.millrace.catalog.definer.Definers;
 import io.millrace.database.table.definition.ForwardingResolver;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.distributed.ReplicaCatchUp;

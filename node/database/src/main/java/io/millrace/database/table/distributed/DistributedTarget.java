@@ -1,10 +1,10 @@
 package io.millrace.database.table.distributed;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Topology;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.UserException;

@@ -1,12 +1,12 @@
 package io.millrace.database.table.distributed;
 
-import io.millrace.database.catalog.BackingTable;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.EngineArguments;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.ViewSources;
+import io.millrace.catalog.definition.BackingTable;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.EngineArguments;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;

@@ -1,11 +1,11 @@
 package io.millrace.database.table.distributed;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topology;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.sql.settings.RefreshSettings;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.RefreshClause;

@@ -1,11 +1,11 @@
 package io.millrace.database.table.distributed;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.shard.ShardSearch;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Macros;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.database.table.distributed;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;

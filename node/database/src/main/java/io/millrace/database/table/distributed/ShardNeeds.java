@@ -1,7 +1,7 @@
 package io.millrace.database.table.distributed;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

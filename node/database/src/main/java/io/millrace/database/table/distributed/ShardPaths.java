@@ -1,12 +1,12 @@
 package io.millrace.database.table.distributed;
 
+import io.millrace.catalog.definition.EngineArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.EngineArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.sql.settings.Settings;

@@ -1,5 +1,8 @@
 package io.millrace.database.table.distributed;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.TableLog;
@@ -14,9 +17,6 @@ import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.outbox.Outbox;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package io.millrace.database.table.distributed;
 
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Shard;
@@ -7,7 +8,6 @@ import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.values.error.ErrorCode;

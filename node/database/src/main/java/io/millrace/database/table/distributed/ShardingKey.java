@@ -1,12 +1,12 @@
 package io.millrace.database.table.distributed;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.EngineArguments;
-import io.millrace.database.catalog.EngineClause;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.EngineArguments;
+import io.millrace.catalog.definition.EngineClause;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Trait;
@@ -17,6 +17,7 @@ import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.LongColumn;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;

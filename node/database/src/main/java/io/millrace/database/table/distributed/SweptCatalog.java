@@ -1,9 +1,9 @@
 package io.millrace.database.table.distributed;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.storage.sweep.SweptTables;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.millrace.database.table.distributed;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.shard.FirstPlacement;
@@ -12,9 +15,6 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeConflictException;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.parser.SqlParser;

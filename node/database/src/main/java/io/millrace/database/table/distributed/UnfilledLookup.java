@@ -1,9 +1,9 @@
 package io.millrace.database.table.distributed;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.shard.Topology;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;

@@ -1,10 +1,10 @@
 package io.millrace.database.table.engine;
 
+import io.millrace.catalog.definition.BackingTable;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.database.catalog.BackingTable;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;

@@ -1,10 +1,10 @@
 package io.millrace.database.table.engine;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.thread.Threads;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.TableServices;

@@ -1,10 +1,10 @@
 package io.millrace.database.table.engine;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;

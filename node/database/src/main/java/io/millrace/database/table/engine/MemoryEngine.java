@@ -1,8 +1,8 @@
 package io.millrace.database.table.engine;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.OlderBlocks;
 import io.millrace.database.table.definition.ServerDefaults;

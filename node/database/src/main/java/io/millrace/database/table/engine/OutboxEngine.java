@@ -6,7 +6,7 @@ import io.millrace.storage.part.TableLayout;
 import java.util.Optional;
 
 /** An engine whose rows leave the cluster through an {@link Outbox}. Its kind has {@link TableKind.Feature#OUTBOX}. */
-public sealed interface OutboxEngine extends TableEngine permits KafkaEngine, IcebergEngine {
+public non-sealed interface OutboxEngine extends TableEngine {
     /** Of an open engine. The engines of the table's later entries take it over. */
     Outbox outbox();
 

@@ -1,9 +1,9 @@
 package io.millrace.database.table.engine;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.keyvalue.RedisDefinition;

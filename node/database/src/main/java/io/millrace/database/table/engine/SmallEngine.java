@@ -1,6 +1,6 @@
 package io.millrace.database.table.engine;
 
-import io.millrace.database.catalog.EngineClause;
+import io.millrace.catalog.definition.EngineClause;
 import io.millrace.database.table.keyvalue.RowEdit;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;

@@ -1,20 +1,18 @@
 package io.millrace.database.table.engine;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
-import io.millrace.database.table.definition.ServerDefaults;
-import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.StoredCast;
-import io.millrace.database.table.definition.TableServices;
 import io.millrace.sql.table.TableDefinition;
-import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,34 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The thread {@code ddl} opens, closes and drops. Any thread may read and write an open engine.
  */
 public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullEngine, OutboxEngine, ViewEngine,
-        MaterializedViewEngine, MergeEngine, FileEngine, SmallEngine, UnreadableEngine {
-    /**
-     * Never fails, so that a table with a wrong definition can be dropped.
-     *
-     * @param resolver where views find their tables
-     */
-    static TableEngine of(TableEntry entry, TableServices services, TableResolver resolver) {
-        ServerDefaults server = services.server();
-        StorageServices storage = services.storage();
-        return switch (entry.kind()) {
-            case MERGE_TREE -> new MergeTreeEngine(entry, server, storage);
-            case MEMORY -> new MemoryEngine(entry, server);
-            case FILE -> new FileEngine(entry, server);
-            case LOG, SET, JOIN, KEY_VALUE -> new BackedEngine(entry, server, storage, resolver);
-            case DICTIONARY -> new DictionaryEngine(entry, server, storage, resolver);
-            case KEEPER_MAP -> new KeeperMapEngine(entry, server, storage);
-            case REDIS -> new RedisEngine(entry, server, storage.ticker());
-            case BUFFER, DISTRIBUTED -> new ForwardingEngine(entry, server, resolver);
-            case MERGE -> new MergeEngine(entry, server);
-            case NULL -> new NullEngine(entry, server);
-            case KAFKA -> new KafkaEngine(entry, services);
-            case ICEBERG -> new IcebergEngine(entry, services);
-            case VIEW -> new ViewEngine(entry, server, resolver);
-            case MATERIALIZED_VIEW -> new MaterializedViewEngine(entry, server, resolver);
-            case UNREADABLE -> new UnreadableEngine(entry, server, storage);
-        };
-    }
-
+        MaterializedViewEngine, MergeEngine, FileEngine, SmallEngine, UnreadableEngine, DisabledEngine {
     TableEntry entry();
 
     /** Columns and keys of the table. */
@@ -94,6 +65,14 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
      * @param maxPartitions table partitions that the rows may touch; 0 is no limit
      */
     TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions);
+
+    /** @throws UserException why an ALTER could not add these columns. The engine need not be open */
+    default void checkNewColumns(List<Field> added) {}
+
+    /** How long a Kafka table that writes here should gather a block at least, so that this table keeps up. */
+    default Duration leastBlockAge() {
+        return Duration.ZERO;
+    }
 
     /** The table with its columns and keys, for analysing a query. The engine need not be open. */
     default TableSource withoutRows() {

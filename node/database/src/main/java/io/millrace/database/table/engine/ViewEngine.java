@@ -1,11 +1,11 @@
 package io.millrace.database.table.engine;
 
+import io.millrace.catalog.definer.Definers;
+import io.millrace.catalog.definer.Invoker;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.definer.Definers;
-import io.millrace.database.definer.Invoker;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;

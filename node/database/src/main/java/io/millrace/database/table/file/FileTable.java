@@ -1,8 +1,8 @@
 package io.millrace.database.table.file;
 
-import io.millrace.database.catalog.EngineClause;
-import io.millrace.database.catalog.EngineName;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.EngineClause;
+import io.millrace.catalog.definition.EngineName;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.file.DataFile;
 import io.millrace.database.file.FileDirectory;
 import io.millrace.database.file.FileSet;

@@ -1,10 +1,13 @@
 package io.millrace.database.table.iceberg;
 
-import io.millrace.database.lake.LakeDescription;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.sql.settings.Settings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -14,8 +17,8 @@ public enum IcebergSetting {
     ICEBERG_COMMIT_BYTES(Role.SENDING, Long.toString(128L << 20)),
     ICEBERG_OUTBOX_MAX_BYTES(Role.SENDING, Long.toString(10L << 30)),
     ICEBERG_OUTBOX_MAX_BLOCKS(Role.SENDING, "20000"),
-    ICEBERG_FILE_BYTES(Role.SENDING, Long.toString(LakeDescription.USUAL_FILE_BYTES)),
-    ICEBERG_SNAPSHOT_LIFETIME_MS(Role.SENDING, Long.toString(LakeDescription.USUAL_SNAPSHOT_LIFETIME.toMillis())),
+    ICEBERG_FILE_BYTES(Role.SENDING, Long.toString(256L << 20)),
+    ICEBERG_SNAPSHOT_LIFETIME_MS(Role.SENDING, Long.toString(Duration.ofDays(1).toMillis())),
     ICEBERG_SHARED_DIRECTORY(Role.SENDING, "0"),
     ICEBERG_FORMAT_VERSION(Role.PLACE, "2"),
     ICEBERG_USE_VERSION_HINT(Role.PLACE, "1"),
@@ -61,20 +64,39 @@ public enum IcebergSetting {
         return Stream.of(values()).filter(setting -> setting.key().equals(key)).findFirst();
     }
 
-    String in(Map<String, String> keys) {
+    public String in(Map<String, String> keys) {
         return keys.getOrDefault(key(), usual);
     }
 
-    boolean isUsualIn(Map<String, String> keys) {
+    public boolean isUsualIn(Map<String, String> keys) {
         return in(keys).equals(usual);
     }
 
-    long numberIn(Map<String, String> keys, long least, long most) {
+    public long numberIn(Map<String, String> keys, long least, long most) {
         String text = in(keys);
         if (!text.matches("\\d{1,18}") || Long.parseLong(text) < least || Long.parseLong(text) > most) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Setting " + key() + " must be an integer from " + least + " to " + most + ", not '" + text + "'");
         }
         return Long.parseLong(text);
+    }
+
+    /** Refuses an ALTER that would send the rows somewhere else. */
+    public static void requireSamePlace(TableEntry before, TableEntry after) {
+        changed(before, after, Role.PLACE).findFirst().ifPresent(setting -> {
+            throw new UserException(ErrorCode.READONLY_SETTING,
+                    "Setting " + setting.key() + " of table " + after.name() + " can be set only in CREATE TABLE");
+        });
+    }
+
+    public static boolean isLoginChanged(TableEntry before, TableEntry after) {
+        return changed(before, after, Role.LOGIN).findAny().isPresent();
+    }
+
+    private static Stream<IcebergSetting> changed(TableEntry before, TableEntry after, Role role) {
+        Map<String, String> old = Settings.texts(before.storage().settings());
+        Map<String, String> now = Settings.texts(after.storage().settings());
+        return Stream.of(values())
+                .filter(setting -> setting.role == role && !Objects.equals(old.get(setting.key()), now.get(setting.key())));
     }
 }

@@ -1,6 +1,6 @@
 package io.millrace.database.table.index;
 
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.sql.analysis.ExpressionAnalyzer;

@@ -1,6 +1,6 @@
 package io.millrace.database.table.insert;
 
-import io.millrace.database.definer.ViewErrors;
+import io.millrace.catalog.definer.ViewErrors;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.distributed.DistributedTarget;

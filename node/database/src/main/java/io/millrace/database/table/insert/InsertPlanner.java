@@ -1,14 +1,14 @@
 package io.millrace.database.table.insert;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.ViewSources;
-import io.millrace.database.deadletter.ViewErrorMode;
-import io.millrace.database.definer.DefinerNeeds;
-import io.millrace.database.definer.Definers;
-import io.millrace.database.definer.ViewErrors;
+import io.millrace.catalog.deadletter.ViewErrorMode;
+import io.millrace.catalog.definer.DefinerNeeds;
+import io.millrace.catalog.definer.Definers;
+import io.millrace.catalog.definer.ViewErrors;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.ViewSources;
 import io.millrace.database.table.definition.Constraints;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.TargetColumns;

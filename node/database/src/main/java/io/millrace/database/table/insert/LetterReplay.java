@@ -1,5 +1,6 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.deadletter.DeadLetterTables;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.commit.StaleBlockException;
@@ -12,7 +13,6 @@ import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.database.table.distributed.ShardChoice;

@@ -1,7 +1,7 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.distributed.Splitter;

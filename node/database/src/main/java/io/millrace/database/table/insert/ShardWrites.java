@@ -1,10 +1,10 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.distributed.ShardPaths;

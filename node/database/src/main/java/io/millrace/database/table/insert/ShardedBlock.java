@@ -1,5 +1,7 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.commit.PlacementGuard;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RetriableException;
@@ -11,8 +13,6 @@ import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.distributed.KeyedTables;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.distributed.ShardPaths;

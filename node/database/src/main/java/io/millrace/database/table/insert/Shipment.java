@@ -1,10 +1,10 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.storage.part.ByteReader;
 import io.millrace.storage.part.ByteWriter;

@@ -1,8 +1,8 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.formats.input.OmittedMask;

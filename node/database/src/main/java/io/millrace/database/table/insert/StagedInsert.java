@@ -1,12 +1,12 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.commit.PlacementGuard;
 import io.millrace.coordination.commit.StaleBlockException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.engine.MemoryEngine;

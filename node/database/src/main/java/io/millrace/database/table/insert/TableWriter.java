@@ -1,5 +1,7 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.definer.ViewErrors;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.HashTakenException;
 import io.millrace.coordination.commit.StaleBlockException;
@@ -12,8 +14,6 @@ import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.definer.ViewErrors;
 import io.millrace.database.table.distributed.Route;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.engine.TableWrite;

@@ -7,7 +7,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.database.table.distributed.ShardChoice;
 import io.millrace.database.table.distributed.ShardRouter;
 import io.millrace.database.table.distributed.Splitter;
-import io.millrace.database.table.engine.IcebergEngine;
+import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.KeptMessage;
@@ -90,7 +90,7 @@ public final class ViewSink implements BlockSink {
                     "a view was added that reads " + missing + "; the block is read again with them");
         }
         leastBlockAge = plan.tables()
-                .map(target -> target instanceof IcebergEngine lake ? lake.leastBlockAge() : Duration.ZERO)
+                .map(TableEngine::leastBlockAge)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         try {

@@ -1,6 +1,6 @@
 package io.millrace.database.table.insert;
 
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.ingest.block.BlockTrace;
 import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.block.KeptMessage;

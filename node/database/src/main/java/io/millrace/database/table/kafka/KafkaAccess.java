@@ -1,9 +1,9 @@
 package io.millrace.database.table.kafka;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.SmallRows;

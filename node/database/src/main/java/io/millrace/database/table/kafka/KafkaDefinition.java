@@ -1,8 +1,8 @@
 package io.millrace.database.table.kafka;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.namedcollection.CollectionArguments;
-import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.namedcollection.CollectionArguments;
+import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.table.definition.KafkaSetup;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.ingest.settings.KafkaSection;

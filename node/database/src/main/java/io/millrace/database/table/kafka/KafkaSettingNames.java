@@ -1,6 +1,6 @@
 package io.millrace.database.table.kafka;
 
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.settings.KnownSetting;
 import io.millrace.sql.settings.KnownSettings;

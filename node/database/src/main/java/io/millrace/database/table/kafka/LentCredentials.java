@@ -1,10 +1,10 @@
 package io.millrace.database.table.kafka;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.EngineName;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.EngineName;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.table.definition.KafkaSetup;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.ingest.settings.KafkaClientConfig;

@@ -1,6 +1,6 @@
 package io.millrace.database.table.keyvalue;
 
-import io.millrace.database.catalog.BackingTable;
+import io.millrace.catalog.definition.BackingTable;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.sql.table.BlockStream;

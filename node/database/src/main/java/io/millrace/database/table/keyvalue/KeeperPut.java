@@ -1,11 +1,11 @@
 package io.millrace.database.table.keyvalue;
 
+import io.millrace.catalog.definition.KeeperMapDefinition;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.keyvalue.MapKey;
 import io.millrace.coordination.keyvalue.ZnodeMap;
 import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.database.catalog.KeeperMapDefinition;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Collection;

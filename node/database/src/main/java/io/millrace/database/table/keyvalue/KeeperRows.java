@@ -1,12 +1,12 @@
 package io.millrace.database.table.keyvalue;
 
+import io.millrace.catalog.definition.KeeperMapDefinition;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.keyvalue.MapKey;
 import io.millrace.coordination.keyvalue.ZnodeMap;
 import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.database.catalog.KeeperMapDefinition;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.RowDecoder;

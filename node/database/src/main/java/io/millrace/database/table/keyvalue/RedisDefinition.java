@@ -1,7 +1,7 @@
 package io.millrace.database.table.keyvalue;
 
-import io.millrace.database.catalog.EngineClause;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.EngineClause;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.values.error.ErrorCode;

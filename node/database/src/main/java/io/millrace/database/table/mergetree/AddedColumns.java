@@ -1,8 +1,8 @@
 package io.millrace.database.table.mergetree;
 
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.DictionaryUses;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.DictionaryUses;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.SmallRows;

@@ -1,7 +1,7 @@
 package io.millrace.database.table.mergetree;
 
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.definition.StoredCast;
 import io.millrace.database.table.definition.TargetColumns;

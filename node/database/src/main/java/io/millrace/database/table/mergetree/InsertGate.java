@@ -1,11 +1,11 @@
 package io.millrace.database.table.mergetree;
 
+import io.millrace.catalog.definition.EngineName;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.coordination.commit.BlockWindow;
 import io.millrace.coordination.commit.WindowLimits;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.database.catalog.EngineName;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableSetting;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.TableReplica;

@@ -1,12 +1,12 @@
 package io.millrace.database.table.mergetree;
 
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.EngineArguments;
+import io.millrace.catalog.definition.EngineName;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.EngineArguments;
-import io.millrace.database.catalog.EngineName;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.catalog.TableSetting;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.mergetree.variant.VariantDefinition;
 import io.millrace.sql.settings.Settings;

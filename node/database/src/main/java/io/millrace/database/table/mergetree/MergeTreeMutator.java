@@ -1,9 +1,9 @@
 package io.millrace.database.table.mergetree;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.MutationList;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.StoredCast;
 import io.millrace.database.table.mutation.CompiledMutation;
 import io.millrace.database.table.mutation.MutatedRows;

@@ -1,7 +1,7 @@
 package io.millrace.database.table.mergetree;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableSetting;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.sql.settings.Settings;
 import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergeRecipe;

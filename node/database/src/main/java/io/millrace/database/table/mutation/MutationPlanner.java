@@ -1,9 +1,9 @@
 package io.millrace.database.table.mutation;
 
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.EngineArguments;
-import io.millrace.database.catalog.MergeVariant;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.EngineArguments;
+import io.millrace.catalog.definition.MergeVariant;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.sql.access.Principal;

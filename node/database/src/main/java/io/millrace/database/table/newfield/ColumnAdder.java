@@ -1,18 +1,19 @@
 package io.millrace.database.table.newfield;
 
+import io.millrace.catalog.definer.Definers;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.ephemeral.HoldState;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.definer.Definers;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.session.Session;
 import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.engine.TableEngine;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.parser.SqlParser;
@@ -39,6 +40,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,7 @@ public final class ColumnAdder implements AutoCloseable {
 
     private final TableServices services;
     private final Supplier<Catalog> catalogs;
+    private final Function<TableEntry, TableEngine> engines;
     private final QueryService statements;
     private final Leases leases;
     private final BooleanSupplier isAtEndOfLog;
@@ -60,10 +63,12 @@ public final class ColumnAdder implements AutoCloseable {
     private boolean isClosed;
 
     /** @param isAtEndOfLog asks ZooKeeper whether the tables have followed the whole DDL log */
-    ColumnAdder(TableServices services, Supplier<Catalog> catalogs, QueryService statements, Leases leases,
+    ColumnAdder(TableServices services, Supplier<Catalog> catalogs, Function<TableEntry, TableEngine> engines,
+            QueryService statements, Leases leases,
             BooleanSupplier isAtEndOfLog) {
         this.services = services;
         this.catalogs = catalogs;
+        this.engines = engines;
         this.statements = statements;
         this.leases = leases;
         this.isAtEndOfLog = isAtEndOfLog;
@@ -147,7 +152,7 @@ public final class ColumnAdder implements AutoCloseable {
             return false;
         }
         ColumnPath way = new ColumnPath(catalog, source);
-        Map<String, String> columns = new FieldAdmission(way, limit).admit(fields);
+        Map<String, String> columns = new FieldAdmission(way, limit, engines).admit(fields);
         List<ColumnPath.Stop> lacking = way.stops()
                 .stream()
                 .filter(stop -> lacks(stop.table(), columns.keySet()))

@@ -1,11 +1,11 @@
 package io.millrace.database.table.newfield;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.table.iceberg.IcebergDefinition;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.database.table.engine.TableEngine;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The tables that a new column of one Kafka table must get, in one catalog. Immutable once it is made; every node finds the same. */
@@ -121,13 +122,10 @@ final class ColumnPath {
         return Optional.empty();
     }
 
-    /** Why an Iceberg table on the way cannot get these columns. Its ALTER would fail, and the Kafka table would wait, for ever. */
-    Optional<String> faultInLakes(List<Field> added) {
+    /** Why a table on the path cannot get these columns. Its ALTER would fail, and the Kafka table would wait, for ever. */
+    Optional<String> faultInEngines(List<Field> added, Function<TableEntry, TableEngine> engines) {
         try {
-            stops.stream()
-                    .map(Stop::table)
-                    .filter(table -> table.kind() == TableKind.ICEBERG)
-                    .forEach(table -> new IcebergDefinition(table).checkWith(added));
+            stops.forEach(stop -> engines.apply(stop.table()).checkNewColumns(added));
             return Optional.empty();
         } catch (UserException e) {
             return Optional.of(String.valueOf(e.getMessage()));

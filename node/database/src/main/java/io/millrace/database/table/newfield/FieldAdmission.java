@@ -1,6 +1,8 @@
 package io.millrace.database.table.newfield;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.system.NewFieldStatus.State;
+import io.millrace.database.table.engine.TableEngine;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.error.UserException;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Decides, field by field, which ones become columns. Pure but for the places that it has given out; used once, by one thread. */
@@ -33,13 +36,15 @@ final class FieldAdmission {
 
     private final ColumnPath way;
     private final int limit;
+    private final Function<TableEntry, TableEngine> engines;
     private final Set<String> added = new HashSet<>();
     /** By this object. */
     private final Map<String, Field> admitted = new LinkedHashMap<>();
     /** Those that the tables of the way have for a name. */
     private final Map<String, Set<DataType>> types = new HashMap<>();
 
-    FieldAdmission(ColumnPath way, int limit) {
+    FieldAdmission(ColumnPath way, int limit, Function<TableEntry, TableEngine> engines) {
+        this.engines = engines;
         this.way = way;
         this.limit = limit;
         way.columns().forEach(column -> {
@@ -97,7 +102,7 @@ final class FieldAdmission {
         }
         Map<String, Field> next = new LinkedHashMap<>(admitted);
         next.put(name, new Field(name, DataTypes.parse(type)));
-        Optional<String> fault = way.faultInLakes(List.copyOf(next.values()));
+        Optional<String> fault = way.faultInEngines(List.copyOf(next.values()), engines);
         if (fault.isPresent()) {
             return new Verdict(State.REFUSED, fault.get(), type);
         }

@@ -1,9 +1,9 @@
 package io.millrace.database.table.newfield;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
-import io.millrace.database.definer.PrivilegeEscalation;
+import io.millrace.catalog.definer.PrivilegeEscalation;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.definition.KafkaSetup;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.kafka.KafkaDefinition;

@@ -1,9 +1,9 @@
 package io.millrace.database.table.newfield;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.commit.StaleBlockException;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.KeptMessage;

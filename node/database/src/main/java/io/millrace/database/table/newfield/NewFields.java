@@ -1,8 +1,8 @@
 package io.millrace.database.table.newfield;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.lease.Leases;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.system.NewFieldStatus;
 import io.millrace.database.system.NewFieldStatus.State;
@@ -38,20 +38,22 @@ public final class NewFields {
 
     private final TableServices services;
     private final Supplier<Catalog> catalogs;
+    private final Function<TableEntry, TableEngine> engines;
     private final NewFieldRegistry book = new NewFieldRegistry();
     private volatile List<KafkaEngine> tables = List.of();
     /** Null until the node can run statements. */
     private volatile @Nullable ColumnAdder adder;
 
     /** @param catalogs gives the one whose tables are open */
-    public NewFields(TableServices services, Supplier<Catalog> catalogs) {
+    public NewFields(TableServices services, Supplier<Catalog> catalogs, Function<TableEntry, TableEngine> engines) {
+        this.engines = engines;
         this.services = services;
         this.catalogs = catalogs;
     }
 
     /** From now on columns can be added, until the result is closed. */
     public ColumnAdder start(QueryService statements, Leases leases, BooleanSupplier isAtEndOfLog) {
-        ColumnAdder started = new ColumnAdder(services, catalogs, statements, leases, isAtEndOfLog);
+        ColumnAdder started = new ColumnAdder(services, catalogs, engines, statements, leases, isAtEndOfLog);
         adder = started;
         return started;
     }
@@ -75,7 +77,7 @@ public final class NewFields {
         if (!ColumnAdder.isCurrent(table, catalog)) {
             return true;
         }
-        Set<String> admitted = new FieldAdmission(new ColumnPath(catalog, table), settings.maxAddedColumns())
+        Set<String> admitted = new FieldAdmission(new ColumnPath(catalog, table), settings.maxAddedColumns(), engines)
                 .admit(fields)
                 .keySet();
         book.announce(table.uuid(), fields.stream().filter(field -> admitted.contains(field.name())).toList());
@@ -141,7 +143,7 @@ public final class NewFields {
                     field.type());
         }
         ColumnPath way = new ColumnPath(catalogs.get(), table);
-        FieldAdmission admission = new FieldAdmission(way, settings.maxAddedColumns());
+        FieldAdmission admission = new FieldAdmission(way, settings.maxAddedColumns(), engines);
         String obstacle = obstacle(way).orElse("");
         return field -> {
             FieldAdmission.Verdict verdict = admission.judge(field);

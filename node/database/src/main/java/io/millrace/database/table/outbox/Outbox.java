@@ -1,12 +1,12 @@
 package io.millrace.database.table.outbox;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.commit.TargetResult;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.ingest.settings.ViewDelivery;

@@ -1,6 +1,6 @@
 package io.millrace.database.table.projection;
 
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.sql.aggregate.combinator.OwnStates;
 import io.millrace.sql.expression.Fingerprints;

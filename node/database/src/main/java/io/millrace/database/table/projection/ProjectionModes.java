@@ -1,7 +1,7 @@
 package io.millrace.database.table.projection;
 
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableSetting;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.ProjectionRecipe;
 import io.millrace.values.error.ErrorCode;

@@ -1,10 +1,10 @@
 package io.millrace.database.table.remote;
 
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.distributed.ShardingKey;
 import io.millrace.database.table.remote.FragmentReply.Opened;
 import io.millrace.database.table.remote.FragmentReply.PlacementMark;

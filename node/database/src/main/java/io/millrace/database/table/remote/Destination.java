@@ -1,9 +1,9 @@
 package io.millrace.database.table.remote;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableArguments;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableArguments;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.sql.syntax.QualifiedName;
 import java.util.ArrayList;

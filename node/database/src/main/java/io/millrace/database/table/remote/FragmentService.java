@@ -1,9 +1,9 @@
 package io.millrace.database.table.remote;
 
+import io.millrace.catalog.access.Principals;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.database.access.Principals;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.TrackedQuery;
 import io.millrace.database.resource.QueryResources;

@@ -1,15 +1,15 @@
 package io.millrace.database.table.remote;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.ShardNode;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.InitialQuery;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ForwardedSource;

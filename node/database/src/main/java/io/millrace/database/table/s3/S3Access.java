@@ -1,6 +1,6 @@
 package io.millrace.database.table.s3;
 
-import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.table.definition.S3Endpoint;
 import io.millrace.database.table.definition.S3Endpoints;
 import io.millrace.sql.access.Need;

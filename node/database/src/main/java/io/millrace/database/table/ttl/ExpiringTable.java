@@ -1,15 +1,15 @@
 package io.millrace.database.table.ttl;
 
+import io.millrace.catalog.definition.BackingTable;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableSetting;
+import io.millrace.catalog.definition.TtlClauses;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.database.catalog.BackingTable;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableSetting;
-import io.millrace.database.catalog.TtlClauses;
 import io.millrace.database.table.mergetree.AddedColumns;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;

@@ -1,8 +1,8 @@
 package io.millrace.database.table.ttl;
 
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.coordination.log.PartId;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableSetting;
 import io.millrace.database.table.mergetree.AddedColumns;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.mergescheduler.TableMerges;

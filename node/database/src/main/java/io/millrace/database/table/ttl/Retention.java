@@ -1,12 +1,12 @@
 package io.millrace.database.table.ttl;
 
+import io.millrace.catalog.ddl.CurrentCatalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TtlClauses;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TtlClauses;
-import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.TableRetention;

@@ -1,11 +1,12 @@
 package io.millrace.database.table.ttl;
 
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.PartManifest;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import java.util.Arrays;

@@ -3,11 +3,11 @@ package io.millrace.database.table.definition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogCodec;
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.Catalogs;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogCodec;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.Catalogs;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.insert.TableFixture;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.parser.SqlParser;

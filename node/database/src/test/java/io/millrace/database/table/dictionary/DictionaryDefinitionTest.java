@@ -2,9 +2,9 @@ package io.millrace.database.table.dictionary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.database.catalog.CatalogCodec;
-import io.millrace.database.catalog.Catalogs;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.CatalogCodec;
+import io.millrace.catalog.definition.Catalogs;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.SqlText;
 import java.io.IOException;

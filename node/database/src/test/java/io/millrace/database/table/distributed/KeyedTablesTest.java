@@ -2,9 +2,9 @@ package io.millrace.database.table.distributed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Catalogs;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.Catalogs;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.sql.syntax.QualifiedName;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.millrace.database.table.distributed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.Catalogs;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.ShardNode;
 import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topology;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.system.ShardWarning;
 import java.util.List;
 import java.util.Map;

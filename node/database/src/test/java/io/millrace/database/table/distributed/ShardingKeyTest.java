@@ -3,8 +3,8 @@ package io.millrace.database.table.distributed;
 import static io.millrace.database.table.insert.TableFixture.CONTEXTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Catalogs;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.Catalogs;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;

@@ -3,8 +3,8 @@ package io.millrace.database.table.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Catalogs;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.Catalogs;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;

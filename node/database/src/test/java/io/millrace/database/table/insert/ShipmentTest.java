@@ -4,11 +4,11 @@ import static io.millrace.database.table.insert.TableFixture.column;
 import static io.millrace.database.table.insert.TableFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.Catalogs;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Catalogs;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.mergetree.InsertLimits;
 import io.millrace.storage.part.GoldenFile;

@@ -1,15 +1,16 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.catalog.definer.Definers;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.definer.Definers;
 import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.engine.TableEngines;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.QualifiedName;
@@ -58,7 +59,7 @@ public final class TableFixture implements TableResolver {
     }
 
     TableEngine live(TableEntry entry) {
-        return tables.computeIfAbsent(entry.uuid(), id -> TableEngine.of(entry, SERVICES, this));
+        return tables.computeIfAbsent(entry.uuid(), id -> TableEngines.BUILT_IN.of(entry, SERVICES, this));
     }
 
     InsertPlan plan(String table) {
@@ -99,5 +100,9 @@ public final class TableFixture implements TableResolver {
     static long value(Block block, String column, int row) {
         Column full = block.column(column).gather(new int[] {row}, 1);
         return ((LongColumn) full).valueAt(0);
+    }
+
+    public static TableEngine closedEngine(TableEntry entry) {
+        return TableEngines.BUILT_IN.of(entry, SERVICES, new TableFixture(Catalog.EMPTY));
     }
 }

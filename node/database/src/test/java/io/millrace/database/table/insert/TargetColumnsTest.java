@@ -3,7 +3,7 @@ package io.millrace.database.table.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.database.catalog.Catalogs;
+import io.millrace.catalog.definition.Catalogs;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.formats.input.OmittedMask;

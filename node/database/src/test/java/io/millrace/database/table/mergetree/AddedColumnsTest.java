@@ -3,8 +3,8 @@ package io.millrace.database.table.mergetree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.database.catalog.Catalogs;
-import io.millrace.database.catalog.TableEntry;
+import io.millrace.catalog.definition.Catalogs;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.insert.TableFixture;
 import io.millrace.values.error.UserException;

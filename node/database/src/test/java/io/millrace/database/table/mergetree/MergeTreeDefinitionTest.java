@@ -3,8 +3,8 @@ package io.millrace.database.table.mergetree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Catalogs;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.Catalogs;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.storage.part.TableColumn;

@@ -2,10 +2,10 @@ package io.millrace.database.table.mergetree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.catalog.definition.Catalogs;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.insert.TableFixture;
 import io.millrace.sql.execution.SelectExecutor;

@@ -3,9 +3,10 @@ package io.millrace.database.table.newfield;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Catalogs;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.Catalogs;
 import io.millrace.database.system.NewFieldStatus.State;
+import io.millrace.database.table.insert.TableFixture;
 import io.millrace.formats.unknown.UnknownField;
 import io.millrace.sql.access.Grants;
 import io.millrace.sql.access.Principal;
@@ -27,6 +28,10 @@ final class ColumnPathTest {
             "CREATE TABLE t (id UInt8, price Decimal(9, 2), at DateTime DEFAULT now(), `n.a` Array(UInt8))" + STORED,
             "CREATE TABLE u (id UInt8)" + STORED);
     private static final String PASSING = "CREATE MATERIALIZED VIEW v TO t AS SELECT * EXCEPT (secret), _offset AS price2 FROM q";
+
+    private static FieldAdmission admission(ColumnPath path, int limit) {
+        return new FieldAdmission(path, limit, TableFixture::closedEngine);
+    }
 
     private static ColumnPath way(String... statements) {
         Catalog catalog = Catalogs.after(BASE, statements);
@@ -99,12 +104,12 @@ final class ColumnPathTest {
             price2     | REFUSED
             """)
     void namesMustBePlainAndFree(String name, State state) {
-        assertThat(new FieldAdmission(way(PASSING), 1).judge(field(name, "Nullable(Int64)")).state()).isEqualTo(state);
+        assertThat(admission(way(PASSING), 1).judge(field(name, "Nullable(Int64)")).state()).isEqualTo(state);
     }
 
     @Test
     void aTypeThatNoColumnCanHaveIsRefused() {
-        assertThat(new FieldAdmission(way(PASSING), 1).judge(field("x", "Tuple(`a` Int32, `a` Int32)")).state())
+        assertThat(admission(way(PASSING), 1).judge(field("x", "Tuple(`a` Int32, `a` Int32)")).state())
                 .isEqualTo(State.REFUSED);
     }
 
@@ -122,7 +127,7 @@ final class ColumnPathTest {
         for (List<String> types : List.of(List.of(one, other), List.of(other, one))) {
             ColumnPath way = way(PASSING, "CREATE MATERIALIZED VIEW w TO u AS SELECT * FROM q",
                     "ALTER TABLE t ADD COLUMN x " + types.getFirst(), "ALTER TABLE u ADD COLUMN x " + types.getLast());
-            assertThat(new FieldAdmission(way, 9).admit(List.of(field("x", one))).get("x")).isEqualTo(expected);
+            assertThat(admission(way, 9).admit(List.of(field("x", one))).get("x")).isEqualTo(expected);
         }
     }
 
@@ -132,7 +137,7 @@ final class ColumnPathTest {
                 .mapToObj(i -> "`" + "m".repeat(100) + i + "` Int32")
                 .collect(Collectors.joining(", ", "Tuple(", ")"));
         List<UnknownField> fields = IntStream.range(0, 20).mapToObj(i -> field("f" + i, wide)).toList();
-        assertThat(new FieldAdmission(way(PASSING), 100).admit(fields)).containsOnlyKeys("f0", "f1", "f2", "f3");
+        assertThat(admission(way(PASSING), 100).admit(fields)).containsOnlyKeys("f0", "f1", "f2", "f3");
     }
 
     @Test
@@ -142,7 +147,7 @@ final class ColumnPathTest {
         List<UnknownField> fields = List.of(field("empty", ""), field("price", "Nullable(Int64)"),
                 field("third", "JSON"),
                 field("begun", "Nullable(Int64)"));
-        assertThat(new FieldAdmission(way, 2).admit(fields))
+        assertThat(admission(way, 2).admit(fields))
                 .isEqualTo(Map.of("price", "Decimal(9, 2)", "begun", "Nullable(String)"));
     }
 }

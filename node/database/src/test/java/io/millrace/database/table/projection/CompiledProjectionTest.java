@@ -2,10 +2,10 @@ package io.millrace.database.table.projection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.Catalogs;
+import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.log.PartId;
-import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.Catalogs;
-import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.insert.TableFixture;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;

@@ -1,6 +1,6 @@
 package io.millrace.database.table.mergetree.variant;
 
-import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;

@@ -1,6 +1,6 @@
 package io.millrace.database.table.mergetree.variant;
 
-import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.storage.part.RowOrder;
 import io.millrace.storage.part.SortKey;
 import io.millrace.values.allowance.Allowance;

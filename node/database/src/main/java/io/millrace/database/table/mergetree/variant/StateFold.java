@@ -1,6 +1,6 @@
 package io.millrace.database.table.mergetree.variant;
 
-import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.sql.aggregate.registry.StateMerger;
 import io.millrace.values.column.Column;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.millrace.database.table.mergetree.variant;
 
-import io.millrace.database.catalog.CatalogColumn;
-import io.millrace.database.catalog.EngineArguments;
-import io.millrace.database.catalog.MergeVariant;
-import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableSetting;
+import io.millrace.catalog.definition.CatalogColumn;
+import io.millrace.catalog.definition.EngineArguments;
+import io.millrace.catalog.definition.MergeVariant;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableSetting;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;

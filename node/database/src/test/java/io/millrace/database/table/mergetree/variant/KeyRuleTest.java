@@ -2,7 +2,7 @@ package io.millrace.database.table.mergetree.variant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.catalog.definition.CatalogColumn;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.storage.merge.KeyedBlock;

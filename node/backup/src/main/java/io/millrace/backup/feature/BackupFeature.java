@@ -1,0 +1,80 @@
+package io.millrace.backup.feature;
+
+import io.millrace.backup.format.BackupReaders;
+import io.millrace.backup.format.BackupSites;
+import io.millrace.backup.job.BackupJobs;
+import io.millrace.backup.job.JobHistory;
+import io.millrace.backup.load.RowLoader;
+import io.millrace.backup.place.BackupConfig;
+import io.millrace.backup.place.BackupPlaces;
+import io.millrace.backup.restore.Restores;
+import io.millrace.backup.schedule.BackupSchedule;
+import io.millrace.backup.schedule.BackupScheduler;
+import io.millrace.backup.statement.ArchiveTasks;
+import io.millrace.backup.statement.JobStarter;
+import io.millrace.backup.statement.RestoreTask;
+import io.millrace.backup.statement.ScheduledStatements;
+import io.millrace.backup.statement.WrittenPlaces;
+import io.millrace.backup.write.Archives;
+import io.millrace.database.feature.Feature;
+import io.millrace.database.feature.FeatureContext;
+import io.millrace.database.feature.FeatureRegistry;
+import io.millrace.database.feature.OpenNode;
+import io.millrace.database.statement.StatementTasks;
+import io.millrace.database.system.ShardWarning;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.storage.replica.ReplicaContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * BACKUP, RESTORE and the statements about backups, their system tables, and the schedule.
+ *
+ * @param config   as it is in force
+ * @param schedule likewise
+ */
+public record BackupFeature(Supplier<BackupConfig> config, Supplier<Optional<BackupSchedule>> schedule)
+        implements Feature {
+    private static final String NO_BACKUPS = "The schedule of backups has failed: {}";
+
+    @Override
+    public void register(FeatureContext node, FeatureRegistry registry) {
+        ReplicaContext context = node.storage().context();
+        JobHistory history = new JobHistory(context.znodes());
+        BackupJobs jobs = new BackupJobs(history, context.fence(), context.threads(), context.clock());
+        BackupScheduler scheduler = new BackupScheduler(schedule, context, history, node.meters());
+        registry.provide(BackupJobs.class, jobs);
+        registry.addSystemTables(List.of(BackupTables.jobs(jobs::all), BackupTables.log(jobs::all)));
+        registry.addWarning(() -> scheduler.warning().map(why -> ShardWarning.of(NO_BACKUPS, why)));
+        registry.whenOpen(open -> {
+            ArchiveTasks archives = addStatements(node, open, registry.keep(jobs));
+            registry.whenServing(statements -> {
+                registry.whenReloaded(scheduler::configurationChanged);
+                registry.keep(scheduler).start(new ScheduledStatements(statements, archives));
+            });
+        });
+    }
+
+    private ArchiveTasks addStatements(FeatureContext node, OpenNode open, BackupJobs jobs) {
+        StorageServices storage = node.storage();
+        BackupPlaces places = new BackupPlaces(config);
+        BackupReaders readers = new BackupReaders(new BackupSites(places), open.self(), storage.calls(),
+                storage.ticker());
+        WrittenPlaces written = new WrittenPlaces(places, node.tables());
+        JobStarter starter = new JobStarter(jobs, storage);
+        ArchiveTasks archives = new ArchiveTasks(
+                new Archives(readers, node.cuts(), node.heldCuts(), node.services(), open.self()), written, starter);
+        RowLoader loader = new RowLoader(node.tables(), node.catalog(), readers);
+        loader.serve();
+        StatementTasks tasks = open.statements();
+        tasks.add(Statement.Backup.class, archives::backup);
+        tasks.add(Statement.ShowBackups.class, archives::show);
+        tasks.add(Statement.CheckBackup.class, archives::check);
+        tasks.add(Statement.DropBackup.class, archives::drop);
+        tasks.add(Statement.Restore.class, new RestoreTask(new Restores(node.tables(), open.staging(), loader), readers,
+                written, starter, open.ddl()));
+        return archives;
+    }
+}

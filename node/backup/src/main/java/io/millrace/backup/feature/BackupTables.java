@@ -1,0 +1,95 @@
+package io.millrace.backup.feature;
+
+import io.millrace.backup.job.BackupJob;
+import io.millrace.database.system.Disclosure;
+import io.millrace.database.system.RowTable;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** {@code system.backups} and {@code system.backup_log}. They ask ZooKeeper. */
+final class BackupTables {
+    private static final Disclosure OWN = Disclosure.OPEN.ownRowsUnlessGranted("user");
+    private static final String COLUMNS = """
+            id String
+            name String
+            base_backup_name String
+            query_id String
+            status %s
+            error String
+            start_time DateTime64(6)
+            end_time DateTime64(6)
+            num_files UInt64
+            total_size UInt64
+            num_entries UInt64
+            uncompressed_size UInt64
+            compressed_size UInt64
+            files_read UInt64
+            bytes_read UInt64
+            ProfileEvents Map(LowCardinality(String), UInt64)
+            settings Map(LowCardinality(String), String)
+            engine_settings Map(LowCardinality(String), String)
+            node String
+            user String
+            phase String
+            files_skipped UInt64
+            bytes_skipped UInt64
+            notices Array(String)
+            """.formatted(BackupJob.Status.TYPE);
+    private static final String EVENT_COLUMNS = """
+            hostname LowCardinality(String)
+            event_date Date
+            event_time DateTime
+            event_time_microseconds DateTime64(6)
+            """;
+
+    private BackupTables() {}
+
+    static RowTable jobs(Supplier<List<BackupJob>> jobs) {
+        return new RowTable("backups", OWN, COLUMNS,
+                (sink, _) -> jobs.get().forEach(job -> sink.row(values(job).toArray())));
+    }
+
+    /** One row for the start of each job, and one for its end. */
+    static RowTable log(Supplier<List<BackupJob>> jobs) {
+        return new RowTable("backup_log", OWN, EVENT_COLUMNS + COLUMNS,
+                (sink, scan) -> jobs.get().forEach(job -> {
+                    ZoneId zone = scan.context().serverZone();
+                    sink.row(event(BackupJob.begun(job.start()), job.start().atMs(), zone));
+                    if (!job.isRunning()) {
+                        sink.row(event(job, job.endedAtMs(), zone));
+                    }
+                }));
+    }
+
+    private static Object[] event(BackupJob job, long atMs, ZoneId zone) {
+        Instant at = Instant.ofEpochMilli(atMs);
+        return Stream
+                .concat(Stream.of(job.start().node(), at.atZone(zone).toLocalDate().toEpochDay(), at, at), values(job))
+                .toArray();
+    }
+
+    private static Stream<Object> values(BackupJob job) {
+        BackupJob.Start start = job.start();
+        BackupJob.Counts counts = job.counts();
+        boolean isBackup = job.kind() == BackupJob.Kind.BACKUP;
+        // As in ClickHouse, the entries are the files that this backup stores itself.
+        BackupJob.Amount entries = isBackup ? counts.copied() : counts.expected();
+        BackupJob.Amount read = isBackup ? BackupJob.Amount.NONE : counts.copied();
+        List<List<String>> settings = new TreeMap<>(start.wish().settings()).entrySet()
+                .stream()
+                .map(setting -> List.of(setting.getKey(), setting.getValue()))
+                .toList();
+        return Stream.of(job.id(), start.wish().place(), start.wish().base(), start.queryId(), job.status().name(),
+                job.error(),
+                Instant.ofEpochMilli(start.atMs()), Instant.ofEpochMilli(job.endedAtMs()), counts.expected().files(),
+                counts.expected().bytes(), entries.files(), entries.bytes(), entries.bytes(), read.files(),
+                read.bytes(), List.of(),
+                settings, List.of(), start.node(), start.user(), job.phase(), counts.skipped().files(),
+                counts.skipped().bytes(),
+                job.notices());
+    }
+}

@@ -1,0 +1,91 @@
+package io.millrace.backup.format;
+
+import io.millrace.backup.place.BackupPlace;
+import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file {@code manifest}. It is never encrypted, so that a backup can be listed and deleted without its password.
+ *
+ * @param time      of the cut
+ * @param base      the backup that it was compared with
+ * @param holders   the other backups that have pieces of it
+ * @param key       empty without a password
+ * @param sql       the definitions for people; empty with a password
+ * @param sizeBytes of all its parts
+ * @param ownBytes  of those that no other backup holds
+ */
+public record BackupHead(String id, Instant time, String release, Optional<BackupLink> base, List<BackupLink> holders,
+        Optional<BackupKey.Recipe> key, BackupFile overview, Optional<BackupFile> sql, long tableCount, long partCount,
+        long sizeBytes,
+        long ownBytes) {
+    public static final String NAME = "manifest";
+
+    private static final ValueFormat FORMAT = new ValueFormat("backup", 1);
+    private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
+    private static final Pattern VERSION = Pattern.compile("\\{\"millrace\":\"backup/(\\d{1,9})\"");
+
+    public BackupHead {
+        holders = List.copyOf(holders);
+        if (!overview.holder().equals(id)) {
+            throw new IllegalArgumentException("the contents of " + id + " cannot lie in " + overview.holder());
+        }
+    }
+
+    public static boolean isId(String text) {
+        return ID.matcher(text).matches();
+    }
+
+    public byte[] encode() {
+        Fields f = new Fields().with("id", id)
+                .with("timeMs", time.toEpochMilli())
+                .with("release", release)
+                .with("formatLevel", FormatLevel.CURRENT);
+        base.ifPresent(link -> f.with("base", link.fields()));
+        f.withObjects("holders", holders.stream().map(BackupLink::fields).toList());
+        sql.ifPresent(file -> f.with("sql", file.fields()));
+        key.ifPresent(recipe -> f.with("key", recipe.fields()));
+        f.with("overview", overview.fields())
+                .with("tables", tableCount)
+                .with("parts", partCount)
+                .with("bytes", sizeBytes)
+                .with("ownBytes", ownBytes);
+        return FORMAT.encode(f).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** @throws UserException BACKUP_DAMAGED (601), BACKUP_VERSION_NOT_SUPPORTED (600) */
+    public static BackupHead decode(byte[] bytes, BackupPlace place) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        Matcher version = VERSION.matcher(text);
+        if (version.lookingAt() && Integer.parseInt(version.group(1)) > FORMAT.version()) {
+            throw tooNew(place, "version " + version.group(1), FORMAT.version());
+        }
+        return BackupDamage.parsing(place, NAME, () -> {
+            Fields f = FORMAT.decode(text, NAME);
+            if (f.longValue("formatLevel") > FormatLevel.CURRENT) {
+                throw tooNew(place, "format level " + f.longValue("formatLevel"), FormatLevel.CURRENT);
+            }
+            return new BackupHead(f.string("id"), Instant.ofEpochMilli(f.longValue("timeMs")), f.string("release"),
+                    ContentsCodec.optional(f, "base").map(BackupLink::of),
+                    f.objects("holders").stream().map(BackupLink::of).toList(),
+                    ContentsCodec.optional(f, "key").map(BackupKey.Recipe::of), BackupFile.of(f.object("overview")),
+                    ContentsCodec.optional(f, "sql").map(BackupFile::of),
+                    f.longValue("tables"), f.longValue("parts"), f.longValue("bytes"), f.longValue("ownBytes"));
+        });
+    }
+
+    private static UserException tooNew(BackupPlace place, String found, int known) {
+        return new UserException(ErrorCode.BACKUP_VERSION_NOT_SUPPORTED,
+                "Backup " + place + " was written by a later release: it has "
+                        + found + ", and this release reads up to " + known + ". Upgrade the cluster first");
+    }
+}

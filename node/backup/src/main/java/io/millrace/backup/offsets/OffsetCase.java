@@ -1,0 +1,184 @@
+package io.millrace.backup.offsets;
+
+import io.millrace.backup.format.BackupLedger;
+import io.millrace.backup.format.BackupManifest;
+import io.millrace.backup.format.BackupShard;
+import io.millrace.backup.job.RestoreSettings;
+import io.millrace.backup.plan.PlanLine;
+import io.millrace.backup.plan.RestorePlan;
+import io.millrace.backup.plan.RestoredTable;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.StagedRestore;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.database.table.file.FileTable;
+import io.millrace.database.table.kafka.KafkaFeed;
+import io.millrace.database.table.kafka.KafkaFeeds;
+import io.millrace.database.table.kafka.TopicList;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.values.error.ErrorCode;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** All that the rules about offsets go by. */
+final class OffsetCase {
+    private static final String KIND = "offsets";
+    private static final int MAX_NAMED = 20;
+
+    private final BackupManifest backup;
+    private final RestorePlan plan;
+    private final RestoreSettings settings;
+    private final PresentPositions present;
+    private final KafkaFeeds saved;
+    private final KafkaFeeds before;
+    private final KafkaFeeds after;
+    private final List<String> shards;
+    private final Map<QualifiedName, RestoredTable> staged;
+    private final Map<UUID, List<BackupLedger>> ledgers;
+
+    /** Reads the definitions of Kafka tables. */
+    interface Reader {
+        KafkaFeeds read(Catalog catalog, List<String> shards);
+    }
+
+    /** @param shards of this cluster */
+    OffsetCase(BackupManifest backup, RestorePlan plan, RestoreSettings settings, PresentPositions present,
+            List<String> shards, Reader reader) {
+        this.backup = backup;
+        this.plan = plan;
+        this.settings = settings;
+        this.present = present;
+        this.shards = List.copyOf(shards);
+        this.saved = reader.read(backup.withFeeders(), savedShards());
+        this.before = reader.read(plan.before(), shards);
+        this.after = reader.read(plan.after(), shards);
+        this.staged = plan.tables()
+                .stream()
+                .filter(RestoredTable::isStaged)
+                .collect(Collectors.toMap(RestoredTable::name, table -> table));
+        this.ledgers = backup.ledgers().stream().collect(Collectors.groupingBy(BackupLedger::kafkaTable));
+    }
+
+    BackupManifest backup() {
+        return backup;
+    }
+
+    RestorePlan plan() {
+        return plan;
+    }
+
+    RestoreSettings settings() {
+        return settings;
+    }
+
+    PresentPositions present() {
+        return present;
+    }
+
+    List<String> shards() {
+        return shards;
+    }
+
+    List<String> savedShards() {
+        return backup.shards().stream().map(BackupShard::name).toList();
+    }
+
+    boolean isStructureOnly() {
+        return settings.isStructureOnly() || backup.isStructureOnly();
+    }
+
+    /** Whether the backup has this table of {@link #saved} with all its partitions. */
+    boolean hasWhole(TableEntry inBackup) {
+        return backup.tables().containsKey(inBackup.uuid()) && backup.table(inBackup.uuid()).partitions().isEmpty();
+    }
+
+    KafkaFeeds saved() {
+        return saved;
+    }
+
+    KafkaFeeds before() {
+        return before;
+    }
+
+    KafkaFeeds after() {
+        return after;
+    }
+
+    /** By its final name. */
+    Optional<RestoredTable> staged(QualifiedName name) {
+        return Optional.ofNullable(staged.get(name));
+    }
+
+    /** The same, if it gets rows from the backup. */
+    Optional<RestoredTable> filled(QualifiedName name) {
+        return staged(name)
+                .filter(table -> table.loadsRows() && !isStructureOnly() && StagedRestore.isOpened(table.entry()));
+    }
+
+    /** Whether none of the rows that it has now will stay. Those of a topic, of a lake, of Redis or of a named file always do. */
+    boolean startsAnew(TableEntry table) {
+        return !table.kind().has(TableKind.Feature.OUTBOX) && table.kind() != TableKind.REDIS
+                && !FileTable.namesPath(table.storage())
+                && staged(table.name()).filter(each -> each.action() != RestoredTable.Action.ADD).isPresent();
+    }
+
+    /** The name that a table of the later catalog has in the backup, if it is there. */
+    QualifiedName savedName(QualifiedName name) {
+        return staged(name).map(table -> table.saved().name()).orElse(name);
+    }
+
+    List<BackupLedger> ledgersOf(KafkaFeed inBackup) {
+        return ledgers.getOrDefault(inBackup.table().uuid(), List.of());
+    }
+
+    /** Its ledgers tell, if this node lacks a macro or a collection of its definition. */
+    TopicList topicsOf(KafkaFeed inBackup) {
+        return inBackup.fault().isEmpty() ? inBackup.topics()
+                : new TopicList(ledgersOf(inBackup).stream().map(each -> each.key().topic()).distinct().toList());
+    }
+
+    /** Of its groups, in any Kafka cluster. */
+    boolean hasPositions(KafkaFeed feed, Predicate<String> isWantedTopic) {
+        return feed.groupNames()
+                .stream()
+                .flatMap(group -> present.ledgers(group).keySet().stream())
+                .anyMatch(key -> feed.topics().covers(key.topic()) && isWantedTopic.test(key.topic()));
+    }
+
+    /** A refusal, or a notice if duplicates are allowed. */
+    PlanLine duplicates(Object object, String what, String remedy) {
+        return settings.allowsDuplicates() ? notice(object, what)
+                : refusal(object, what + ". " + remedy + ". To accept the duplicates, set allow_duplicates = 1");
+    }
+
+    static PlanLine info(Object object, String text) {
+        return PlanLine.info(KIND, object, text);
+    }
+
+    static PlanLine notice(Object object, String text) {
+        return PlanLine.notice(KIND, object, text);
+    }
+
+    static PlanLine refusal(Object object, String text) {
+        return PlanLine.refusal(KIND, object, ErrorCode.CANNOT_RESTORE_TABLE, text);
+    }
+
+    /** The first of them, for a sentence. */
+    static String list(Collection<?> items) {
+        return items.stream().limit(MAX_NAMED).map(String::valueOf).collect(Collectors.joining(", "))
+                + (items.size() > MAX_NAMED ? " and " + (items.size() - MAX_NAMED) + " more" : "");
+    }
+
+    String names(Collection<TableEntry> tables) {
+        return list(tables.stream().map(after::visibleName).distinct().toList());
+    }
+
+    static String messages(long count) {
+        return count + (count == 1 ? " message" : " messages");
+    }
+}

@@ -1,0 +1,63 @@
+package io.millrace.backup.statement;
+
+import io.millrace.backup.format.BackupReader;
+import io.millrace.backup.format.BackupReaders;
+import io.millrace.backup.job.BackupJob;
+import io.millrace.backup.job.RestoreSettings;
+import io.millrace.backup.job.StatementWatch;
+import io.millrace.backup.plan.PlanLine;
+import io.millrace.backup.restore.Restores;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.namedcollection.NamedCollection;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.statement.define.LoggedDdl;
+import io.millrace.database.statement.need.RequestScope;
+import io.millrace.database.statement.need.StatementNeeds;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** RESTORE, and its {@code dry_run}, which answers the plan and is no job. Any thread. */
+public record RestoreTask(Restores restores, BackupReaders readers, WrittenPlaces places, JobStarter starter,
+        LoggedDdl ddl) implements StatementTask<Statement.Restore> {
+
+    @Override
+    public QueryResult run(Statement.Restore statement, StatementCall call) {
+        QueryContext context = call.context();
+        RestoreSettings settings = RestoreSettings.of(statement.clause().settings());
+        WrittenPlaces.Named named = places.backup(statement.clause(), Privilege.READ, context);
+        Restores.Wish wish = new Restores.Wish(
+                statement.elements().stream().map(element -> element.inDatabase(context.currentDatabase())).toList(),
+                settings, ddl.timeout(context), (create, catalog) -> StatementNeeds.check(create,
+                        new RequestScope(context, catalog, () -> collections(catalog))));
+        Supplier<BackupReader> open = () -> readers.open(named.place(), settings.password(), named.base());
+        if (settings.isDryRun()) {
+            try (BackupReader reader = open.get()) {
+                return call.texts(List.of("severity", "kind", "object", "message"),
+                        restores.plan(wish, reader, context, new StatementWatch(context))
+                                .stream()
+                                .sorted(Comparator.comparing(PlanLine::severity).reversed())
+                                .map(line -> List.of(line.severity().name().toLowerCase(Locale.ROOT), line.kind(),
+                                        line.object(), line.text()))
+                                .toList());
+            }
+        }
+        return starter.run(JobStarter.wish(BackupJob.Kind.RESTORE, settings.job(), named, statement.clause()),
+                settings.job().isAsync(), false, call, watch -> {
+                    try (BackupReader reader = open.get()) {
+                        restores.run(wish, reader, context, watch);
+                    }
+                });
+    }
+
+    private Map<String, NamedCollection> collections(Catalog catalog) {
+        return places.tables().services().kafka().setup().under(catalog).collections();
+    }
+}

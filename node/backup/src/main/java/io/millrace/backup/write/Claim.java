@@ -1,0 +1,79 @@
+package io.millrace.backup.write;
+
+import io.millrace.backup.format.BackupLink;
+import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.storage.object.ObjectStore;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The files that an increment needs of one holder.
+ *
+ * @param claimant as seen from the holder
+ * @param names    below the holder's folder
+ */
+record Claim(BackupLink claimant, Set<String> names) {
+    private static final ValueFormat FORMAT = new ValueFormat("backup-claim", 1);
+    private static final Pattern NAME = Pattern.compile("[0-9a-f]{32}-[0-9a-f]{32}");
+
+    private static String folder(String holder) {
+        return holder + "/claims/";
+    }
+
+    static String keyOf(String holder, String claimant, String run) {
+        return folder(holder) + claimant + "-" + run;
+    }
+
+    static List<String> keys(ObjectStore store, String holder) {
+        return store.children(folder(holder))
+                .stream()
+                .filter(NAME.asMatchPredicate())
+                .map(name -> folder(holder) + name)
+                .toList();
+    }
+
+    String encode() {
+        return FORMAT.encode(new Fields().with("claimant", claimant.fields())
+                .withStrings("names", names.stream().sorted().toList()));
+    }
+
+    void write(ObjectStore store, String holder, String run) {
+        store.put(keyOf(holder, claimant.id(), run), encode().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** @throws UserException BACKUP_DAMAGED (601): then nobody knows which files may go */
+    static Optional<Claim> read(ObjectStore store, String key) {
+        return store.open(key, 0).map(stream -> {
+            try (stream) {
+                Fields f = FORMAT.decode(new String(stream.readAllBytes(), StandardCharsets.UTF_8), key);
+                return new Claim(BackupLink.of(f.object("claimant")), Set.copyOf(f.strings("names")));
+            } catch (CorruptionException | IllegalArgumentException | IOException e) {
+                throw new UserException(ErrorCode.BACKUP_DAMAGED, "The file " + store.location() + "/" + key
+                        + " cannot be read. It says what"
+                        + " the increment with the id in its name needs, so no file beside it is deleted before that increment is",
+                        e);
+            }
+        });
+    }
+
+    /** A claim may be handed on to a newer increment while the others are read. So this reads until none has come or gone. */
+    static List<Claim> readAll(ObjectStore store, String holder) {
+        while (true) {
+            List<String> keys = keys(store, holder);
+            List<Claim> claims = keys.stream().flatMap(key -> read(store, key).stream()).toList();
+            if (claims.size() == keys.size() && keys(store, holder).equals(keys)) {
+                return claims;
+            }
+            Allowance.checkCurrent();
+        }
+    }
+}

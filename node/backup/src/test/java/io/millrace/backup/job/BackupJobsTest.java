@@ -1,0 +1,195 @@
+package io.millrace.backup.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.backup.job.BackupJob.Kind;
+import io.millrace.backup.job.BackupJob.Status;
+import io.millrace.coordination.ephemeral.Ephemerals;
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.memory.MemoryZnodes;
+import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.memory.MultiFault;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.zkrecovery.RescueMode;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.part.GoldenFile;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class BackupJobsTest {
+    private final AtomicLong nowMs = new AtomicLong(1_000);
+    private final InstantSource clock = () -> Instant.ofEpochMilli(nowMs.incrementAndGet());
+    private final MemoryZooKeeper zooKeeper = new MemoryZooKeeper(clock);
+    private final List<Node> nodes = new ArrayList<>();
+    private final Node a = new Node("a");
+    private final Node b = new Node("b");
+
+    private final class Node {
+        final MemoryZnodes znodes = zooKeeper.connect();
+        final JobHistory history = new JobHistory(znodes);
+        final WriterFence fence;
+        final BackupJobs jobs;
+
+        Node(String name) {
+            fence = new WriterFence(znodes, Ticker.SYSTEM, name, name, name + "-1", Failpoints.NONE, new RescueMode());
+            var _ = new Members(znodes, new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM))
+                    .register(NodeInfo.of(name, name, name + "-1", "1", 0, Map.of(), Map.of()));
+            jobs = new BackupJobs(history, fence, Threads.PLATFORM, clock);
+            nodes.add(this);
+        }
+
+        BackupJobs.Run begin(Kind kind, String id) {
+            return jobs.begin(new BackupJob.Wish(id, kind, "File('x')", "", Map.of()),
+                    QueryContext.builder(Principal.of("u")).queryId("q-" + id).build(), kind == Kind.BACKUP);
+        }
+
+        BackupJob job(String id) {
+            return jobs.all().stream().filter(job -> job.id().equals(id)).findAny().orElseThrow();
+        }
+
+        void await(String id, Predicate<BackupJob> condition) {
+            Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofSeconds(30));
+            while (!condition.test(job(id))) {
+                assertThat(deadline.sleep(Duration.ofMillis(5)) && !deadline.isPassed()).as("%s", job(id)).isTrue();
+            }
+        }
+    }
+
+    @AfterEach
+    void close() {
+        nodes.forEach(node -> node.jobs.close());
+    }
+
+    @Test
+    void otherNodesSeeProgressAndOutcome() {
+        a.begin(Kind.BACKUP, "../x").run(watch -> {
+            watch.phase("copying");
+            watch.expect(3, 30);
+            watch.copied(1, 10);
+            watch.notice("n");
+            watch.notice("n");
+            b.await("../x", job -> job.phase().equals("copying") && job.counts().copied().bytes() == 10);
+            assertThat(b.history.lastGoodAtMs()).isEmpty();
+            watch.skipped(2, 20);
+        });
+        BackupJob job = b.job("../x");
+        assertThat(job.status()).isEqualTo(Status.BACKUP_CREATED);
+        assertThat(job.counts().skipped().files()).isEqualTo(2);
+        assertThat(job.notices()).containsExactly("n");
+        assertThat(b.history.lastGoodAtMs()).hasValue(job.start().atMs());
+        assertThatThrownBy(() -> b.begin(Kind.RESTORE, "../x")).hasMessageContaining("another job with that id");
+        assertThat(b.jobs.all()).containsExactly(job);
+    }
+
+    @Test
+    void oneRestoreRunsAtATimeUntilItsNodeDies() {
+        BackupJobs.Run first = a.begin(Kind.RESTORE, "1");
+        assertThatThrownBy(() -> b.begin(Kind.RESTORE, "2")).hasMessageContainingAll("Only one RESTORE", "'q-1'");
+        assertThatThrownBy(() -> b.jobs.begin(new BackupJob.Wish("2", Kind.RESTORE, "File('x')", "", Map.of()),
+                QueryContext.builder(Principal.of("other")).build(), false)).hasMessageContaining("another user")
+                .hasMessageNotContaining("q-1");
+        b.begin(Kind.BACKUP, "beside").run(_ -> {});
+
+        a.znodes.expire();
+        assertThat(b.job("1").status()).isEqualTo(Status.RESTORE_FAILED);
+        assertThat(b.job("1").error()).contains("Node a has stopped");
+        b.begin(Kind.RESTORE, "2").run(_ -> {});
+        first.run(_ -> {});
+    }
+
+    @Test
+    void aRestoreThatIsCancelledAfterItTookEffectIsRestored() {
+        assertThatThrownBy(() -> a.begin(Kind.RESTORE, "1").run(watch -> {
+            watch.tookEffect();
+            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "not waited for");
+        })).hasMessage("not waited for");
+        assertThat(b.job("1").status()).isEqualTo(Status.RESTORED);
+        assertThat(b.job("1").error()).contains("not waited for");
+    }
+
+    @Test
+    void aLostReplyIsNoSecondJob() {
+        a.begin(Kind.BACKUP, "0").run(_ -> {});
+        a.znodes.failNextMulti(MultiFault.LOST_AFTER_APPLY);
+        a.begin(Kind.RESTORE, "1").run(_ -> {});
+        assertThat(b.job("1").status()).isEqualTo(Status.RESTORED);
+    }
+
+    @Test
+    void anOutcomeIsWrittenWhenZooKeeperIsBack() {
+        assertThatThrownBy(() -> a.begin(Kind.BACKUP, "1").run(_ -> {
+            a.znodes.disconnect();
+            throw new UserException(ErrorCode.NOT_ENOUGH_SPACE, "full");
+        })).hasMessage("full");
+        assertThat(b.job("1").status()).isEqualTo(Status.CREATING_BACKUP);
+        a.znodes.reconnect();
+        b.await("1", job -> job.status() == Status.BACKUP_FAILED && job.error().contains("Code: 243"));
+        assertThat(b.history.lastGoodAtMs()).isEmpty();
+    }
+
+    @Test
+    void closingCancelsWhatRuns() {
+        a.begin(Kind.BACKUP, "1").start(watch -> {
+            while (true) {
+                watch.checkCancelled();
+                Thread.onSpinWait();
+            }
+        }, _ -> {});
+        a.jobs.close();
+        assertThat(b.job("1").status()).isEqualTo(Status.BACKUP_CANCELLED);
+        assertThat(b.job("1").error()).contains("Node a is stopping");
+        assertThatThrownBy(() -> a.begin(Kind.BACKUP, "2")).hasMessageContaining("is stopping");
+    }
+
+    @Test
+    void theHistoryIsBoundedButKeepsWhatRuns() {
+        BackupJobs.Run slow = b.begin(Kind.RESTORE, "slow");
+        for (int i = 0; i < JobHistory.KEPT_JOBS + 2; i++) {
+            a.begin(Kind.BACKUP, "" + i).run(_ -> {});
+        }
+        assertThat(a.jobs.all()).hasSize(JobHistory.KEPT_JOBS + 1).extracting(BackupJob::id).startsWith("slow", "2");
+        slow.run(_ -> {});
+    }
+
+    @Test
+    void rescueModeKeepsJobsInMemory() {
+        var _ = a.fence.rescue().enter("of a test");
+        a.begin(Kind.BACKUP, "1").run(_ -> {});
+        assertThat(a.job("1").status()).isEqualTo(Status.BACKUP_CREATED);
+        assertThat(b.jobs.all()).isEmpty();
+    }
+
+    @Test
+    void theFormatsStay() throws IOException {
+        BackupJob.Wish wish = new BackupJob.Wish("1", Kind.BACKUP, "File('b')", "File('a')", Map.of("async", "1"));
+        BackupJob job = new BackupJob(new BackupJob.Start(wish, "q", "u", "a", "a-1", 5), Status.BACKUP_CREATED, "p",
+                new BackupJob.Counts(new BackupJob.Amount(3, 30), new BackupJob.Amount(1, 10),
+                        new BackupJob.Amount(2, 20)),
+                List.of("n"), "e", 6);
+        String text = BackupJobCodec.encode(job);
+        assertThat(BackupJobCodec.decode(text, "")).isEqualTo(job);
+        a.history.save(job, true);
+        GoldenFile.check("backup-jobs-v1.txt",
+                (zooKeeper.read("/cluster/backups/jobs").orElseThrow().text() + "\n" + text + "\n")
+                        .getBytes(StandardCharsets.UTF_8));
+    }
+}

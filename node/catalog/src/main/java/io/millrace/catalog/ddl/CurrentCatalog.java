@@ -1,0 +1,37 @@
+package io.millrace.catalog.ddl;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ddl.DdlTruncatedException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.WriterFence;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The catalog for those who delete rows by it, and so must not use one that lags. Any thread. */
+public record CurrentCatalog(DdlLog log, WriterFence fence, Supplier<Catalog> applied) {
+
+    /**
+     * A catalog that has every statement which was logged before this call.
+     *
+     * @throws RetriableException this node has not applied them all yet, or cannot tell
+     */
+    public Catalog require() {
+        try {
+            long end = fence.readSettled(() -> {
+                fence.writeOnce(List.of()); // reads after a write see all earlier writes
+                return log.lastIndex().orElse(DdlLog.START);
+            });
+            Catalog catalog = applied.get();
+            log.requireKept(catalog.ddlIndex());
+            if (catalog.ddlIndex() < end) {
+                throw new RetriableException(
+                        "this node has applied the DDL log up to " + catalog.ddlIndex() + " of " + end);
+            }
+            return catalog;
+        } catch (UnknownOutcomeException | DdlTruncatedException e) {
+            throw new RetriableException("the end of the DDL log cannot be read", e);
+        }
+    }
+}

@@ -1,0 +1,317 @@
+package io.millrace.catalog.ddl;
+
+import io.millrace.catalog.definition.AccessStep;
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogStep;
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ddl.DdlProgress;
+import io.millrace.coordination.ddl.DdlResult;
+import io.millrace.coordination.ddl.IndexedStatement;
+import io.millrace.coordination.ddl.LoggedStatement;
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.FaultHandler;
+import io.millrace.coordination.failure.NotConnectedException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.znode.SessionState;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.SecretText;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Steps 3 to 5 of DDL on this node. Owned by the thread {@code ddl}, which {@link #run} is; {@link #wake} is for any thread.
+ * What is durable: the catalog with its log index. A crash between storing and publishing leaves the result unpublished for
+ * good; the initiator stops waiting when it sees that this instance is gone.
+ */
+public final class DdlApplier implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(DdlApplier.class);
+    private static final int BATCH = 100;
+    /** How often the log is looked at without being told: a watch may be lost. */
+    private static final long IDLE_MS = 1000;
+    /** How many statements are applied before the cluster is told again. */
+    private static final long TOLD_EVERY = 100;
+
+    private final String node;
+    private final DdlLog log;
+    private final DdlProgress progress;
+    private final CatalogHolder holder;
+    private final CatalogStore store;
+    private final UnfinishedDrops drops;
+    private final TableHost host;
+    private Executor changes = Runnable::run;
+    private Consumer<IndexedStatement> afterBatch = _ -> {};
+    private Runnable atEnd = () -> {};
+    private LongSupplier lastAllowed = () -> Long.MAX_VALUE;
+    private final FaultHandler faults;
+    private final Failpoints failpoints;
+    private final Semaphore wakes = new Semaphore(0);
+    private final Deque<Unpublished> unpublished = new ArrayDeque<>();
+    private final AtomicBoolean hasNewConfiguration = new AtomicBoolean();
+    /** Counts the times that ZooKeeper was out of reach. Statements do not wait for a node without a session. */
+    private final AtomicLong absences = new AtomicLong();
+    /** That count, as it was before the last read that found the end of the log. */
+    private volatile long absencesMadeUp = -1;
+    private volatile boolean isCutOff;
+    private volatile long appliedIndex;
+    private volatile boolean stopping;
+    private boolean hasRepeatedDrops;
+    /** The index that the cluster was told last; none until the end of the log was reached once. */
+    private OptionalLong told = OptionalLong.empty();
+    /** What was logged last, so that a lasting failure is told once. */
+    private String lastFailure = "";
+
+    private record Unpublished(long index, DdlResult result) {}
+
+    public DdlApplier(String node, DdlLog log, DdlProgress progress, CatalogHolder holder, CatalogStore store,
+            TableHost host,
+            FaultHandler faults, Failpoints failpoints) {
+        this.node = node;
+        this.log = log;
+        this.progress = progress;
+        this.holder = holder;
+        this.appliedIndex = holder.catalog().ddlIndex();
+        this.store = store;
+        this.drops = new UnfinishedDrops(store);
+        this.host = host;
+        this.faults = faults;
+        this.failpoints = failpoints;
+    }
+
+    /** Call this before the start. The executor must run each change of the tables at once, on the caller's thread. */
+    public void runChangesIn(Executor executor) {
+        changes = executor;
+    }
+
+    /** Call this before the start. The listener gets the last of each run of statements, once it is applied. */
+    public void afterEachBatch(Consumer<IndexedStatement> listener) {
+        afterBatch = listener;
+    }
+
+    /** Call this before the start. The action runs whenever the log is found to have nothing new, so about once a second. */
+    public void atEndOfLog(Runnable action) {
+        atEnd = action;
+    }
+
+    /** Call this before the start. Statements above that index wait; it is asked after they were read. */
+    public void applyUpTo(LongSupplier index) {
+        lastAllowed = index;
+    }
+
+    /** Makes it look at the log now. */
+    public void wake() {
+        wakes.release();
+    }
+
+    /** For any thread. */
+    public void sessionChanged(SessionState state) {
+        isCutOff = !state.isConnected();
+        if (state.isConnected()) {
+            wake();
+        } else {
+            absences.incrementAndGet();
+        }
+    }
+
+    /** Whether the tables have all statements that were logged while this node was stopped or cut off. For any thread. */
+    public boolean hasCaughtUp() {
+        return absencesMadeUp == absences.get();
+    }
+
+    /** Whether it has caught up, or had done so since its start and has now lost ZooKeeper. For any thread. */
+    public boolean knowsAllItCan() {
+        return hasCaughtUp() || (isCutOff && absencesMadeUp >= 0);
+    }
+
+    /** The last statement that the tables have followed. The catalog shows a statement a little earlier. For any thread. */
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /** Makes the tables follow the configuration, on the thread that they are owned by. */
+    public void configurationChanged() {
+        hasNewConfiguration.set(true);
+        wake();
+    }
+
+    /** Ends {@link #run} after the statement in hand. */
+    public void stop() {
+        stopping = true;
+        wake();
+    }
+
+    @Override
+    public void run() {
+        try {
+            while (!stopping) {
+                if (hasNewConfiguration.getAndSet(false)) {
+                    host.followConfiguration();
+                }
+                if (round() == 0) {
+                    wakes.tryAcquire(IDLE_MS, TimeUnit.MILLISECONDS);
+                    wakes.drainPermits();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error e) {
+            faults.fault("following the DDL log", e);
+        }
+    }
+
+    /** One step, or a note of why it has to wait. */
+    int round() {
+        try {
+            int applied = step();
+            lastFailure = "";
+            return applied;
+        } catch (SupersededException e) {
+            throw e; // no retry: the node stops
+        } catch (NotConnectedException e) {
+            LOG.debug("The DDL log cannot be followed now: {}", e.getMessage());
+        } catch (RetriableException | ConflictException | UnknownOutcomeException e) {
+            if (isNew(e)) {
+                LOG.warn("The DDL log cannot be followed now, retrying: {}", e.getMessage());
+            }
+        } catch (CorruptionException e) {
+            // What runs goes on running; DDL stands still, as the initiators of statements see.
+            if (isNew(e)) {
+                LOG.error("The DDL log cannot be followed: {}", e.getMessage(), e);
+            }
+        }
+        return 0;
+    }
+
+    private boolean isNew(RuntimeException failure) {
+        String text = String.valueOf(failure.getMessage());
+        boolean isNew = !text.equals(lastFailure);
+        lastFailure = text;
+        return isNew;
+    }
+
+    /** Applies what the log has. @return how many statements */
+    public int step() {
+        if (!hasRepeatedDrops) {
+            hasRepeatedDrops = true;
+            repeatDrops();
+        }
+        publish();
+        long absencesBefore = absences.get();
+        List<IndexedStatement> statements = log.read(holder.catalog().ddlIndex(), BATCH);
+        if (statements.isEmpty()) {
+            atEnd.run();
+            absencesMadeUp = absencesBefore;
+        } else {
+            long last = lastAllowed.getAsLong();
+            statements = statements.stream().filter(statement -> statement.index() <= last).toList();
+            if (statements.isEmpty()) {
+                return 0;
+            }
+        }
+        for (IndexedStatement statement : statements) {
+            if (stopping) {
+                return 0;
+            }
+            unpublished.add(new Unpublished(statement.index(), apply(statement)));
+            appliedIndex = statement.index();
+            publish();
+        }
+        if (!statements.isEmpty()) {
+            afterBatch.accept(statements.getLast());
+        }
+        tellProgress(statements.isEmpty());
+        return statements.size();
+    }
+
+    private void repeatDrops() {
+        CatalogStep remainder = drops.remainder(holder.catalog());
+        if (!remainder.effects().isEmpty()) {
+            try {
+                host.follow(remainder);
+                drops.finish(remainder);
+            } catch (UserException e) {
+                LOG.warn("The data of dropped tables stays until the next start: {}", e.describe());
+            }
+        }
+    }
+
+    /** What all nodes have told may be deleted from the log. */
+    private void tellProgress(boolean isAtEnd) {
+        long index = holder.catalog().ddlIndex();
+        boolean isDue = told.isEmpty() ? isAtEnd : index - told.getAsLong() >= TOLD_EVERY;
+        if (isDue) {
+            progress.publish(index);
+            told = OptionalLong.of(index);
+        }
+    }
+
+    private DdlResult apply(IndexedStatement indexed) {
+        Catalog before = holder.catalog();
+        CatalogStep step;
+        try {
+            step = stepOf(indexed.statement(), before.at(indexed.index()));
+        } catch (UserException e) {
+            // Refused by every node alike; only the index moves.
+            Catalog moved = before.at(indexed.index());
+            store.save(moved);
+            holder.replace(moved);
+            return new DdlResult(e.code().number(), String.valueOf(e.getMessage()));
+        }
+        drops.begin(step);
+        failpoints.reach(DdlFailpoints.BEFORE_STORE);
+        store.save(step.next());
+        failpoints.reach(DdlFailpoints.AFTER_STORE);
+        holder.replace(step.next());
+        try {
+            changes.execute(() -> host.follow(step));
+            drops.finish(step);
+            failpoints.reach(DdlFailpoints.AFTER_EFFECTS);
+            return DdlResult.OK;
+        } catch (UserException e) {
+            LOG.warn("DDL {} is stored but could not be carried out fully: {}",
+                    SecretText.hide(indexed.statement().statement()), e.describe());
+            return new DdlResult(e.code().number(), String.valueOf(e.getMessage()));
+        } catch (RetriableException | ConflictException | UnknownOutcomeException | CorruptionException e) {
+            // The catalog has the statement, so it cannot be applied again: the next start carries it out.
+            LOG.warn("DDL {} is stored but could not be carried out fully; it is completed when the node restarts",
+                    SecretText.hide(indexed.statement().statement()), e);
+            return new DdlResult(ErrorCode.ABORTED.number(),
+                    "The statement is stored, but could not be carried out fully;"
+                            + " it is completed when the node restarts. Cause: " + e.getMessage());
+        }
+    }
+
+    private static CatalogStep stepOf(LoggedStatement entry, Catalog catalog) {
+        return StagingEntries.decode(entry)
+                .map(staging -> staging.apply(catalog))
+                .or(() -> AccessEntries.decode(entry).map(change -> AccessStep.apply(catalog, change)))
+                .orElseGet(() -> new StatementTerms(entry.attributes()).apply(catalog,
+                        (DdlStatement) SqlParser.parse(entry.statement()).statement()));
+    }
+
+    private void publish() {
+        while (!unpublished.isEmpty()) {
+            Unpublished first = unpublished.getFirst();
+            log.publishResult(first.index(), node, first.result());
+            unpublished.removeFirst();
+            failpoints.reach(DdlFailpoints.AFTER_RESULT);
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.millrace.catalog.ddl;
+
+import io.millrace.catalog.namedcollection.CollectionArguments;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.formats.output.OutputFormats;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.sql.aggregate.registry.AggregateRegistry;
+import io.millrace.sql.execution.FunctionCatalog;
+import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.Setting;
+import io.millrace.sql.syntax.SettingsChange;
+import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.sql.syntax.TypeName;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.text.FormatSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds what the previous release lacks in a definition. A list has the names that it knows, so a new statement, engine, type, function,
+ * format, format setting, index type or system table needs no line here. A new clause, a query setting, or a new value of an old setting,
+ * needs one in {@link #lacksIn} or {@link #setting}. Immutable.
+ */
+final class PreviousRelease {
+    static final PreviousRelease INSTANCE = new PreviousRelease(list());
+
+    /** Their string arguments may name a type, an aggregate function or a format. */
+    private static final Pattern TAKE_NAMES = Pattern.compile("(?i).*cast.*|JSONExtract|JSONExtractKeysAndValues"
+            + "|(dynamic|variant)Element|defaultValueOfTypeName|arrayReduce|initializeAggregation|format(Row.*)?|values"
+            + "|generateRandom|null");
+    private static final Pattern BETWEEN_WORDS = Pattern.compile("\\W+");
+    private static final int FORMAT_ARGUMENT = 3;
+
+    /** In lower case, by the heading that they stand under. */
+    private final Map<String, Set<String>> names = new HashMap<>();
+
+    PreviousRelease(String list) {
+        Pattern.compile("\\[([a-z -]+)]([^\\[]*)")
+                .matcher(list)
+                .results()
+                .forEach(section -> names.put(section.group(1), Set.of(section.group(2).strip().split("\\s+"))));
+    }
+
+    static String list() {
+        try (InputStream in = Objects.requireNonNull(PreviousRelease.class.getResourceAsStream("level-7.txt"))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * The first such feature, as a message names it.
+     *
+     * @param tree a valid statement with its inferred column types written out, or a list of syntax trees
+     */
+    Optional<String> lacks(Object tree) {
+        return SyntaxTrees.nodes(tree).flatMap(this::lacksIn).findFirst();
+    }
+
+    private Stream<String> lacksIn(Record node) {
+        return switch (node) {
+            case DdlStatement _,AlterAction _ -> statement(node.getClass().getSimpleName());
+            case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
+            case DdlStatement.IndexDefinition index -> unlisted("index type", index.typeName());
+            case DdlStatement.CollectionEntry entry -> setting(entry.key(), entry.value());
+            case Setting setting -> setting(setting.name(), setting.value());
+            case SettingsChange.Element element -> setting(element.name(), element.value());
+            case TypeName type -> words(type.name());
+            case Expression.FunctionCall call -> call(call);
+            case FromItem.Function from when from.database() == null -> unlisted("table function", from.call().name());
+            case FromItem.Table from when "system".equals(from.name().database()) ->
+                unlisted("system table", from.name().name());
+            default -> Stream.empty();
+        };
+    }
+
+    private Stream<String> setting(String name, @Nullable Expression value) {
+        return switch (name) {
+            case "kafka_format" -> value instanceof Literal.StringLiteral || value instanceof Expression.Identifier
+                    ? format(Settings.text(value))
+                    : Stream.empty();
+            case "skip_unavailable_parts", "iceberg_allow_repeated_rows" -> Stream.of("the setting " + name);
+            default -> unlisted("setting", name)
+                    .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));
+        };
+    }
+
+    private Stream<String> arguments(DdlStatement.Engine engine) {
+        if (CollectionArguments.name(engine).isPresent()) {
+            return CollectionArguments.overrides(engine).stream().flatMap(each -> setting(each.name(), each.value()));
+        }
+        List<Expression> arguments = engine.argumentList();
+        return engine.name().equals("Kafka") && arguments.size() > FORMAT_ARGUMENT
+                ? setting("kafka_format", arguments.get(FORMAT_ARGUMENT))
+                : Stream.empty();
+    }
+
+    /** Codecs, named lambdas and views with parameters look like calls too; they are no functions of this release. */
+    private Stream<String> call(Expression.FunctionCall call) {
+        String name = call.name();
+        if (!has("function", name) && !hasAggregate(name) && FunctionCatalog.has(name)) {
+            return Stream.of("the function " + name);
+        }
+        return !TAKE_NAMES.matcher(name).matches() ? Stream.empty()
+                : call.arguments()
+                        .stream()
+                        .skip(name.startsWith("JSONExtract") ? Math.max(0, call.arguments().size() - 1) : 0) // the path
+                        .flatMap(argument -> argument.withoutAlias() instanceof Literal.StringLiteral text
+                                ? Stream.concat(words(text.value()), format(text.value()))
+                                : Stream.empty());
+    }
+
+    /** Types and aggregate functions, which stand side by side in {@code AggregateFunction(sum, UInt8)}. */
+    private Stream<String> words(String text) {
+        return BETWEEN_WORDS.splitAsStream(text)
+                .filter(word -> !has("type", word))
+                .flatMap(word -> {
+                    if (DataTypes.families()
+                            .stream()
+                            .flatMap(f -> f.names().stream())
+                            .anyMatch(word::equalsIgnoreCase)) {
+                        return Stream.of("the type " + word);
+                    }
+                    return !hasAggregate(word) && AggregateRegistry.builtIn().canonicalName(word) != null
+                            ? Stream.of("the function " + word)
+                            : Stream.empty();
+                });
+    }
+
+    private Stream<String> format(String name) {
+        return unlisted("format", name).filter(_ -> InputFormats.isKnown(name) || OutputFormats.isKnown(name));
+    }
+
+    /** @param kind {@code DropColumn} is named DROP COLUMN */
+    private Stream<String> statement(String kind) {
+        return unlisted("statement", kind)
+                .map(_ -> kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toUpperCase(Locale.ROOT));
+    }
+
+    private boolean hasAggregate(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return has("aggregate function", lower) || listed("combinator").stream()
+                .anyMatch(suffix -> lower.endsWith(suffix)
+                        && hasAggregate(lower.substring(0, lower.length() - suffix.length())));
+    }
+
+    private Stream<String> unlisted(String heading, String name) {
+        return has(heading, name) ? Stream.empty() : Stream.of("the " + heading + " " + name);
+    }
+
+    private boolean has(String heading, String name) {
+        return listed(heading).contains(name.toLowerCase(Locale.ROOT));
+    }
+
+    private Set<String> listed(String heading) {
+        return Objects.requireNonNull(names.get(heading), heading);
+    }
+}

@@ -1,0 +1,48 @@
+package io.millrace.catalog.definer;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.ForwardingTables;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.ViewSources;
+import io.millrace.sql.access.Need;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.syntax.GrantTarget;
+import io.millrace.sql.syntax.Privilege;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** What the definer of a materialized view needs besides SELECT, which is asked when the query is analyzed. Pure. */
+public final class DefinerNeeds {
+    private DefinerNeeds() {}
+
+    /**
+     * @param columns those that the view's query gives; none while they are not known
+     * @throws UserException ACCESS_DENIED (497)
+     */
+    public static void require(Principal definer, TableEntry view, Catalog catalog, List<String> columns) {
+        ViewSources.of(view).ifPresent(source -> definer.require(toFeed(source)));
+        boolean replacesRows = view.refresh().filter(refresh -> !refresh.isAppend()).isPresent();
+        Map<QualifiedName, List<String>> reaching = ForwardingTables.columnsWritten(view.name(), columns, catalog);
+        for (QualifiedName target : ForwardingTables.of(view.name(), catalog).stream().skip(1).toList()) {
+            String database = Objects.requireNonNull(target.database());
+            // What the target lacks is not written. The query may give it by SELECT *.
+            List<String> written = Objects.requireNonNull(reaching.get(target))
+                    .stream()
+                    .filter(name -> catalog.entry(target).map(table -> table.column(name).isPresent()).orElse(true))
+                    .toList();
+            definer.requireColumns(Privilege.INSERT, database, target.name(), written);
+            if (replacesRows) {
+                definer.require(new Need(Privilege.TRUNCATE, GrantTarget.table(database, target.name())));
+                definer.requireUnfiltered(database, target.name());
+            }
+        }
+    }
+
+    /** What lets a view stand in the way of a table's inserts and changes. */
+    public static Need toFeed(QualifiedName table) {
+        return new Need(Privilege.FEED_VIEW, GrantTarget.table(Objects.requireNonNull(table.database()), table.name()));
+    }
+}

@@ -1,0 +1,63 @@
+package io.millrace.catalog.definition;
+
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the table whose inserted blocks run a materialized view: the leftmost one of its FROM. */
+public final class ViewSources {
+    private ViewSources() {}
+
+    /** Empty for what is no materialized view, for a refreshable one, and for one without a table in FROM. */
+    public static Optional<QualifiedName> of(TableEntry view) {
+        return view.kind() == TableKind.MATERIALIZED_VIEW && view.refresh().isEmpty()
+                ? view.query().flatMap(ViewSources::of)
+                : Optional.empty();
+    }
+
+    /** The source of a view's query, in which every name has its database but for those that WITH gives. */
+    public static Optional<QualifiedName> of(Query query) {
+        return of(query, Map.of()).map(FromItem.Table::name);
+    }
+
+    /** Whether the source is read with FINAL. */
+    public static boolean isFinal(Query query) {
+        return of(query, Map.of()).filter(FromItem.Table::isFinal).isPresent();
+    }
+
+    private static Optional<FromItem.Table> of(Query query, Map<String, Query> commonTables) {
+        return switch (query) {
+            case Query.Select select -> {
+                Map<String, Query> known = new HashMap<>(commonTables);
+                for (Query.WithElement element : select.with()) {
+                    if (element instanceof Query.WithElement.CommonTable table) {
+                        known.put(table.name(), table.query());
+                    }
+                }
+                yield of(select.from(), known);
+            }
+            case Query.Union union -> of(union.members().getFirst(), commonTables);
+        };
+    }
+
+    private static Optional<FromItem.Table> of(@Nullable FromItem from, Map<String, Query> commonTables) {
+        return switch (from) {
+            case null -> Optional.empty();
+            case FromItem.Table table when table.name().database() == null -> {
+                // Without the name itself, so that a circle ends.
+                Map<String, Query> others = new HashMap<>(commonTables);
+                Query common = others.remove(table.name().name());
+                yield common == null ? Optional.empty() : of(common, others);
+            }
+            case FromItem.Table table -> Optional.of(table);
+            case FromItem.Function function -> Optional.empty();
+            case FromItem.QuerySource inner -> of(inner.query(), commonTables);
+            case FromItem.Join join -> of(join.left(), commonTables);
+            case FromItem.ArrayJoin join -> of(join.left(), commonTables);
+        };
+    }
+}

@@ -1,0 +1,74 @@
+package io.millrace.catalog.ddl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.catalog.definition.Catalogs;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class PreviousReleaseTest {
+    /** A name is made new by taking it off the list. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            exchange      | EXCHANGE TABLES a AND b                                           | EXCHANGE
+            definerole    | CREATE ROLE r                                                     | DEFINE ROLE
+            dropcolumn    | ALTER TABLE t DROP COLUMN a                                       | DROP COLUMN
+            tinylog       | CREATE TABLE t (a UInt8) ENGINE = TinyLog                         | the engine TinyLog
+            minmax        | ALTER TABLE t ADD INDEX i a TYPE minmax                           | the index type minmax
+            ipv4          | CREATE TABLE t (a Map(String, Array(IPv4))) ENGINE = Null         | the type IPv4
+            ipv4          | CREATE VIEW v AS SELECT CAST(1, 'Nullable(IPv4)')                 | the type IPv4
+            ipv4          | CREATE VIEW v AS SELECT 1::IPv4                                   | the type IPv4
+            ipv4          | CREATE VIEW v AS SELECT * FROM values('a IPv4', 1)                | the type IPv4
+            cbrt          | ALTER TABLE t ADD COLUMN b Float64 DEFAULT 1 + cbrt(a)            | the function cbrt
+            cbrt          | CREATE FUNCTION f AS x -> cbrt(x)                                 | the function cbrt
+            entropy       | CREATE VIEW v AS SELECT entropyIfState(a, b) FROM t               | the function entropyIfState
+            entropy       | CREATE VIEW v AS SELECT arrayReduce('entropy', [1])               | the function entropy
+            entropy       | CREATE TABLE t (a AggregateFunction(entropy, UInt8)) ENGINE = Log | the function entropy
+            foreach       | CREATE VIEW v AS SELECT sumForEach(a) FROM t                      | the function sumForEach
+            zeros_mt      | CREATE VIEW v AS SELECT * FROM zeros_mt(1)                        | the table function zeros_mt
+            part_log      | CREATE VIEW v AS SELECT * FROM system.part_log                    | the system table part_log
+            orc           | CREATE TABLE t (a UInt8) ENGINE = Kafka('b', 't', 'g', ORC)       | the format ORC
+            orc           | CREATE TABLE t (a UInt8) ENGINE = Kafka(c, kafka_format = 'ORC')  | the format ORC
+            orc           | CREATE NAMED COLLECTION c AS kafka_format = 'ORC'                 | the format ORC
+            kafka_schema  | ALTER TABLE t MODIFY SETTING kafka_schema = 'a'                   | the setting kafka_schema
+            format_regexp | CREATE TABLE t (a UInt8) ENGINE = Kafka SETTINGS format_regexp = 'a' | the setting format_regexp
+            """)
+    void aNameThatIsNotListedIsLacking(String name, String statement, String feature) {
+        assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement))).isEmpty();
+        PreviousRelease without = new PreviousRelease(PreviousRelease.list().replaceAll("\\b" + name + "\\b", ""));
+        assertThat(without.lacks(Catalogs.parse(statement))).hasValue(feature);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE VIEW v AS SELECT a FROM t SETTINGS %s = 1",
+        "CREATE SETTINGS PROFILE p SETTINGS %s = 1", "ALTER USER u ADD SETTINGS %s = 1"})
+    void aNewQuerySettingIsLacking(String statement) {
+        for (String name : List.of("skip_unavailable_parts", "iceberg_allow_repeated_rows")) {
+            assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement.replace("%s", name))))
+                    .hasValue("the setting " + name);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ALTER TABLE t ADD PROJECTION p (SELECT a ORDER BY a)", "ALTER TABLE v MODIFY DEFINER = a",
+        "CREATE USER u IDENTIFIED BY 'x' SETTINGS max_threads = 1", "GRANT SELECT ON d.* TO u",
+        "CREATE ROW POLICY p ON t USING hasTokenOrNull(a, 'x') TO ALL", "CREATE DATABASE d ENGINE = Shared",
+        "CREATE TABLE t (a Array(TIME), b AggregateFunction(sumArgMin, UInt8, UInt8)) ENGINE = SharedMergeTree",
+        "CREATE TABLE t (d Date) ENGINE = Kafka SETTINGS date_time_overflow_behavior = 'throw', kafka_new_fields = 'add'",
+        "CREATE DICTIONARY d (k String) PRIMARY KEY k SOURCE(HTTP(URL u)) LIFETIME(0) LAYOUT(IP_TRIE)",
+        "CREATE VIEW v AS SELECT _toTime(a), 'a'::Nullable(NATIONAL CHAR) FROM file('a.csv'), remote('n', d.t), system.users"})
+    void whatLevel7AddedIsNotLacking(String statement) {
+        assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE VIEW v AS WITH (x -> x) AS mine SELECT mine(1), 'a' AS skip_unavailable_parts",
+        "CREATE VIEW v AS SELECT * FROM db.with_parameters(a = 1), system.kafka_outboxes",
+        "CREATE TABLE t (a DOUBLE PRECISION CODEC(Gorilla, ZSTD(3)), e Enum('x'), b JSON(max_dynamic_paths = 1)) ENGINE = Log",
+        "CREATE TABLE t (a UInt8) ENGINE = Kafka SETTINGS kafka_sasl_mechanism = 'PLAIN', without_effect = 1"})
+    void whatOnlyLooksNewIsNot(String statement) {
+        assertThat(PreviousRelease.INSTANCE.lacks(Catalogs.parse(statement))).isEmpty();
+    }
+}

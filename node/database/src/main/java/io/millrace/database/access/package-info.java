@@ -1,8 +1,0 @@
-/**
- * The {@code Directory}: users, roles, row policies, profiles and quotas as immutable values of the catalog, which refer to each other by
- * name. {@code Resolution} works out a principal's rights from it, and {@code Principals} remembers them for the node.
- */
-@NullMarked
-package io.millrace.database.access;
-
-import org.jspecify.annotations.NullMarked;

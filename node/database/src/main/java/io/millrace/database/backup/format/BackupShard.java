@@ -1,4 +1,0 @@
-package io.millrace.database.backup.format;
-
-/** @param number from 1 */
-public record BackupShard(String name, int number, int weight) {}

@@ -1,5 +1,0 @@
-/** Where backups may lie: File, Disk and S3, as statements name them and the configuration allows them. */
-@NullMarked
-package io.millrace.database.backup.place;
-
-import org.jspecify.annotations.NullMarked;

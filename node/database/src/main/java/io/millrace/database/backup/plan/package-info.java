@@ -1,5 +1,0 @@
-/** What a RESTORE would do, worked out by pure functions before anything changes. */
-@NullMarked
-package io.millrace.database.backup.plan;
-
-import org.jspecify.annotations.NullMarked;

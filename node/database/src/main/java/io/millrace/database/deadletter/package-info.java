@@ -1,5 +1,0 @@
-/** What definitions say about messages that fail: the error modes of views, and the tables of dead letters. */
-@NullMarked
-package io.millrace.database.deadletter;
-
-import org.jspecify.annotations.NullMarked;

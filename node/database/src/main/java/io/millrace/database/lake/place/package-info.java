@@ -1,5 +1,0 @@
-/** Where a table lies: its files, and the directory or REST catalog that orders its versions. */
-@NullMarked
-package io.millrace.database.lake.place;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Named collections: settings that tables share, from SQL or from the configuration. */
-@NullMarked
-package io.millrace.database.namedcollection;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,27 @@
+package io.millrace.database.statement.define;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.CatalogStep;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.table.QueryContext;
+
+/** A feature's part in the statements of the DDL log. It runs only on the node that got the statement, on the statement's thread. */
+public interface DdlHook {
+    /** Follows one statement. */
+    interface Guard {
+        /** Before the statement is logged, and again whenever another one comes first. Throws to refuse it. */
+        void check(Catalog before, CatalogStep step);
+
+        /** After the statement has succeeded. */
+        void finish();
+    }
+
+    /** The statement as it is to be logged. */
+    DdlStatement complete(DdlStatement statement, String database);
+
+    /** Throws if the table must not be dropped or replaced now. With ON CLUSTER, each shard is asked. */
+    void checkDrop(TableEntry table, Catalog catalog, QueryContext context);
+
+    Guard guard(DdlStatement statement, QueryContext context);
+}

@@ -1,0 +1,60 @@
+package io.millrace.database.table.kafka;
+
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.namedcollection.CollectionArguments;
+import io.millrace.catalog.namedcollection.NamedCollection;
+import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.Setting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The consumer group in the definition of a Kafka table: in SETTINGS, in the engine's arguments or in a named collection. Pure. */
+public final class GroupSetting {
+    public static final String SETTING = "kafka_group_name";
+    private static final int POSITION = 2;
+
+    private GroupSetting() {}
+
+    /** With its macros; empty if there is none. */
+    public static String written(TableEntry table, Optional<NamedCollection> collection) {
+        DdlStatement.Engine engine = table.engine().orElseThrow();
+        boolean isPositional = isPositional(engine);
+        return Stream.concat(table.storage().settings().stream(), CollectionArguments.overrides(engine).stream())
+                .filter(setting -> setting.name().equals(SETTING))
+                .<Expression> flatMap(setting -> Stream.ofNullable(setting.value()))
+                .findFirst()
+                .or(() -> isPositional ? Optional.of(engine.argumentList().get(POSITION)) : Optional.empty())
+                .map(value -> value instanceof Expression.Identifier word ? word.joined() : Settings.text(value))
+                .or(() -> collection.flatMap(each -> each.text(SETTING)))
+                .orElse("");
+    }
+
+    private static boolean isPositional(DdlStatement.Engine engine) {
+        return CollectionArguments.name(engine).isEmpty() && engine.argumentList().size() > POSITION;
+    }
+
+    public static DdlStatement.CreateTable withGroup(DdlStatement.CreateTable table, String group) {
+        DdlStatement.Storage old = table.storage();
+        DdlStatement.Engine engine = Objects.requireNonNull(old.engine());
+        Literal value = new Literal.StringLiteral(group);
+        List<Setting> settings = new ArrayList<>(old.settings());
+        settings.removeIf(setting -> setting.name().equals(SETTING));
+        if (isPositional(engine)) {
+            List<Expression> arguments = new ArrayList<>(engine.argumentList());
+            arguments.set(POSITION, value);
+            engine = new DdlStatement.Engine(engine.name(), arguments);
+        } else {
+            settings.add(new Setting(SETTING, value));
+        }
+        return new DdlStatement.CreateTable(table.mode(), table.temporary(), table.ifNotExists(), table.name(),
+                table.uuid(), table.cluster(), table.definition(), new DdlStatement.Storage(engine, old.partitionBy(),
+                        old.primaryKey(), old.orderBy(), old.sampleBy(), old.ttl(), settings),
+                table.as(), table.comment());
+    }
+}

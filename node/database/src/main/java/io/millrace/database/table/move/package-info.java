@@ -1,5 +1,0 @@
-/** Moves rows of a table to another shard: what the protocol in {@code storage.move} needs to know of SQL. */
-@NullMarked
-package io.millrace.database.table.move;
-
-import org.jspecify.annotations.NullMarked;

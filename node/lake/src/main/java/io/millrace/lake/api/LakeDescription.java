@@ -1,0 +1,25 @@
+package io.millrace.lake.api;
+
+import io.millrace.values.type.Schema;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * An Iceberg table, as a definition gives it.
+ *
+ * @param partitioning     for a table that has to be created. One that exists keeps its own
+ * @param fileBytes        a data file ends when it has about this size
+ * @param snapshotLifetime unless the table has a property for it; zero if snapshots are left to others
+ */
+public record LakeDescription(Schema columns, List<LakePartitionField> partitioning, LakePlace place, long fileBytes,
+        Duration snapshotLifetime) {
+    public static final long USUAL_FILE_BYTES = 256L << 20;
+    public static final Duration USUAL_SNAPSHOT_LIFETIME = Duration.ofDays(1);
+
+    public LakeDescription {
+        partitioning = List.copyOf(partitioning);
+        if (fileBytes <= 0 || snapshotLifetime.isNegative()) {
+            throw new IllegalArgumentException("fileBytes=" + fileBytes + " snapshotLifetime=" + snapshotLifetime);
+        }
+    }
+}

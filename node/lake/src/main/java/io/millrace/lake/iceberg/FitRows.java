@@ -1,0 +1,52 @@
+package io.millrace.lake.iceberg;
+
+import io.millrace.lake.api.LakeDescription;
+import io.millrace.lake.api.LakePartitionField;
+import io.millrace.lake.data.PartitionNumbers;
+import io.millrace.lake.data.PartitionedFiles;
+import io.millrace.lake.schema.LakePartitioning;
+import io.millrace.lake.schema.LakeTypes;
+import io.millrace.lake.schema.MatchedColumns;
+import io.millrace.lake.schema.ValueChecks;
+import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.List;
+
+/** Refuses rows that could never be written, while their source can still be told. No I/O. Owned by one thread. */
+public final class FitRows {
+    private final MatchedColumns columns;
+    private final List<ValueChecks> checks;
+    private final PartitionNumbers partitions;
+    private final boolean truncates;
+
+    public FitRows(LakeDescription description) {
+        org.apache.iceberg.Schema schema = LakeTypes.schemaOf(description.columns());
+        this.columns = new MatchedColumns(description.columns(), schema);
+        this.checks = description.columns().fields().stream().map(ValueChecks::new).toList();
+        this.partitions = new PartitionNumbers(columns, LakePartitioning.specOf(schema, description.partitioning()));
+        this.truncates = description.partitioning()
+                .stream()
+                .anyMatch(field -> field.transform() == LakePartitionField.Transform.TRUNCATE);
+    }
+
+    /** @throws UserException with the value, its column and the remedy */
+    public void check(Block block) {
+        List<Column> values = columns.columnsOf(block);
+        for (int i = 0; i < checks.size(); i++) {
+            checks.get(i).check(values.get(i));
+        }
+        // Of the transforms, only truncation can fail.
+        if (truncates || block.rowCount() > PartitionedFiles.MAX_PARTITIONS) {
+            partitions.clear();
+            partitions.assign(values, block.rowCount());
+            if (partitions.count() > PartitionedFiles.MAX_PARTITIONS) {
+                throw new UserException(ErrorCode.TOO_MANY_PARTS,
+                        "A block for an Iceberg table has rows of " + partitions.count()
+                                + " partitions, and each needs a file. The limit is " + PartitionedFiles.MAX_PARTITIONS
+                                + ". Partition by a day, or by a bucket, in place of single values");
+            }
+        }
+    }
+}

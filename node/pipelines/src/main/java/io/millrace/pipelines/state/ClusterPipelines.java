@@ -1,0 +1,155 @@
+package io.millrace.pipelines.state;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.database.system.NodeFacts;
+import io.millrace.database.system.RowTable;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.ingest.consume.ConsumerState;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.sql.access.Principal;
+import io.millrace.storage.part.ByteReader;
+import io.millrace.storage.part.ByteWriter;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The pipelines of the whole cluster, as this node finds them. Any thread. */
+public final class ClusterPipelines {
+    private static final String SHARES = "pipelines";
+    private static final String HISTORY = "pipeline-history";
+
+    private final NodeFacts node;
+    private final LiveTables tables;
+    private final InstantSource clock;
+    private final OwnShares own;
+    private volatile Known known = new Known(new Flows(Catalog.EMPTY), ConcurrentHashMap.newKeySet());
+
+    /** Of one catalog. Looking for a flaw may plan a view, so the tables without one are remembered. */
+    private record Known(Flows flows, Set<UUID> flawless) {}
+
+    /** @param settings empty unless the table is open */
+    record Pipeline(Flow flow, Optional<KafkaTableSettings> settings, PipelineFacts facts,
+            List<PipelineShare> shares) {}
+
+    public ClusterPipelines(NodeFacts node, LiveTables tables, InstantSource clock) {
+        this.node = node;
+        this.tables = tables;
+        this.clock = clock;
+        this.own = new OwnShares(node, tables, () -> known().flows(), clock);
+    }
+
+    public List<RowTable> systemTables() {
+        return List.of(PipelineTables.present(this), PipelineTables.history(this));
+    }
+
+    /** From now on the node answers other nodes. It keeps the history until the result is closed. */
+    public AutoCloseable start() {
+        NodePoll.serve(storage(), SHARES, _ -> own.now().encode());
+        NodePoll.serve(storage(), HISTORY, question -> {
+            ByteWriter out = new ByteWriter(8192);
+            for (ByteReader in = new ByteReader(question); in.remaining() > 0;) {
+                own.history(UUID.fromString(in.text())).write(out);
+            }
+            return out.copyBytes();
+        });
+        return own.start();
+    }
+
+    private StorageServices storage() {
+        return tables.services().storage();
+    }
+
+    private Known known() {
+        Catalog catalog = node.catalog();
+        Known now = known;
+        if (!now.flows().isOf(catalog)) {
+            now = new Known(new Flows(catalog), ConcurrentHashMap.newKeySet());
+            known = now;
+        }
+        return now;
+    }
+
+    List<Flow> flows(Predicate<TableEntry> isWanted) {
+        return known().flows().matching(isWanted);
+    }
+
+    long endStepExclusive() {
+        return Trace.stepAt(clock.millis()) + 1;
+    }
+
+    /** Asks all nodes, unless no table is wanted. */
+    List<Pipeline> present(Predicate<TableEntry> isWanted, Principal viewer) {
+        Known now = known();
+        List<Flow> flows = now.flows().matching(isWanted);
+        if (flows.isEmpty()) {
+            return List.of();
+        }
+        NodePoll<NodeShares> poll = NodePoll.ask(storage(), SHARES, new byte[0], NodeShares::decode, own::now);
+        Map<String, NodeShares.Condition> hindered = poll.answers()
+                .stream()
+                .filter(each -> each.condition() != NodeShares.Condition.WELL)
+                .collect(Collectors.toUnmodifiableMap(NodeShares::node, NodeShares::condition));
+        return flows.stream().map(flow -> pipeline(flow, now, poll, hindered, viewer)).toList();
+    }
+
+    private Pipeline pipeline(Flow flow, Known now, NodePoll<NodeShares> poll,
+            Map<String, NodeShares.Condition> hindered,
+            Principal viewer) {
+        TableEntry table = flow.table();
+        List<PipelineShare> shares = poll.answers()
+                .stream()
+                .map(each -> each.tables().get(table.uuid()))
+                .filter(Objects::nonNull)
+                .toList();
+        List<ConsumerShare> consumers = shares.stream().flatMap(share -> share.consumers().stream()).toList();
+        Optional<KafkaTableSettings> settings = tables.engine(table.uuid()).orElse(null) instanceof KafkaEngine kafka
+                ? Optional.of(kafka.settings())
+                : Optional.empty();
+        // Like the other counts, this one would tell of rows that a policy hides.
+        boolean maySeeCounts = viewer.rowFilter(table.database(), table.name().name()).isEmpty();
+        return new Pipeline(flow, settings, new PipelineFacts(table.name(),
+                settings.map(KafkaTableSettings::topics).orElse(List.of()),
+                settings.map(KafkaTableSettings::flushInterval).orElse(Duration.ZERO),
+                flaw(flow, consumers, now.flawless()).map(flaw -> flaw.shownTo(viewer)), consumers,
+                PipelineFacts.onceEach(shares), hindered,
+                poll.away(), PipelineFacts.lettersWaiting(table.name(), poll.answers()).filter(_ -> maySeeCounts),
+                shares.stream().map(PipelineShare::outboxes).reduce(OutboxShare.NONE, OutboxShare::worst),
+                poll.nodeCount() > 1),
+                shares);
+    }
+
+    /** A flaw can also come with the configuration, and then the consumers show that there is one. */
+    private Optional<Flaw> flaw(Flow flow, List<ConsumerShare> consumers, Set<UUID> flawless) {
+        UUID id = flow.table().uuid();
+        if (consumers.isEmpty() || consumers.stream().anyMatch(each -> each.state() == ConsumerState.BACKING_OFF)) {
+            flawless.remove(id);
+        }
+        Optional<Flaw> flaw = flawless.contains(id) ? Optional.empty() : Flaw.of(flow, node::reasonNotUsable);
+        if (flaw.isEmpty()) {
+            flawless.add(id);
+        }
+        return flaw;
+    }
+
+    /** Each answer has a trace for each of the flows, in their order. */
+    NodePoll<List<Trace>> history(List<Flow> flows) {
+        ByteWriter question = new ByteWriter(40 * flows.size());
+        flows.forEach(flow -> question.text(flow.table().uuid().toString()));
+        return NodePoll.ask(storage(), HISTORY, question.copyBytes(), answer -> {
+            ByteReader in = new ByteReader(answer);
+            return Stream.generate(() -> Trace.read(in)).limit(flows.size()).toList();
+        }, () -> flows.stream().map(flow -> own.history(flow.table().uuid())).toList());
+    }
+}

@@ -1,0 +1,45 @@
+package io.millrace.pipelines.state;
+
+import io.millrace.database.system.OutboxStatus;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.storage.part.ByteReader;
+import io.millrace.storage.part.ByteWriter;
+
+/**
+ * The worst of the outboxes that one Kafka table's views write to.
+ *
+ * @param topicDelaySeconds  the age of the oldest message that is not in its topic yet
+ * @param lakeOverdueSeconds for how long rows should have been in their Iceberg table
+ * @param lakeError          with the name of that table; empty for none
+ */
+record OutboxShare(long topicDelaySeconds, long lakeOverdueSeconds, boolean isLakeFull, String lakeError) {
+    static final OutboxShare NONE = new OutboxShare(0, 0, false, "");
+
+    static OutboxShare of(QualifiedName table, OutboxStatus status) {
+        return switch (status.details()) {
+            case OutboxStatus.OfTopic _ -> new OutboxShare(status.delaySeconds(), 0, false, "");
+            case OutboxStatus.OfLake _ -> new OutboxShare(0, status.overdueSeconds(), status.isFull(),
+                    status.reason().isEmpty() ? "" : table + ": " + status.reason());
+        };
+    }
+
+    /** Only a node that has tried to send knows the error. */
+    OutboxShare worst(OutboxShare other) {
+        boolean keepsError = other.lakeError.isEmpty()
+                || (!lakeError.isEmpty() && lakeOverdueSeconds >= other.lakeOverdueSeconds);
+        return new OutboxShare(Math.max(topicDelaySeconds, other.topicDelaySeconds),
+                Math.max(lakeOverdueSeconds, other.lakeOverdueSeconds), isLakeFull || other.isLakeFull,
+                keepsError ? lakeError : other.lakeError);
+    }
+
+    void write(ByteWriter out) {
+        out.i64(topicDelaySeconds);
+        out.i64(lakeOverdueSeconds);
+        out.u8(isLakeFull ? 1 : 0);
+        out.text(lakeError);
+    }
+
+    static OutboxShare read(ByteReader in) {
+        return new OutboxShare(in.i64(), in.i64(), in.u8() != 0, in.text());
+    }
+}

@@ -1,0 +1,198 @@
+package io.millrace.rebalance.job;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.NotConnectedException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.shard.ShardState;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.database.file.DataFile;
+import io.millrace.database.resource.QueryResources;
+import io.millrace.database.system.StorageNames;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.distributed.ShardingKey;
+import io.millrace.database.table.file.FileTable;
+import io.millrace.database.table.outbox.Outbox;
+import io.millrace.rebalance.job.RebalanceMessages.SlotCounts;
+import io.millrace.rebalance.job.RebalanceMessages.Survey;
+import io.millrace.rebalance.move.LiveMoves;
+import io.millrace.sql.access.Principal;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableSource;
+import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.mergescheduler.TargetDisk;
+import io.millrace.storage.replica.ReplicaPhase;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.DiskRoom;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.store.PartState;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** What a node does for the runner, on the thread of the call. Stateless. */
+record RebalanceWork(LiveTables tables, Supplier<Catalog> catalog, QueryResources resources) {
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** For the runner's leave to send more. A low rate makes that wait long; a dead runner breaks the call. */
+    private static final Duration LONGEST_HOLD = Duration.ofDays(1);
+
+    void serve(PeerCall call) {
+        Fields request = RebalanceMessages.decode(call.receive(Deadline.after(storage().ticker(), PATIENCE)));
+        try {
+            call.send(RebalanceMessages
+                    .encode(switch (RebalanceMessages.Ask.valueOf(request.string(RebalanceMessages.ASK))) {
+                        case SURVEY ->
+                            survey(request.strings("tables").stream().map(UUID::fromString).toList()).fields();
+                        case COUNT -> count(request, call).fields();
+                        case MOVE -> move(request, call);
+                        case SEAL -> seal();
+                    }));
+        } catch (UnknownOutcomeException | ConflictException e) {
+            throw new RetriableException(String.valueOf(e.getMessage()), e); // the runner plans anew from what is there
+        }
+    }
+
+    private StorageServices storage() {
+        return tables.services().storage();
+    }
+
+    private Survey survey(List<UUID> asked) {
+        Map<UUID, TableEntry> known = catalog.get()
+                .tables()
+                .collect(Collectors.toMap(TableEntry::uuid, table -> table));
+        Map<UUID, TableShare> shares = new HashMap<>();
+        Map<UUID, String> problems = new HashMap<>();
+        for (UUID uuid : asked) {
+            try {
+                shares.put(uuid, shareOf(Optional.ofNullable(known.get(uuid)).orElseThrow(RebalanceWork::gone)));
+            } catch (NotConnectedException e) {
+                throw e;
+            } catch (RetriableException | UserException e) {
+                problems.put(uuid, String.valueOf(e.getMessage()));
+            }
+        }
+        DiskRoom disk = tables.diskRoom();
+        return new Survey(disk.freeBytes(), disk.totalBytes(), shares, problems);
+    }
+
+    private static RetriableException gone() {
+        return new RetriableException("the table is not open");
+    }
+
+    private TableShare shareOf(TableEntry table) {
+        if (table.kind().has(TableKind.Feature.OUTBOX)) {
+            UUID outbox = Outbox.idOf(table.uuid());
+            return storage().replicas().find(outbox).isPresent() ? shareOf(outbox, TargetDisk.LOCAL) : TableShare.NONE;
+        }
+        if (table.kind() == TableKind.FILE) { // its rows are not counted; each file stands for one
+            List<DataFile> files = new FileTable(table, tables.services().server()).ownFiles();
+            return new TableShare(files.size(), files.stream().mapToLong(DataFile::sizeBytes).sum(), 0, 0, false);
+        }
+        if (table.kind() == TableKind.MEMORY) {
+            return new TableShare(tables.find(table.uuid()).flatMap(TableSource::exactRowCount).orElse(0L), 0, 0, 0,
+                    false);
+        }
+        return shareOf(table.uuid(), new StorageNames(table, storage().policies()).landing());
+    }
+
+    /** By the log, so parts that this node has not fetched yet count too. */
+    private TableShare shareOf(UUID table, TargetDisk landing) {
+        storage().merging().merges().find(table).orElseThrow(RebalanceWork::gone).sync(PATIENCE);
+        TableReplica replica = storage().replicas().find(table).orElseThrow(RebalanceWork::gone);
+        boolean isMutating = isMutating(replica); // first: when a mutation is over, its rows are gone
+        List<PartFact> parts = replica.storage()
+                .partSet()
+                .stream()
+                .filter(part -> part.state() == PartState.LOCAL || part.state() == PartState.KNOWN)
+                .map(PartRecord::fact)
+                .filter(part -> part.rowCount() > 0)
+                .toList();
+        if (replica.view().phase() != ReplicaPhase.FOLLOWING) {
+            throw gone(); // last: a closed table looks empty
+        }
+        LongSummaryStatistics sizes = parts.stream().mapToLong(PartFact::sizeBytes).summaryStatistics();
+        long coldBytes = parts.stream().filter(PartFact::isCold).mapToLong(PartFact::sizeBytes).sum();
+        return parts.isEmpty() ? new TableShare(0, 0, 0, 0, isMutating)
+                : new TableShare(parts.stream().mapToLong(PartFact::rowCount).sum(), sizes.getSum(), sizes.getMin(),
+                        sizes.getMax(), isMutating, landing.keepsCold() ? coldBytes : 0);
+    }
+
+    private static boolean isMutating(TableReplica replica) {
+        return !replica.storage().index().mutations().unfinished().isEmpty();
+    }
+
+    private SlotCounts count(Fields request, PeerCall call) {
+        UUID uuid = RebalanceMessages.tableOf(request);
+        TableEntry table = catalog.get()
+                .tables()
+                .filter(each -> each.uuid().equals(uuid))
+                .findFirst()
+                .orElseThrow(RebalanceWork::gone);
+        tables.catchUp(table);
+        boolean isMutating = isMutating(storage().replicas().find(uuid).orElseThrow(RebalanceWork::gone));
+        String slot = ShardingKey.parse(request.string("key"), table, tables.services().contexts())
+                .slotSql(request.intValue("slotCount"));
+        Statement.SelectStatement select = (Statement.SelectStatement) SqlParser
+                .parse("SELECT toUInt64(" + slot + "), count() FROM " + SqlText.name(table.name()) + " GROUP BY "
+                        + slot)
+                .statement();
+        QueryContext context = resources.newContext(Principal.NODE, SettingValues.DEFAULTS)
+                .serverZone(tables.services().server().zone())
+                .build();
+        Map<Integer, Long> rowsBySlot = new HashMap<>();
+        try (Allowance allowance = context.allowance()) {
+            call.onBroken(allowance::cancel);
+            try (BlockStream counts = SelectExecutor.execute(select.query(), context, tables)) {
+                for (Block block = counts.next(); block != null; block = counts.next()) {
+                    LongColumn slots = (LongColumn) ColumnShapes.flat(block.column(0));
+                    LongColumn rows = (LongColumn) ColumnShapes.flat(block.column(1));
+                    for (int row = 0; row < block.rowCount(); row++) {
+                        rowsBySlot.put((int) slots.valueAt(row), rows.valueAt(row));
+                    }
+                }
+            }
+        }
+        return new SlotCounts(rowsBySlot, isMutating);
+    }
+
+    private Fields move(Fields request, PeerCall call) {
+        long movedBytes = new LiveMoves(tables)
+                .run(RebalanceMessages.orderOf(request), sizeBytes -> {
+                    call.send(RebalanceMessages.encode(new Fields().with(RebalanceMessages.SENT, sizeBytes)));
+                    call.receive(Deadline.after(storage().ticker(), LONGEST_HOLD));
+                });
+        return new Fields().with("bytes", movedBytes);
+    }
+
+    /** Step 5. A commit that is tried again afterwards finds that the shard is leaving. */
+    private Fields seal() {
+        if (storage().topologies().fresh().own().state() != ShardState.LEAVING) {
+            throw new RetriableException("the shard of node " + storage().nodeName() + " is not leaving");
+        }
+        var _ = storage().context().fence().settle(Optional::empty, Deadline.after(storage().ticker(), PATIENCE));
+        return new Fields();
+    }
+}

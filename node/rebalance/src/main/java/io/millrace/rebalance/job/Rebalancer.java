@@ -1,0 +1,282 @@
+package io.millrace.rebalance.job;
+
+import io.millrace.catalog.definition.Catalog;
+import io.millrace.catalog.definition.TableEntry;
+import io.millrace.catalog.definition.TableKind;
+import io.millrace.coordination.ephemeral.Hold;
+import io.millrace.coordination.ephemeral.HoldState;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.NodeBehind;
+import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.shard.Shard;
+import io.millrace.coordination.shard.ShardState;
+import io.millrace.coordination.shard.Topology;
+import io.millrace.coordination.thread.Signal;
+import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.znode.Watch;
+import io.millrace.database.resource.QueryResources;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.rebalance.job.RebalanceJob.Progress;
+import io.millrace.rebalance.job.RebalanceJob.State;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's part in the rebalance: it plans, starts and stops one, for any thread. While one is running, the thread {@code rebalance}
+ * contends for its lease.
+ */
+public final class Rebalancer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
+    private static final long DEFAULT_BYTES_PER_SECOND = 100 << 20;
+    private static final String LEASE = "rebalance";
+    /** A watch's notice can be lost. */
+    private static final Duration IDLE_LOOK = Duration.ofSeconds(60);
+    private static final Duration LEASE_LOOK = Duration.ofMillis(200);
+    private static final Duration FAILURE_PAUSE = Duration.ofSeconds(1);
+    private static final Duration PLAN_TIMEOUT = Duration.ofHours(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Supplier<Catalog> catalog;
+    private final StorageServices storage;
+    private final ReplicaContext context;
+    private final JobZnode znode;
+    private final ClusterSite site;
+    private final Signal changed;
+    private volatile @Nullable Task thread;
+    private volatile boolean isClosed;
+
+    /**
+     * What the user wants.
+     *
+     * @param removed shards that are to go, besides those that are leaving already
+     * @param kept    leaving or removed shards that are to stay after all
+     * @param tables  empty for all
+     */
+    public record Wish(Set<String> removed, Set<String> kept, List<QualifiedName> tables) {
+        public Wish {
+            removed = Set.copyOf(removed);
+            kept = Set.copyOf(kept);
+            tables = List.copyOf(tables);
+        }
+
+        private boolean isLeaving(Shard shard) {
+            return removed.contains(shard.name())
+                    || (shard.state() == ShardState.LEAVING && !kept.contains(shard.name()));
+        }
+    }
+
+    /** Serves the calls of other runners from now on. */
+    public Rebalancer(LiveTables tables, Supplier<Catalog> catalog, QueryResources resources, Meters meters) {
+        this.catalog = catalog;
+        this.storage = tables.services().storage();
+        this.context = storage.context();
+        this.znode = new JobZnode(context.znodes());
+        this.site = new ClusterSite(tables, catalog);
+        this.changed = context.threads().newSignal();
+        storage.calls().serve(RebalanceMessages.SERVICE, new RebalanceWork(tables, catalog, resources)::serve);
+        meters.gauge("millrace_rebalance_running", "1 while the cluster is being rebalanced.", () -> shown(_ -> 1));
+        meters.gauge("millrace_rebalance_left_bytes", "What the running rebalance has still to move; an estimate.",
+                () -> shown(job -> job.progress().leftBytes()));
+        meters.gauge("millrace_rebalance_waiting", "1 while the running rebalance cannot go on; its status says why.",
+                () -> shown(job -> job.progress().waitingFor().isEmpty() ? 0 : 1));
+    }
+
+    private double shown(ToLongFunction<RebalanceJob> figure) {
+        RebalanceJob job = znode.lastSeen();
+        return job != null && job.isRunning() ? (double) figure.applyAsLong(job) : 0;
+    }
+
+    /** Call it when the tables are open. */
+    public void follow() {
+        thread = context.threads().startLight("rebalance", this::run);
+    }
+
+    /** Changes nothing. @throws RetriableException a shard does not answer */
+    public RebalancePlan plan(Wish wish) {
+        requireReady();
+        Deadline deadline = Deadline.after(storage.ticker(), PLAN_TIMEOUT);
+        return site.plan(tablesOf(wish), shardsAfter(wish), wish::isLeaving, _ -> {
+            if (deadline.isPassed()) {
+                throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
+                        "The shards did not count their rows within an hour");
+            }
+        });
+    }
+
+    /** Empty if there has never been one. */
+    public Optional<RebalanceJob> status() {
+        return znode.read();
+    }
+
+    /**
+     * Step 1. If one is running, a wish for nothing else joins it.
+     *
+     * @param bytesPerSecond 0 for no limit
+     */
+    public RebalanceJob start(Wish wish, OptionalLong bytesPerSecond) {
+        requireReady();
+        List<NodeBehind> behind = new ClusterLevel(context.znodes()).behind();
+        if (!behind.isEmpty()) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, NodeBehind.refusal("A rebalance", behind));
+        }
+        List<UUID> tables = tablesOf(wish);
+        List<Shard> shards = shardsAfter(wish);
+        List<Shard> changing = shards.stream()
+                .filter(shard -> wish.isLeaving(shard) != (shard.state() == ShardState.LEAVING))
+                .toList();
+        if (znode.read()
+                .filter(RebalanceJob::isRunning)
+                .filter(job -> !changing.isEmpty() || (!tables.isEmpty() && !tables.equals(job.tables())))
+                .isPresent()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Another rebalance is running. Wait for it, or stop it first");
+        }
+        // Those that stay go first, so that some shard takes new rows at all times.
+        changing.stream()
+                .filter(shard -> !wish.isLeaving(shard))
+                .forEach(shard -> storage.topologies().setState(shard.name(), ShardState.ACTIVE));
+        changing.stream()
+                .filter(wish::isLeaving)
+                .forEach(shard -> storage.topologies().setState(shard.name(), ShardState.LEAVING));
+        RebalanceJob fresh = new RebalanceJob(UUID.randomUUID().toString(), State.RUNNING, context.clock().millis(),
+                bytesPerSecond.orElse(DEFAULT_BYTES_PER_SECOND), tables, Progress.NONE);
+        RebalanceJob job = znode.update(stored -> stored.filter(it -> it.isRunning() || it.id().equals(fresh.id()))
+                .map(it -> it.atRate(bytesPerSecond.orElse(it.bytesPerSecond())))
+                .or(() -> Optional.of(fresh))).orElseThrow();
+        changed.raise();
+        return job;
+    }
+
+    /** The move under way is given up within seconds. Shards go on leaving. Harmless to repeat. */
+    public Optional<RebalanceJob> stop() {
+        return znode.update(
+                stored -> stored.map(job -> job.isRunning() ? job.with(State.STOPPED, job.progress().idle()) : job));
+    }
+
+    /** The shards that are leaving, as this node last saw. */
+    public List<String> leavingShards() {
+        return storage.topologies()
+                .current()
+                .shards()
+                .stream()
+                .filter(shard -> shard.state() == ShardState.LEAVING)
+                .map(Shard::name)
+                .toList();
+    }
+
+    private void requireReady() {
+        storage.rescue().requireOff();
+        if (thread == null) {
+            throw new RetriableException("node " + storage.nodeName() + " is still opening its tables");
+        }
+    }
+
+    private List<UUID> tablesOf(Wish wish) {
+        if (!wish.tables().isEmpty() && !wish.removed().isEmpty()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "A shard is emptied of all tables, so name either tables or shards to remove");
+        }
+        List<TableEntry> named = wish.tables().stream().map(catalog.get()::require).toList();
+        named.stream().filter(table -> table.kind() != TableKind.MERGE_TREE).findFirst().ifPresent(table -> {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Table " + table.name() + " has the engine " + table.engineName()
+                            + ". Name the MergeTree table that has the rows");
+        });
+        return named.stream().map(TableEntry::uuid).toList();
+    }
+
+    private List<Shard> shardsAfter(Wish wish) {
+        Topology topology = storage.topologies().fresh();
+        List<String> names = topology.withEmptied().map(Shard::name).toList();
+        for (String name : Stream.concat(wish.removed().stream(), wish.kept().stream()).toList()) {
+            if (!names.contains(name)) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "There is no shard '" + name + "'; the shards are " + String.join(", ", topology.names()));
+            }
+            if (wish.removed().contains(name) && wish.kept().contains(name)) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Shard " + name + " cannot be both removed and kept");
+            }
+        }
+        List<Shard> shards = topology.withEmptied()
+                .filter(shard -> topology.find(shard.name()).isPresent() || wish.kept().contains(shard.name()))
+                .toList();
+        if (shards.stream().allMatch(wish::isLeaving)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "At least one shard must stay");
+        }
+        return shards;
+    }
+
+    private void run() {
+        try (Watch _ = znode.watch(changed::raise)) {
+            while (!isClosed && !storage.rescue().isOn()) {
+                long seen = changed.count();
+                Duration pause = IDLE_LOOK;
+                try {
+                    if (znode.read().filter(RebalanceJob::isRunning).isPresent()) {
+                        contend();
+                        pause = Duration.ZERO;
+                    }
+                } catch (RetriableException e) {
+                    LOG.debug("The rebalance cannot be followed now: {}", e.getMessage());
+                    pause = FAILURE_PAUSE;
+                } catch (RuntimeException e) {
+                    LOG.error("The rebalance has failed on this node, and is tried again in a minute", e);
+                    storage.ticker().sleep(IDLE_LOOK);
+                }
+                changed.awaitBeyond(seen, pause);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns when no job is running. */
+    private void contend() throws InterruptedException {
+        try (Hold lease = new Leases(context.znodes(), context.ephemerals()).contend(LEASE, storage.nodeName())) {
+            for (Optional<RebalanceJob> job = znode.read(); !isClosed
+                    && job.filter(RebalanceJob::isRunning).isPresent(); job = znode.read()) {
+                if (lease.state() == HoldState.HELD) {
+                    RebalanceRun run = new RebalanceRun(job.get(), znode, site, storage.ticker(), storage.nodeName(),
+                            () -> !isClosed && lease.state() == HoldState.HELD);
+                    context.threads().runHeavy("rebalance", run::run);
+                } else {
+                    storage.ticker().sleep(lease.state() == HoldState.PENDING ? LEASE_LOOK : FAILURE_PAUSE);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        Task running = thread;
+        if (running != null) {
+            running.interrupt();
+            try {
+                if (!running.join(STOP_TIMEOUT)) {
+                    LOG.warn("The rebalance has not ended on this node within {} s", STOP_TIMEOUT.toSeconds());
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The feature that moves rows between shards. Start at {@code rebalance.job}. */
+@NullMarked
+package io.millrace.rebalance;
+
+import org.jspecify.annotations.NullMarked;
