@@ -112,6 +112,6 @@ public record OidcSection(String issuer, Set<String> audiences, Optional<URI> ke
     }
 
     private static ConfigException missing(String key) {
-        return new ConfigException(key + " is missing; docs/operate/single-sign-on.md has an example");
+        return new ConfigException(key + " is missing; docs/operate/access.md has an example");
     }
 }

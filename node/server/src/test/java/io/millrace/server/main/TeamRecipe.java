@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** The statements of docs/operate/team.md, as they stand there, on a new node. */
+/** The statements of docs/operate/access.md#share-a-cluster, as they stand there, on a new node. */
 final class TeamRecipe {
     private static final Pattern BLOCK = Pattern
             .compile("(?s)```(sql|json)\n(?:-- as (\\w+)\n)?(.*?)\n```(?:\n\n```text\n(.*?)\n```)?");
@@ -24,8 +24,10 @@ final class TeamRecipe {
     private TeamRecipe() {}
 
     static void run(Path directory, EmbeddedBroker broker) throws Exception {
-        String page = Files.readString(Path.of(System.getProperty("basedir", "."), "../../docs/operate/team.md"))
-                .replace("localhost:9092", broker.bootstrap());
+        String guide = Files.readString(Path.of(System.getProperty("basedir", "."), "../../docs/operate/access.md"));
+        int start = guide.indexOf("## Share a cluster");
+        int end = guide.indexOf("\n## ", start);
+        String page = guide.substring(start, end).replace("localhost:9092", broker.bootstrap());
         Map<String, String> passwords = PASSWORD.matcher(page)
                 .results()
                 .collect(Collectors.toMap(user -> user.group(1), user -> user.group(2)));
