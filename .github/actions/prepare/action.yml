@@ -1,0 +1,24 @@
+name: Prepare for the tests
+description: Installs JDK 25, Maven, Node.js and micromamba. The scripts in .ci install all other programs.
+
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: '25'
+    - uses: actions/setup-node@v6
+      with:
+        node-version: '22'
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
+    - name: Let the scripts call the wrapper's Maven as mvn
+      shell: bash
+      run: |
+        maven=$(./mvnw --batch-mode --version | sed -n 's/^Maven home: //p')
+        echo "${maven:?}/bin" >>"$GITHUB_PATH"
+    - name: Let root use the repository, which belongs to the runner's user
+      shell: bash
+      run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
