@@ -1,5 +1,6 @@
 package io.millrace.coordination.codec;
 
+import java.lang.invoke.MethodType;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -34,10 +35,9 @@ import java.util.stream.Stream;
 
 /** Finds the {@link TypeShape} of a type by reflection, once for each codec. */
 record ShapeDerivation(List<StoredAs<?, ?>> given) {
-    private static final Map<Class<?>, TypeShape> SCALARS = Map.of(String.class, TypeShape.Scalar.TEXT, int.class,
-            TypeShape.Scalar.INT, Integer.class, TypeShape.Scalar.INT, long.class, TypeShape.Scalar.LONG, Long.class,
-            TypeShape.Scalar.LONG, boolean.class, TypeShape.Scalar.BOOLEAN, Boolean.class, TypeShape.Scalar.BOOLEAN, double.class,
-            TypeShape.Scalar.DOUBLE, byte[].class, TypeShape.Scalar.BYTES);
+    private static final Map<Class<?>, TypeShape> SCALARS = Map.of(String.class, TypeShape.Scalar.TEXT, Integer.class,
+            TypeShape.Scalar.INT, Long.class, TypeShape.Scalar.LONG, Boolean.class, TypeShape.Scalar.BOOLEAN,
+            Double.class, TypeShape.Scalar.DOUBLE, byte[].class, TypeShape.Scalar.BYTES);
     private static final List<StoredAs<?, ?>> BUILT_IN = List.of(
             StoredAs.text(UUID.class, UUID::toString, UUID::fromString),
             new StoredAs<>(Duration.class, Long.class, Duration::toMillis, Duration::ofMillis),
@@ -76,14 +76,15 @@ record ShapeDerivation(List<StoredAs<?, ?>> given) {
                 () -> field + " must be declared before the codecs that use it"));
     }
 
+    @SuppressWarnings("unchecked") // what is read has the shape of the stored type
     private <T, S> TypeShape converted(StoredAs<T, S> conversion) {
         return new TypeShape.Converted(shapeOf(conversion.storedType()),
                 value -> conversion.toStored().apply(conversion.type().cast(value)),
-                stored -> conversion.fromStored().apply(conversion.storedType().cast(stored)));
+                stored -> conversion.fromStored().apply((S) stored));
     }
 
     private TypeShape ofClass(Class<?> type) {
-        TypeShape scalar = SCALARS.get(type);
+        TypeShape scalar = SCALARS.get(MethodType.methodType(type).wrap().returnType());
         if (scalar != null) {
             return scalar;
         } else if (type == OptionalLong.class) {

@@ -7,6 +7,7 @@ import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,12 +30,16 @@ public final class Loop implements AutoCloseable {
     private volatile LoopStatus status;
     // Owned by the loop's thread.
     private Duration pause;
+    private Optional<String> handled = Optional.empty();
     private @Nullable Lease lease;
 
     /** One round of the work. */
     @FunctionalInterface
     public interface Step {
         void run(Loop loop) throws InterruptedException;
+
+        /** The last thing that the loop's thread does, also after a failure. */
+        default void end() {}
     }
 
     /** The right to do the work for the cluster, or the attempt to get it. */
@@ -74,6 +79,12 @@ public final class Loop implements AutoCloseable {
         return closing.count() > 0;
     }
 
+    /** Whether it was started, and its thread has not ended. */
+    public boolean isAlive() {
+        Task running = thread;
+        return running != null && running.isAlive();
+    }
+
     public LoopStatus status() {
         return status;
     }
@@ -81,6 +92,16 @@ public final class Loop implements AutoCloseable {
     /** For the step: replaces the interval after this step. */
     public void pauseFor(Duration next) {
         pause = next;
+    }
+
+    /** For the step: it has met a failure, and deals with it by itself. The step does not count as a success. */
+    public void report(String error) {
+        handled = Optional.of(error);
+    }
+
+    /** For the step: a pause that only the end of the loop cuts short. */
+    public void sleep(Duration time) throws InterruptedException {
+        closing.awaitBeyond(0, time);
     }
 
     /** For the step: contends for the lease from the first call on, until it is released or the loop ends. */
@@ -104,7 +125,7 @@ public final class Loop implements AutoCloseable {
             long seen = 0;
             while (!isStopping()) {
                 if (status.state() == LoopStatus.State.FAILING) {
-                    closing.awaitBeyond(0, pause);
+                    sleep(pause);
                 } else if (pause.isPositive()) {
                     wakeUps.awaitBeyond(seen, pause);
                 }
@@ -122,6 +143,7 @@ public final class Loop implements AutoCloseable {
         } finally {
             become(LoopStatus.State.ENDED);
             releaseLease();
+            step.end();
         }
     }
 
@@ -132,7 +154,12 @@ public final class Loop implements AutoCloseable {
             become(LoopStatus.State.RUNNING);
         }
         try {
+            handled = Optional.empty();
             step.run(this);
+            if (handled.isPresent()) {
+                failed(LoopStatus.State.WAITING, handled.get());
+                return;
+            }
             status = new LoopStatus(spec.name(), spec.purpose(), spec.onFailure(), LoopStatus.State.SLEEPING,
                     before.stepCount() + 1, node.clock.millis(), 0, before.lastErrorMs(), before.lastError());
         } catch (RetriableException | UnknownOutcomeException | ConflictException e) {

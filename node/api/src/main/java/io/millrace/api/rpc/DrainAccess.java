@@ -1,8 +1,7 @@
 package io.millrace.api.rpc;
 
 import io.millrace.api.http.Credentials;
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +12,7 @@ import java.nio.file.StandardCopyOption;
  * each start, and allows nothing else.
  */
 public record DrainAccess(String host, int port, boolean isSecure, String secret) {
-    private static final ValueFormat FORMAT = new ValueFormat("drain-access", 1);
+    private static final JsonCodec<DrainAccess> CODEC = JsonCodec.of("drain-access", 1, DrainAccess.class);
 
     public static Path fileIn(Path dataDirectory) {
         return dataDirectory.resolve("drain_access");
@@ -26,11 +25,7 @@ public record DrainAccess(String host, int port, boolean isSecure, String secret
     public void write(Path dataDirectory) throws IOException {
         Path made = Files.createTempFile(dataDirectory, "drain_access", ".new"); // only its owner can read such a file
         try {
-            Files.writeString(made,
-                    FORMAT.encode(new Fields().with("host", host)
-                            .with("port", port)
-                            .with("secure", isSecure)
-                            .with("secret", secret)));
+            Files.writeString(made, CODEC.text(this));
             Files.move(made, fileIn(dataDirectory), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(made);
@@ -40,9 +35,7 @@ public record DrainAccess(String host, int port, boolean isSecure, String secret
     /** @throws io.millrace.coordination.failure.CorruptionException it is not such a file */
     public static DrainAccess read(Path dataDirectory) throws IOException {
         Path file = fileIn(dataDirectory);
-        Fields fields = FORMAT.decode(Files.readString(file), file.toString());
-        return new DrainAccess(fields.string("host"), fields.intValue("port"), fields.booleanValue("secure"),
-                fields.string("secret"));
+        return CODEC.parse(Files.readString(file), file.toString());
     }
 
     @Override

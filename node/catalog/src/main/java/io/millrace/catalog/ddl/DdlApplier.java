@@ -30,7 +30,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -56,21 +55,13 @@ public final class DdlApplier implements Runnable {
     private final CatalogStore store;
     private final UnfinishedDrops drops;
     private final TableHost host;
-    private Executor changes = Runnable::run;
-    private Consumer<IndexedStatement> afterBatch = _ -> {};
-    private Runnable atEnd = () -> {};
-    private LongSupplier lastAllowed = () -> Long.MAX_VALUE;
+    private final DdlPosition position;
+    private final Hooks hooks;
     private final FaultHandler faults;
     private final Failpoints failpoints;
     private final Semaphore wakes = new Semaphore(0);
     private final Deque<Unpublished> unpublished = new ArrayDeque<>();
     private final AtomicBoolean hasNewConfiguration = new AtomicBoolean();
-    /** Counts the times that ZooKeeper was out of reach. Statements do not wait for a node without a session. */
-    private final AtomicLong absences = new AtomicLong();
-    /** That count, as it was before the last read that found the end of the log. */
-    private volatile long absencesMadeUp = -1;
-    private volatile boolean isCutOff;
-    private volatile long appliedIndex;
     private volatile boolean stopping;
     private boolean hasRepeatedDrops;
     /** The index that the cluster was told last; none until the end of the log was reached once. */
@@ -80,39 +71,30 @@ public final class DdlApplier implements Runnable {
 
     private record Unpublished(long index, DdlResult result) {}
 
+    /**
+     * How the node takes part, on the thread {@code ddl}.
+     *
+     * @param changes     must run each change of the tables at once, on the caller's thread
+     * @param afterBatch  gets the last of each run of statements, once it is applied
+     * @param atEnd       runs whenever the log is found to have nothing new, so about once a second
+     * @param lastAllowed statements above this index wait; it is asked after they were read
+     */
+    public record Hooks(Executor changes, Consumer<IndexedStatement> afterBatch, Runnable atEnd,
+            LongSupplier lastAllowed) {}
+
     public DdlApplier(String node, DdlLog log, DdlProgress progress, CatalogHolder holder, CatalogStore store,
-            TableHost host,
-            FaultHandler faults, Failpoints failpoints) {
+            TableHost host, DdlPosition position, Hooks hooks, FaultHandler faults, Failpoints failpoints) {
         this.node = node;
         this.log = log;
         this.progress = progress;
         this.holder = holder;
-        this.appliedIndex = holder.catalog().ddlIndex();
+        this.position = position;
+        this.hooks = hooks;
         this.store = store;
         this.drops = new UnfinishedDrops(store);
         this.host = host;
         this.faults = faults;
         this.failpoints = failpoints;
-    }
-
-    /** Call this before the start. The executor must run each change of the tables at once, on the caller's thread. */
-    public void runChangesIn(Executor executor) {
-        changes = executor;
-    }
-
-    /** Call this before the start. The listener gets the last of each run of statements, once it is applied. */
-    public void afterEachBatch(Consumer<IndexedStatement> listener) {
-        afterBatch = listener;
-    }
-
-    /** Call this before the start. The action runs whenever the log is found to have nothing new, so about once a second. */
-    public void atEndOfLog(Runnable action) {
-        atEnd = action;
-    }
-
-    /** Call this before the start. Statements above that index wait; it is asked after they were read. */
-    public void applyUpTo(LongSupplier index) {
-        lastAllowed = index;
     }
 
     /** Makes it look at the log now. */
@@ -122,27 +104,10 @@ public final class DdlApplier implements Runnable {
 
     /** For any thread. */
     public void sessionChanged(SessionState state) {
-        isCutOff = !state.isConnected();
+        position.sessionChanged(state.isConnected());
         if (state.isConnected()) {
             wake();
-        } else {
-            absences.incrementAndGet();
         }
-    }
-
-    /** Whether the tables have all statements that were logged while this node was stopped or cut off. For any thread. */
-    public boolean hasCaughtUp() {
-        return absencesMadeUp == absences.get();
-    }
-
-    /** Whether it has caught up, or had done so since its start and has now lost ZooKeeper. For any thread. */
-    public boolean knowsAllItCan() {
-        return hasCaughtUp() || (isCutOff && absencesMadeUp >= 0);
-    }
-
-    /** The last statement that the tables have followed. The catalog shows a statement a little earlier. For any thread. */
-    public long appliedIndex() {
-        return appliedIndex;
     }
 
     /** Makes the tables follow the configuration, on the thread that they are owned by. */
@@ -213,13 +178,13 @@ public final class DdlApplier implements Runnable {
             repeatDrops();
         }
         publish();
-        long absencesBefore = absences.get();
+        long absencesBefore = position.absenceCount();
         List<IndexedStatement> statements = log.read(holder.catalog().ddlIndex(), BATCH);
         if (statements.isEmpty()) {
-            atEnd.run();
-            absencesMadeUp = absencesBefore;
+            hooks.atEnd().run();
+            position.reachedEnd(absencesBefore);
         } else {
-            long last = lastAllowed.getAsLong();
+            long last = hooks.lastAllowed().getAsLong();
             statements = statements.stream().filter(statement -> statement.index() <= last).toList();
             if (statements.isEmpty()) {
                 return 0;
@@ -230,11 +195,11 @@ public final class DdlApplier implements Runnable {
                 return 0;
             }
             unpublished.add(new Unpublished(statement.index(), apply(statement)));
-            appliedIndex = statement.index();
+            position.applied(statement.index());
             publish();
         }
         if (!statements.isEmpty()) {
-            afterBatch.accept(statements.getLast());
+            hooks.afterBatch().accept(statements.getLast());
         }
         tellProgress(statements.isEmpty());
         return statements.size();
@@ -280,7 +245,7 @@ public final class DdlApplier implements Runnable {
         failpoints.reach(DdlFailpoints.AFTER_STORE);
         holder.replace(step.next());
         try {
-            changes.execute(() -> host.follow(step));
+            hooks.changes().execute(() -> host.follow(step));
             drops.finish(step);
             failpoints.reach(DdlFailpoints.AFTER_EFFECTS);
             return DdlResult.OK;

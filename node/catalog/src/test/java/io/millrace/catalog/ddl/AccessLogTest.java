@@ -91,7 +91,7 @@ final class AccessLogTest {
         away.crash();
         fill(a);
         Cluster.Node back = cluster.restarted(away, "b-2");
-        assertThat(back.applier.knowsAllItCan()).isFalse();
+        assertThat(back.position.knowsAllItCan()).isFalse();
         assertThat(back.caughtUp().catalog()).isEqualTo(a.catalog());
         a.caughtUp();
         cluster.restarted(a, "a-2").caughtUp();
@@ -102,14 +102,15 @@ final class AccessLogTest {
 
     @Test
     void aNodeThatIsCutOffGoesByWhatItHadCaughtUpWith() {
-        DdlApplier applier = cluster.node("a").applier;
+        Cluster.Node a = cluster.node("a");
+        DdlApplier applier = a.applier;
         applier.sessionChanged(SessionState.SUSPENDED);
-        assertThat(applier.knowsAllItCan()).isFalse();
+        assertThat(a.position.knowsAllItCan()).isFalse();
         applier.step();
         applier.sessionChanged(SessionState.LOST);
-        assertThat(applier.knowsAllItCan()).isTrue();
+        assertThat(a.position.knowsAllItCan()).isTrue();
         applier.sessionChanged(SessionState.RECONNECTED);
-        assertThat(applier.knowsAllItCan()).isFalse();
+        assertThat(a.position.knowsAllItCan()).isFalse();
     }
 
     @Test

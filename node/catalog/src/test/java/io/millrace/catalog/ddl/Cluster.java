@@ -171,6 +171,7 @@ final class Cluster implements Ticker {
         final DdlLog log;
         final CatalogHolder holder;
         final DdlApplier applier;
+        final DdlPosition position;
         final DdlService service;
         final DdlTruncation truncation;
         final StagingLog staging;
@@ -188,14 +189,19 @@ final class Cluster implements Ticker {
             log = new DdlLog(znodes, fence);
             DdlProgress progress = new DdlProgress(znodes, fence);
             holder = new CatalogHolder(FirstCatalog.load(disk, log, new DdlSnapshots(znodes, fence), progress));
-            applier = new DdlApplier(name, log, progress, holder, disk, tables, (where, failure) -> faults.add(failure),
-                    Failpoints.NONE);
+            position = new DdlPosition(holder.catalog().ddlIndex());
+            applier = new DdlApplier(name, log, progress, holder, disk, tables, position,
+                    new DdlApplier.Hooks(Runnable::run, _ -> {}, this::discardAbandoned, () -> Long.MAX_VALUE),
+                    (where, failure) -> faults.add(failure), Failpoints.NONE);
             truncation = new DdlTruncation(znodes, fence, keptStatements);
             service = new DdlService(name, log, members, new ClusterLevel(znodes), holder, tables, applier,
                     Cluster.this,
                     (where, failure) -> faults.add(failure), Failpoints.NONE);
             staging = new StagingLog(service, log, fence, members, holder);
-            applier.atEndOfLog(staging::discardAbandoned);
+        }
+
+        private void discardAbandoned() {
+            staging.discardAbandoned();
         }
 
         /** Applies the log to its end. */

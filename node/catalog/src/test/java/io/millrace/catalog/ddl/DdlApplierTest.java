@@ -57,14 +57,14 @@ final class DdlApplierTest {
 
     @Test
     void aNodeThatWasAwayHasCaughtUpOnlyAtTheEndOfTheLog() {
-        assertThat(a.applier.hasCaughtUp()).isFalse();
-        assertThat(a.caughtUp().applier.hasCaughtUp()).isTrue();
+        assertThat(a.position.hasCaughtUp()).isFalse();
+        assertThat(a.caughtUp().position.hasCaughtUp()).isTrue();
 
         a.applier.sessionChanged(SessionState.SUSPENDED);
         log(b, TABLE);
         a.applier.sessionChanged(SessionState.RECONNECTED);
-        assertThat(a.applier.hasCaughtUp()).isFalse();
-        assertThat(a.caughtUp().applier.hasCaughtUp()).isTrue();
+        assertThat(a.position.hasCaughtUp()).isFalse();
+        assertThat(a.caughtUp().position.hasCaughtUp()).isTrue();
         assertThat(a.tables.effects).hasSize(1);
     }
 

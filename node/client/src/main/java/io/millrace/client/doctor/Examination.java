@@ -66,6 +66,9 @@ final class Examination {
                 ofNodes("value", "asynchronous_metrics",
                         "WHERE startsWith(metric, 'millrace_certificate_end_seconds')"),
                 System.currentTimeMillis()), "SELECT ON system.asynchronous_metrics", ALL_TABLES));
+        check("Background tasks", () -> given(
+                () -> NodeChecks.backgroundTasks(ofNodes(NodeChecks.TASK_COLUMNS, "background_tasks", "")),
+                "SELECT ON system.background_tasks"));
         check("Backups", this::backups);
         check("Configuration",
                 () -> given(() -> NodeChecks.warnings(ofNodes("message", "warnings", "")), "SELECT ON system.warnings",

@@ -10,7 +10,10 @@ import java.util.function.Predicate;
 
 /** Judges the nodes, their sessions with ZooKeeper, their certificates and their warnings. Each row has the column {@code node}. Pure. */
 final class NodeChecks {
+    static final String TASK_COLUMNS = "name, purpose, state, consecutive_failures, last_exception";
     private static final long CERTIFICATE_NOTICE_DAYS = 14;
+    /** Fewer failures in a row are an outage of a few seconds, which other checks report. */
+    private static final long LASTING_FAILURES = 5;
 
     private NodeChecks() {}
 
@@ -84,6 +87,22 @@ final class NodeChecks {
         }
         return rows.isEmpty() ? List.of()
                 : Finding.orOk(found, "None expires within " + CERTIFICATE_NOTICE_DAYS + " days.");
+    }
+
+    static List<Finding> backgroundTasks(List<JsonNode> rows) {
+        List<Finding> found = new ArrayList<>();
+        for (JsonNode row : rows) {
+            boolean isFailing = row.path("state").asText().equals("FAILING");
+            long failures = row.path("consecutive_failures").asLong();
+            if (isFailing || failures >= LASTING_FAILURES) {
+                found.add(Finding.of(isFailing ? Level.FAIL : Level.WARN,
+                        "Task " + row.path("name").asText() + " on " + row.path("node").asText() + " has failed "
+                                + Finding.count(failures, "time") + " in a row while " + row.path("purpose").asText() + ".",
+                        row.path("last_exception").asText(),
+                        isFailing ? "It tries again by itself. The node's log has the details." : ""));
+            }
+        }
+        return Finding.orOk(found, Finding.count(rows.size(), "task") + ", none failing.");
     }
 
     /** The warnings say themselves what to do. */

@@ -95,6 +95,19 @@ final class DoctorTest {
     }
 
     @Test
+    void aBackgroundTaskIsReportedWhenItFailsOrHasWaitedLong() {
+        assertThat(levels(NodeChecks.backgroundTasks(List.of(row("state", "SLEEPING"),
+                row("state", "WAITING", "consecutive_failures", 2))))).containsExactly(Level.OK);
+        List<Finding> found = NodeChecks.backgroundTasks(List.of(
+                row("name", "rebalance", "node", "b", "purpose", "moving rows", "state", "FAILING",
+                        "consecutive_failures", 1, "last_exception", "a bug"),
+                row("state", "WAITING", "consecutive_failures", 9)));
+        assertThat(levels(found)).containsExactly(Level.FAIL, Level.WARN);
+        assertThat(found.getFirst().text()).isEqualTo("Task rebalance on b has failed 1 time in a row while moving rows.");
+        assertThat(found.getFirst().remedy()).contains("a bug");
+    }
+
+    @Test
     void aNodeIsStoppedOrSilent() {
         List<JsonNode> members = List.of(row("node", "a", "is_active", 1), row("node", "b", "is_active", 1),
                 row("node", "c", "is_active", 0));

@@ -1,18 +1,18 @@
 package io.millrace.database.activity;
 
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.Loops;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.database.meter.ClickHouseNames;
 import io.millrace.database.meter.MeterList;
 import io.millrace.values.column.LongColumn;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The values of meters over the last six hours. The thread {@code meter-history} samples them; any thread may read. */
 public final class MeterHistory {
@@ -26,7 +26,6 @@ public final class MeterHistory {
     public static final List<String> METRICS = List.of("Query", "Merge", "MemoryTracking", "HTTPConnection",
             "TCPConnection", "InterserverConnection", "MySQLConnection");
 
-    private static final Logger LOG = LoggerFactory.getLogger(MeterHistory.class);
     private static final int KEPT_SECONDS = 6 * 3600;
     private static final int ASYNC_EVERY_SECONDS = 10;
 
@@ -51,17 +50,9 @@ public final class MeterHistory {
     }
 
     /** Samples until the result is closed. */
-    public AutoCloseable start() {
-        ScheduledExecutorService timer = Executors
-                .newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("meter-history").factory());
-        var _ = timer.scheduleWithFixedDelay(() -> {
-            try {
-                sample(Instant.now());
-            } catch (RuntimeException | OutOfMemoryError e) {
-                LOG.warn("The metric logs miss a sample", e);
-            }
-        }, 0, 1, TimeUnit.SECONDS);
-        return timer;
+    public Loop start(Loops loops) {
+        return loops.create(LoopSpec.of("meter-history", "sampling the metrics", OnFailure.RETRY, Duration.ofSeconds(1))
+                .startingAtOnce(), _ -> sample(Instant.now())).start();
     }
 
     void sample(Instant now) {

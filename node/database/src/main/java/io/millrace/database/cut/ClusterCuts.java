@@ -15,6 +15,7 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.storage.cut.CutAttempt;
 import io.millrace.storage.cut.LogCut;
 import io.millrace.storage.cut.NodeCuts;
@@ -36,14 +37,16 @@ public final class ClusterCuts implements Cuts {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final LiveTables live;
+    private final TableServices services;
     private final StorageServices storage;
     private final CurrentCatalog catalogs;
     private final DiskCuts disk;
 
-    public ClusterCuts(LiveTables live, CurrentCatalog catalogs, NodeCuts own) {
-        this.disk = new DiskCuts(live, own);
+    public ClusterCuts(LiveTables live, TableServices services, CurrentCatalog catalogs, NodeCuts own) {
+        this.disk = new DiskCuts(live, services, own);
         this.live = live;
-        this.storage = live.services().storage();
+        this.services = services;
+        this.storage = services.storage();
         this.catalogs = catalogs;
     }
 
@@ -75,11 +78,11 @@ public final class ClusterCuts implements Cuts {
     }
 
     private Cut ofCluster(Catalog catalog, List<TableEntry> tables, Runnable checkCancelled) {
-        live.services().kafka().ledgers().restores().finish(); // or ledgers could be missing for restored rows
+        services.kafka().ledgers().restores().finish(); // or ledgers could be missing for restored rows
         Topology topology = storage.topologies().fresh();
         List<CutTarget> targets = tables.stream().flatMap(table -> CutTarget.of(table, topology).stream()).toList();
         requireNodes(targets);
-        TableLedgers ledgers = TableLedgers.ofAll(live, catalog, topology.withEmptied().toList());
+        TableLedgers ledgers = TableLedgers.ofAll(live, services, catalog, topology.withEmptied().toList());
         CutAttempt attempt = new CutAttempt(storage.context(), storage.calls(), checkCancelled);
         try {
             attempt.arm(targets.stream().map(CutTarget::log).toList());

@@ -11,6 +11,7 @@ import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topology;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.storage.cut.DiskGaps;
 import io.millrace.storage.cut.DiskOffsets;
 import io.millrace.storage.cut.NodeCuts;
@@ -35,13 +36,13 @@ import java.util.stream.Collectors;
  * The cut of a node in rescue mode: what its own disk has, with the offsets of its journal. Its tables stand still, but need not have stopped
  * at the same commit. The notices say what may be missing. For any thread.
  */
-record DiskCuts(LiveTables live, NodeCuts files) {
+record DiskCuts(LiveTables live, TableServices services, NodeCuts files) {
     Cut take(Catalog catalog, List<TableEntry> tables) {
-        StorageServices storage = live.services().storage();
+        StorageServices storage = services.storage();
         Shard own = ownShard(storage);
         Topology topology = new Topology(List.of(own), List.of(), own.name());
         List<CutTarget> targets = tables.stream().flatMap(table -> CutTarget.of(table, topology).stream()).toList();
-        TableLedgers ledgers = TableLedgers.ofAll(live, catalog, List.of());
+        TableLedgers ledgers = TableLedgers.ofAll(live, services, catalog, List.of());
         DiskOffsets offsets = DiskOffsets.read(storage.context().store(),
                 targets.stream().map(each -> each.log().table()).collect(Collectors.toSet()));
         List<CutLedger> assigned = ledgers.assign(offsets.ledgers());
@@ -89,7 +90,7 @@ record DiskCuts(LiveTables live, NodeCuts files) {
 
     /** Empty for an outbox that is not open. */
     private Optional<TableStorage> storageOf(CutTarget target, List<String> notices) {
-        StorageServices storage = live.services().storage();
+        StorageServices storage = services.storage();
         Optional<TableStorage> table = storage.replicas().find(target.log().table()).map(TableReplica::storage);
         if (table.isEmpty() && !target.isOutbox()) {
             throw new UserException(ErrorCode.CANNOT_BACKUP_TABLE,

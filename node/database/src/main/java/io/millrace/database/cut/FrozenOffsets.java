@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.storage.cut.TableOffsets;
@@ -24,11 +25,11 @@ public final class FrozenOffsets implements OffsetNote {
     private final StorageServices storage;
     private final Consumer<String> notices;
 
-    private FrozenOffsets(TableEntry table, List<TableEntry> feeders, LiveTables live, Consumer<String> notices) {
+    private FrozenOffsets(TableEntry table, List<TableEntry> feeders, LiveTables live, TableServices services, Consumer<String> notices) {
         this.table = table;
         this.feeders = feeders;
-        this.ledgers = new TableLedgers(live, feeders, List.of());
-        this.storage = live.services().storage();
+        this.ledgers = new TableLedgers(live, services, feeders, List.of());
+        this.storage = services.storage();
         this.notices = notices;
     }
 
@@ -37,10 +38,10 @@ public final class FrozenOffsets implements OffsetNote {
      *
      * @param notices is told why the offsets are not exact
      */
-    public static Optional<OffsetNote> of(TableEntry table, Catalog catalog, LiveTables live,
+    public static Optional<OffsetNote> of(TableEntry table, Catalog catalog, LiveTables live, TableServices services,
             Consumer<String> notices) {
         List<TableEntry> feeders = new FeedingTables(catalog).of(table);
-        return feeders.isEmpty() ? Optional.empty() : Optional.of(new FrozenOffsets(table, feeders, live, notices));
+        return feeders.isEmpty() ? Optional.empty() : Optional.of(new FrozenOffsets(table, feeders, live, services, notices));
     }
 
     @Override

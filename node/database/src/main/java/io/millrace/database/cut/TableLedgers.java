@@ -43,8 +43,7 @@ final class TableLedgers {
     private final Set<UUID> unread = new HashSet<>();
 
     /** @param shards their nodes may differ in a macro, and so in a table's group or topics */
-    TableLedgers(LiveTables live, List<TableEntry> kafkaTables, List<Shard> shards) {
-        TableServices services = live.services();
+    TableLedgers(LiveTables live, TableServices services, List<TableEntry> kafkaTables, List<Shard> shards) {
         this.ledgers = services.kafka().ledgers();
         Set<Map<String, String>> macros = macrosOf(services.storage().macros(), shards);
         for (TableEntry table : kafkaTables) {
@@ -58,8 +57,8 @@ final class TableLedgers {
         }
     }
 
-    static TableLedgers ofAll(LiveTables live, Catalog catalog, List<Shard> shards) {
-        return new TableLedgers(live, catalog.tables().filter(table -> table.kind() == TableKind.KAFKA).toList(),
+    static TableLedgers ofAll(LiveTables live, TableServices services, Catalog catalog, List<Shard> shards) {
+        return new TableLedgers(live, services, catalog.tables().filter(table -> table.kind() == TableKind.KAFKA).toList(),
                 shards);
     }
 

@@ -58,7 +58,7 @@ final class RefreshAttempt {
         this.shared = shared;
         this.view = view;
         this.query = view.query().orElseThrow();
-        this.context = BackgroundInsert.context(query, shared.tables().services(), view.database(), shared.resources());
+        this.context = BackgroundInsert.context(query, shared.services(), view.database(), shared.resources());
     }
 
     void cancel() {
@@ -79,7 +79,7 @@ final class RefreshAttempt {
             return allowance.during(() -> refresh(commit));
         } catch (UserException e) {
             // With APPEND it feeds the views of its target.
-            throw new ViewErrors(shared.tables().services().server().definers().of(view),
+            throw new ViewErrors(shared.services().server().definers().of(view),
                     shared.catalog().applied().get()).shown(e);
         }
     }
@@ -99,8 +99,8 @@ final class RefreshAttempt {
         try (StagedInsert insert = new StagedInsert(plan, isSwap, BackgroundInsert.options(query, context),
                 shared.tables().inserts().shards(), context.allowance())) {
             if (share == RefreshShare.ROWS) {
-                BackgroundInsert.read(query, context.as(shared.tables().services().server().definers().of(view)),
-                        new CaughtUpTables(shared.tables()), block -> { // step 2
+                BackgroundInsert.read(query, context.as(shared.services().server().definers().of(view)),
+                        new CaughtUpTables(shared.tables(), shared.storage()), block -> { // step 2
                             insert.write(block);
                             writtenRows.addAndGet(block.rowCount());
                             writtenBytes.addAndGet(block.sizeBytes());

@@ -6,6 +6,7 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.storage.replica.ReplicaContext;
 import java.util.concurrent.Semaphore;
 
@@ -14,12 +15,12 @@ import java.util.concurrent.Semaphore;
  *
  * @param places one for each refresh that may run at a time
  */
-record RefreshServices(LiveTables tables, StorageServices storage, CurrentCatalog catalog, QueryResources resources,
+record RefreshServices(LiveTables tables, TableServices services, CurrentCatalog catalog, QueryResources resources,
         Semaphore places, Counter successes, Counter failures) {
     private static final int MAX_RUNNING = 8;
 
-    static RefreshServices of(LiveTables tables, CurrentCatalog catalog, QueryResources resources, Meters meters) {
-        return new RefreshServices(tables, tables.services().storage(), catalog, resources, new Semaphore(MAX_RUNNING),
+    static RefreshServices of(LiveTables tables, TableServices services, CurrentCatalog catalog, QueryResources resources, Meters meters) {
+        return new RefreshServices(tables, services, catalog, resources, new Semaphore(MAX_RUNNING),
                 meters.counter("ClickHouseProfileEvents_RefreshableViewRefreshSuccess",
                         "Refreshes of views that this node has committed."),
                 meters.counter("ClickHouseProfileEvents_RefreshableViewRefreshFailed",
@@ -27,10 +28,14 @@ record RefreshServices(LiveTables tables, StorageServices storage, CurrentCatalo
     }
 
     ReplicaContext node() {
-        return storage.context();
+        return storage().context();
     }
 
     long nowMs() {
         return node().clock().millis();
+    }
+
+    StorageServices storage() {
+        return services.storage();
     }
 }

@@ -1,7 +1,8 @@
 package io.millrace.database.refresh;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
+import io.millrace.coordination.codec.StoredAs;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,8 +13,9 @@ import java.util.stream.Collectors;
  *
  * @param isStopped SYSTEM STOP REPLICATED VIEW
  */
-record RefreshState(Slots slots, Success success, Attempt attempt, boolean isStopped) {
-    private static final ValueFormat FORMAT = new ValueFormat("refresh", 1);
+record RefreshState(@Stored(inline = true) Slots slots, @Stored(inline = true) Success success,
+        @Stored(inline = true) Attempt attempt, boolean isStopped) {
+    static final JsonCodec<RefreshState> CODEC = JsonCodec.of("refresh", 1, RefreshState.class);
 
     /**
      * @param doneUpToMs the slots up to here are refreshed or given up
@@ -22,13 +24,25 @@ record RefreshState(Slots slots, Success success, Attempt attempt, boolean isSto
      * @param retryAtMs  0 unless that slot is tried again
      */
     record Slots(long doneUpToMs, Map<String, Long> used, long failures, long retryAtMs) {
+        static final StoredAs<Slots, Listed> STORED_AS = new StoredAs<>(Slots.class, Listed.class,
+                it -> new Listed(it.doneUpToMs, new TreeMap<>(it.used).entrySet()
+                        .stream()
+                        .map(each -> new Used(each.getKey(), each.getValue()))
+                        .toList(), it.failures, it.retryAtMs),
+                it -> new Slots(it.doneUpToMs, it.used.stream().collect(Collectors.toMap(Used::view, Used::endMs)),
+                        it.failures, it.retryAtMs));
+
+        record Listed(long doneUpToMs, List<Used> used, long failures, long retryAtMs) {}
+
+        record Used(String view, long endMs) {}
+
         Slots {
             used = Map.copyOf(used);
         }
     }
 
     /** @param coversUpToMs the slots up to here need no further refresh, so dependent views may go on */
-    record Success(long startMs, long endMs, long coversUpToMs) {}
+    record Success(@Stored("successStartMs") long startMs, @Stored("successEndMs") long endMs, long coversUpToMs) {}
 
     /**
      * @param instance the process that made the attempt, or created the state
@@ -36,7 +50,8 @@ record RefreshState(Slots slots, Success success, Attempt attempt, boolean isSto
      * @param atMs     its start while it runs, then its end
      * @param error    of the last attempt that has ended; empty for none
      */
-    record Attempt(String node, String instance, long number, boolean isRunning, long atMs, String error) {}
+    record Attempt(String node, String instance, @Stored("attempt") long number, boolean isRunning,
+            @Stored("attemptAtMs") long atMs, String error) {}
 
     static RefreshState first(String instance, long doneUpToMs, Map<String, Long> used) {
         return new RefreshState(new Slots(doneUpToMs, used, 0, 0), new Success(0, 0, doneUpToMs),
@@ -66,39 +81,5 @@ record RefreshState(Slots slots, Success success, Attempt attempt, boolean isSto
 
     long endedAttempts() {
         return attempt.number() - (attempt.isRunning() ? 1 : 0);
-    }
-
-    String encode() {
-        List<Fields> used = new TreeMap<>(slots.used()).entrySet()
-                .stream()
-                .map(each -> new Fields().with("view", each.getKey()).with("endMs", each.getValue()))
-                .toList();
-        return FORMAT.encode(new Fields().with("doneUpToMs", slots.doneUpToMs())
-                .withObjects("used", used)
-                .with("failures", slots.failures())
-                .with("retryAtMs", slots.retryAtMs())
-                .with("successStartMs", success.startMs())
-                .with("successEndMs", success.endMs())
-                .with("coversUpToMs", success.coversUpToMs())
-                .with("node", attempt.node())
-                .with("instance", attempt.instance())
-                .with("attempt", attempt.number())
-                .with("running", attempt.isRunning())
-                .with("attemptAtMs", attempt.atMs())
-                .with("error", attempt.error())
-                .with("stopped", isStopped));
-    }
-
-    static RefreshState decode(String text, String where) {
-        Fields f = FORMAT.decode(text, where);
-        Map<String, Long> used = f.objects("used")
-                .stream()
-                .collect(Collectors.toMap(each -> each.string("view"), each -> each.longValue("endMs")));
-        return new RefreshState(
-                new Slots(f.longValue("doneUpToMs"), used, f.longValue("failures"), f.longValue("retryAtMs")),
-                new Success(f.longValue("successStartMs"), f.longValue("successEndMs"), f.longValue("coversUpToMs")),
-                new Attempt(f.string("node"), f.string("instance"), f.longValue("attempt"), f.booleanValue("running"),
-                        f.longValue("attemptAtMs"), f.string("error")),
-                f.booleanValue("stopped"));
     }
 }

@@ -7,7 +7,9 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
-import io.millrace.coordination.thread.Signal;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
@@ -27,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One view on this node. Its own thread runs {@link #run}, which repeats {@link #step}; everything else is for any thread. */
-final class RefreshTask {
+/** One view on this node. Its loop repeats {@link #step}; everything else is for any thread. */
+final class RefreshTask implements Loop.Step {
     static final String CANCELLED = "cancelled";
 
     private static final Logger LOG = LoggerFactory.getLogger(RefreshTask.class);
@@ -40,7 +42,8 @@ final class RefreshTask {
     private record Definition(TableEntry entry, Catalog catalog) {}
 
     private final RefreshServices shared;
-    private final Signal signal;
+    private final Loop loop;
+    private final Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofSeconds(2));
     private final Map<String, Watch> watches = new HashMap<>();
     private final AtomicLong requests = new AtomicLong();
     private volatile long servedRequests;
@@ -59,11 +62,13 @@ final class RefreshTask {
 
     RefreshTask(RefreshServices shared, TableEntry entry, Catalog catalog) {
         this.shared = shared;
-        this.signal = shared.node().threads().newSignal();
+        this.loop = shared.node()
+                .loops()
+                .create(LoopSpec.of("schedule-" + entry.name(), "refreshing " + entry.name(), OnFailure.STOP_NODE,
+                        LONGEST_WAIT).startingAtOnce().light(), this);
         this.definition = new Definition(entry, catalog);
         this.rest = Deadline.after(shared.node().ticker(), Duration.ZERO);
-        this.isStopped = shared.tables()
-                .services()
+        this.isStopped = shared.services()
                 .contexts()
                 .get()
                 .settings()
@@ -72,7 +77,7 @@ final class RefreshTask {
 
     void follow(TableEntry entry, Catalog catalog) {
         definition = new Definition(entry, catalog);
-        signal.raise();
+        loop.wake();
     }
 
     TableEntry entry() {
@@ -81,7 +86,7 @@ final class RefreshTask {
 
     void request() {
         requests.incrementAndGet();
-        signal.raise();
+        loop.wake();
     }
 
     boolean hasRequest() {
@@ -90,7 +95,7 @@ final class RefreshTask {
 
     void setStopped(boolean stopped) {
         isStopped = stopped;
-        signal.raise();
+        loop.wake();
     }
 
     boolean isStopped() {
@@ -117,7 +122,7 @@ final class RefreshTask {
         isRemoved = isGone;
         isClosed = true;
         cancel(false);
-        signal.raise();
+        loop.signalStop();
     }
 
     RefreshView read() {
@@ -143,40 +148,37 @@ final class RefreshTask {
         return obstacle;
     }
 
-    void run() {
-        Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofSeconds(2));
-        try {
-            for (long seen = signal.count(); !isClosed; seen = signal.count()) {
-                signal.awaitBeyond(seen, tryStep(retry));
-            }
-            if (isRemoved) {
-                endAnyClaim();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error e) {
-            shared.node().faults().fault("refreshing " + entry().name(), e);
-        } finally {
-            watches.values().forEach(Watch::close);
-        }
+    Loop loop() {
+        return loop;
     }
 
-    private Duration tryStep(Retry retry) {
+    @Override
+    public void run(Loop running) {
         try {
-            Duration wait = step();
+            running.pauseFor(step());
             obstacle = "";
             retry.reset();
-            return wait;
+            return;
         } catch (RetriableException | UnknownOutcomeException e) {
             LOG.debug("View {} is looked at again later: {}", entry().name(), e.getMessage());
+            running.report(String.valueOf(e.getMessage()));
         } catch (CorruptionException | UserException e) {
             String error = UserErrors.of(e).describe();
             if (!error.equals(obstacle)) {
                 LOG.error("View {} cannot be refreshed: {}", entry().name(), error);
             }
             obstacle = error;
+            running.report(error);
         }
-        return retry.nextPause();
+        running.pauseFor(retry.nextPause());
+    }
+
+    @Override
+    public void end() {
+        watches.values().forEach(Watch::close);
+        if (isRemoved) {
+            endAnyClaim();
+        }
     }
 
     /** Fences a node that stands still just before its commit, and so does not see that the view is gone. */
@@ -197,7 +199,7 @@ final class RefreshTask {
         if (!watches.keySet().equals(view.paths())) {
             watches.values().forEach(Watch::close);
             watches.clear();
-            view.paths().forEach(path -> watches.put(path, shared.node().znodes().watch(path, signal::raise)));
+            view.paths().forEach(path -> watches.put(path, shared.node().znodes().watch(path, loop::wake)));
             return Duration.ZERO;
         }
         RefreshState state = view.state();

@@ -7,10 +7,8 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.fence.FencedWrite;
-import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.fence.StoredValue;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
@@ -18,7 +16,6 @@ import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.settings.RefreshSettings;
 import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.storage.replica.ReplicaContext;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +35,6 @@ record RefreshZnode(ReplicaContext node, String path, boolean isOfNode, boolean 
     private static final String ROOT = "/refreshes";
     /** Other children may belong to a table whose path starts with the same word. */
     private static final Pattern NAME = Pattern.compile("[-0-9a-f]{36}[.](shard|node)[.].*");
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     static RefreshZnode of(TableEntry view, Catalog catalog, StorageServices storage) {
         RefreshClause clause = view.refresh().orElseThrow();
@@ -76,60 +72,29 @@ record RefreshZnode(ReplicaContext node, String path, boolean isOfNode, boolean 
                 .toList();
     }
 
+    private StoredValue<RefreshState> stored() {
+        return new StoredValue<>(node.fence(), path, RefreshState.CODEC);
+    }
+
     Optional<Versioned<RefreshState>> read() {
         String instance = node.fence().instanceId();
-        return node.znodes().read(path).map(found -> {
-            RefreshState state = RefreshState.decode(found.text(), path);
-            boolean isVoid = isVolatile && !state.attempt().instance().equals(instance);
-            return new Versioned<>(isVoid ? RefreshState.first(instance, 0, Map.of()) : state, found.version());
-        });
+        return stored().readVersioned()
+                .map(found -> isVolatile && !found.value().attempt().instance().equals(instance)
+                        ? new Versioned<>(RefreshState.first(instance, 0, Map.of()), found.version())
+                        : found);
     }
 
-    /** Does nothing if another was first. */
+    /** Does nothing if another node was first. */
     void create(RefreshState first) {
-        node.znodes().ensurePath(ROOT);
-        write(() -> List.of(new ZnodeOp.Create(path, first.encode(), ZnodeOp.CreateMode.PERSISTENT)), first);
+        stored().replace(Optional.empty(), first, List::of);
     }
 
-    /** Compare and set. Returns false if the state has another version. */
     boolean replace(Versioned<RefreshState> before, RefreshState next) {
         return replace(before, next, List::of);
     }
 
-    /**
-     * The same, with more operations in the transaction. After a lost reply it may return false although it was applied.
-     *
-     * @throws RetriableException not applied
-     */
+    /** See {@link StoredValue#replace}. */
     boolean replace(Versioned<RefreshState> before, RefreshState next, Supplier<List<ZnodeOp>> others) {
-        return write(() -> Stream
-                .concat(Stream.of(new ZnodeOp.SetData(path, next.encode(), before.version())), others.get().stream())
-                .toList(), next);
-    }
-
-    private boolean write(Supplier<List<ZnodeOp>> ops, RefreshState next) {
-        try {
-            return node.fence().write(new FencedWrite<Boolean>() {
-                @Override
-                public List<ZnodeOp> ops() {
-                    return ops.get();
-                }
-
-                @Override
-                public Boolean applied(List<String> paths) {
-                    return true;
-                }
-
-                @Override
-                public Optional<Boolean> find() {
-                    return read().filter(found -> found.value().equals(next)).map(_ -> true);
-                }
-            }, Deadline.after(node.ticker(), TIMEOUT));
-        } catch (ZnodeConflictException e) {
-            if (e.opIndex() > 0) {
-                throw new RetriableException(e.path() + " was changed during the commit", e);
-            }
-            return false;
-        }
+        return stored().replace(Optional.of(before), next, others);
     }
 }

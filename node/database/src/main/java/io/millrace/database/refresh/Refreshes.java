@@ -6,12 +6,13 @@ import io.millrace.catalog.definition.TableEntry;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.loop.Loop;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.resource.QueryResources;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.TableServices;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,11 +34,11 @@ public final class Refreshes implements AutoCloseable {
     private final RefreshServices shared;
     private final Map<UUID, RefreshTask> tasks = new ConcurrentHashMap<>();
     // Guarded by this.
-    private final List<Task> threads = new ArrayList<>();
+    private final List<Loop> loops = new ArrayList<>();
     private boolean isClosed;
 
-    public Refreshes(LiveTables tables, CurrentCatalog catalog, QueryResources resources, Meters meters) {
-        this.shared = RefreshServices.of(tables, catalog, resources, meters);
+    public Refreshes(LiveTables tables, TableServices services, CurrentCatalog catalog, QueryResources resources, Meters meters) {
+        this.shared = RefreshServices.of(tables, services, catalog, resources, meters);
         meters.gauge("ClickHouseMetrics_RefreshableViews", "Refreshable views.", tasks::size);
         meters.gauge("ClickHouseMetrics_RefreshingViews", "Refreshes that run on this node.",
                 () -> (double) all().stream().filter(RefreshTask::isBusy).count());
@@ -60,16 +61,16 @@ public final class Refreshes implements AutoCloseable {
             tasks.computeIfAbsent(view.uuid(), _ -> start(view, catalog)).follow(view, catalog);
         });
         gone.forEach(view -> Objects.requireNonNull(tasks.remove(view)).close(true));
-        threads.removeIf(thread -> !thread.isAlive());
+        loops.removeIf(loop -> !loop.isAlive());
     }
 
     private RefreshTask start(TableEntry view, Catalog catalog) {
         RefreshTask task = new RefreshTask(shared, view, catalog);
-        threads.add(shared.node().threads().startLight("schedule-" + view.name(), task::run));
+        loops.add(task.loop().start());
         return task;
     }
 
-    /** A chore: deletes the states of dropped views. */
+    /** Deletes the states of dropped views. */
     public void sweep() {
         RefreshZnode.sweep(shared.node(), shared.catalog());
     }
@@ -106,19 +107,13 @@ public final class Refreshes implements AutoCloseable {
 
     @Override
     public void close() {
-        List<Task> running;
+        List<Loop> running;
         synchronized (this) {
             isClosed = true;
-            running = List.copyOf(threads);
+            running = List.copyOf(loops);
         }
         all().forEach(task -> task.close(false));
         Deadline deadline = Deadline.after(shared.node().ticker(), STOP_TIMEOUT);
-        try {
-            for (Task thread : running) {
-                thread.join(Duration.ofNanos(Math.max(1, deadline.remainingNs())));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        running.forEach(loop -> loop.stop(Duration.ofNanos(Math.max(1, deadline.remainingNs()))));
     }
 }

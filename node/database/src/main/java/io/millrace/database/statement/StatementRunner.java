@@ -4,6 +4,7 @@ import io.millrace.catalog.access.Principals;
 import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.catalog.definer.Invoker;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.zkrecovery.RescueMode;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.TrackedQuery;
 import io.millrace.database.audit.AuditTrail;
@@ -50,6 +51,7 @@ public final class StatementRunner implements QueryService {
     private final StatementTasks tasks;
     private final CatalogHolder catalog;
     private final LiveTables tables;
+    private final RescueMode rescue;
     private final AsyncInserts asyncInserts;
     private final QueryResources resources;
     private final Activity activity;
@@ -59,12 +61,13 @@ public final class StatementRunner implements QueryService {
     private final Instant startedAt = Instant.now();
 
     public StatementRunner(Supplier<DatabaseConfig> config, StatementTasks tasks, CatalogHolder catalog,
-            LiveTables tables, AsyncInserts asyncInserts, QueryResources resources, Activity activity,
+            LiveTables tables, RescueMode rescue, AsyncInserts asyncInserts, QueryResources resources, Activity activity,
             AuditTrail audit, Meters meters) {
         this.config = config;
         this.tasks = tasks;
         this.catalog = catalog;
         this.tables = tables;
+        this.rescue = rescue;
         this.asyncInserts = asyncInserts;
         this.resources = resources;
         this.activity = activity;
@@ -128,7 +131,7 @@ public final class StatementRunner implements QueryService {
         Statement statement = parsed instanceof DdlStatement ddl ? context.userFunctions().expand(ddl) : parsed;
         StatementNeeds.check(statement, new RequestScope(context, catalog.catalog(), tables::collections));
         StatementSettings.requireAllowed(statement, context);
-        RescueRule.check(statement, tables.services().storage().rescue(), context);
+        RescueRule.check(statement, rescue, context);
         showAnsweredInserts(statement, context);
         return Invoker.during(context.principal(), () -> tasks.run(statement, call));
     }

@@ -66,8 +66,7 @@ public final class Consumption implements AutoCloseable {
     /** The catalog of the plans, which is ahead of the one that the consumers have followed. */
     private final Supplier<Catalog> planned;
     private volatile KeyedTables keyed = new KeyedTables(Catalog.EMPTY);
-    private volatile BooleanSupplier hasCaughtUp = () -> true;
-    private volatile LongSupplier appliedDdlIndex = () -> Long.MAX_VALUE;
+    private final DdlState ddl;
     private volatile boolean isDraining;
     private volatile boolean isDrained;
 
@@ -77,10 +76,18 @@ public final class Consumption implements AutoCloseable {
     /** The tables that a RESTORE keeps from being consumed. Owned by the thread {@code ddl}. */
     private final Map<QualifiedName, UUID> held = new HashMap<>();
 
+    /**
+     * Blocks wait until the node has caught up with the DDL log; see {@link CaughtUpSink}.
+     *
+     * @param appliedIndex the last statement that the tables have followed
+     */
+    public record DdlState(BooleanSupplier hasCaughtUp, LongSupplier appliedIndex) {}
+
     private record Running(TableEntry entry, String group, KafkaTableConsumer consumer) {}
 
     Consumption(TableServices services, Function<TableEntry, InsertPlan> plans, ShardWrites shards,
-            Supplier<Catalog> planned, NewFields newFields) {
+            Supplier<Catalog> planned, NewFields newFields, DdlState ddl) {
+        this.ddl = ddl;
         this.shards = shards;
         this.planned = planned;
         this.services = services;
@@ -95,16 +102,6 @@ public final class Consumption implements AutoCloseable {
     /** Of the tables that are consumed here. */
     public List<ShardWarning> newFieldWarnings() {
         return newFields.warnings(running.keySet());
-    }
-
-    /**
-     * Call before the first consumer starts; see {@link CaughtUpSink}.
-     *
-     * @param applied the last statement that the tables have followed
-     */
-    public void holdBlocksUnless(BooleanSupplier isCaughtUp, LongSupplier applied) {
-        appliedDdlIndex = applied;
-        hasCaughtUp = isCaughtUp;
     }
 
     /** Takes effect with the next {@link #follow}: all consumers commit and leave their groups, or start again. */
@@ -183,9 +180,9 @@ public final class Consumption implements AutoCloseable {
 
     private void start(KafkaEngine table) {
         KafkaTableConsumer consumer = table.newConsumer(
-                new CaughtUpSink(newFields.before(sinkOf(table.entry()), table), hasCaughtUp),
+                new CaughtUpSink(newFields.before(sinkOf(table.entry()), table), ddl.hasCaughtUp()),
                 new TableShardRules(table.entry(), table.settings(), services.storage(), this::keyedTables,
-                        hasCaughtUp, appliedDdlIndex));
+                        ddl.hasCaughtUp(), ddl.appliedIndex()));
         if (!table.access().config().withoutEffect().isEmpty()) {
             LOG.warn(
                     "The Java client does not have these settings of the"

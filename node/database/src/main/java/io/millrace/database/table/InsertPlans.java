@@ -50,7 +50,7 @@ public final class InsertPlans {
     }
 
     /** From now on this node prepares the rows that writers of other shards have for it. */
-    public void holdForOtherShards() {
+    public void serveOtherShards() {
         StorageServices storage = services.storage();
         ParticipantCall.serve(storage.calls(), storage.inserter(),
                 new ShipmentIntake(this::engineOf, services.server(), storage));

@@ -8,6 +8,7 @@ import io.millrace.catalog.namedcollection.NamedCollection;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
+import io.millrace.database.table.engine.DisabledEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.engine.TableEngines;
 import io.millrace.database.table.file.FileFunctions;
@@ -51,16 +52,16 @@ public final class LiveTables implements TableResolver {
     private volatile Catalog catalog = Catalog.EMPTY;
 
     /**
-     * What queries can name besides the catalog, and who runs them. System tables and functions themselves read these tables, so their
-     * registries are filled afterwards, before the first table is opened.
+     * What the node adds to the catalog. System tables and functions themselves read these tables, so their registries are filled
+     * afterwards, before the first table is opened.
      */
     public record Additions(Principals principals, SystemTables systemTables, Supplier<Optional<TopicTables>> topics,
-            TableEngines engines) {}
+            TableEngines engines, Consumption.DdlState ddl) {}
 
     /** Without features, system tables and configured users. */
     public LiveTables(TableServices services) {
         this(services, catalog -> new Additions(Principals.of(() -> catalog.get().directory()), new SystemTables(),
-                Optional::empty, TableEngines.BUILT_IN));
+                Optional::empty, TableEngines.BUILT_IN, new Consumption.DdlState(() -> true, () -> Long.MAX_VALUE)));
     }
 
     public LiveTables(TableServices services, Additions additions) {
@@ -76,7 +77,15 @@ public final class LiveTables implements TableResolver {
         this.reads = new ShardReads(services.storage(), this.services.server(), this, () -> catalog);
         this.inserts = new InsertPlans(this, this.services);
         this.consumption = new Consumption(this.services, inserts::planOf, inserts.shards(), this::catalog,
-                new NewFields(this.services, this::catalog, entry -> newEngine(entry, this.services, this)));
+                new NewFields(this.services, this::catalog, entry -> newEngine(entry, this.services, this)),
+                this.additions.ddl());
+    }
+
+    /** @throws UserException SUPPORT_IS_DISABLED (344) if this node lacks the feature for the table's engine */
+    public void requireEngine(TableEntry entry) {
+        if (newEngine(entry, services, this) instanceof DisabledEngine disabled) {
+            throw disabled.refusal();
+        }
     }
 
     /** An engine that is not open; see {@link TableEngines#of}. */
@@ -84,6 +93,7 @@ public final class LiveTables implements TableResolver {
         return additions.engines().of(entry, under, resolver);
     }
 
+    /** As they were given, with the dictionaries and definers of these tables. Only for wiring; others get what they use. */
     public TableServices services() {
         return services;
     }

@@ -111,7 +111,7 @@ final class RefreshNode implements AutoCloseable {
                 new KafkaServices(() -> KafkaSection.EMPTY, null, 100, null, Meters.NONE)));
         TableLifecycle lifecycle = new TableLifecycle(tables);
         pieces = List.of(lifecycle, merges, replicas, ephemerals, znodes, store);
-        shared = RefreshServices.of(tables, current,
+        shared = RefreshServices.of(tables, tables.services(), current,
                 new QueryResources(MemoryBudget.ofHeap(), new QueryThreads(CpuShare.ofMachine(Meters.NONE)),
                         new TemporaryDisk(Path.of("unused"), 0, 0)),
                 Meters.NONE);
@@ -173,7 +173,7 @@ final class RefreshNode implements AutoCloseable {
         Query query = ((Statement.SelectStatement) SqlParser.parse("SELECT toString(count()) FROM default.t")
                 .statement()).query();
         try (SelectResult result = SelectExecutor.execute(query, TableFixture.CONTEXTS.get(),
-                new CaughtUpTables(shared.tables()))) {
+                new CaughtUpTables(shared.tables(), shared.storage()))) {
             return Long.parseLong(StringInput.of(result.next().column(0)).string(0));
         }
     }

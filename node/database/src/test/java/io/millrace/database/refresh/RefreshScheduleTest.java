@@ -116,8 +116,8 @@ final class RefreshScheduleTest {
                 new RefreshState.Success(5, 6, 7), new RefreshState.Attempt("n", "i", 8, true, 9, "bad"), false);
         try (InputStream in = RefreshScheduleTest.class.getResourceAsStream("refresh-v1.txt")) {
             String golden = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(state.encode()).isEqualTo(golden);
-            assertThat(RefreshState.decode(golden, "golden")).isEqualTo(state);
+            assertThat(RefreshState.CODEC.text(state)).isEqualTo(golden);
+            assertThat(RefreshState.CODEC.parse(golden, "golden")).isEqualTo(state);
         }
     }
 }

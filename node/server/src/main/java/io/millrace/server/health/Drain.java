@@ -11,6 +11,7 @@ import io.millrace.coordination.thread.Threads;
 import io.millrace.database.refresh.Refreshes;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.remote.FragmentService;
 import io.millrace.server.rpc.DrainControl;
 import io.millrace.storage.call.NodeCalls;
@@ -57,6 +58,7 @@ public final class Drain implements DrainControl, AutoCloseable {
      * @param followConsumers makes the thread {@code ddl} start and stop consumers
      */
     public record Work(Readiness readiness, Supplier<Duration> handover, Supplier<Catalog> catalog, LiveTables tables,
+            StorageServices storage,
             Runnable followConsumers, Merges merges, NodeCalls calls, Refreshes refreshes,
             Supplier<Set<String>> statementIds, AsyncInserts asyncInserts) {}
 

@@ -42,7 +42,7 @@ final class DrainSteps {
 
     DrainSteps(Drain.Work work) {
         this.work = work;
-        this.storage = work.tables().services().storage();
+        this.storage = work.storage();
         this.node = storage.context();
         this.leases = new Leases(node.znodes(), node.ephemerals());
         this.copies = new OnlyCopies(storage.replicas());

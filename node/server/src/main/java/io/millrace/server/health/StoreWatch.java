@@ -1,5 +1,9 @@
 package io.millrace.server.health;
 
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.Loops;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.storage.rocks.DiskException;
@@ -45,21 +49,10 @@ public final class StoreWatch {
     }
 
     /** Close the result before the store. */
-    public AutoCloseable start() {
-        Thread thread = Thread.ofPlatform().daemon().name("store-watch").start(() -> {
-            try {
-                while (true) {
-                    Thread.sleep(INTERVAL);
-                    look();
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
-        return () -> {
-            thread.interrupt();
-            thread.join(); // it must not be inside RocksDB when that is closed
-        };
+    public AutoCloseable start(Loops loops) {
+        Loop loop = loops.create(LoopSpec.of("store-watch", "checking that the store takes writes", OnFailure.RETRY,
+                INTERVAL), _ -> look()).start();
+        return () -> loop.stop(Duration.ofDays(1)); // it must not be inside RocksDB when that is closed
     }
 
     /** Why the node cannot write, given what is known of the store. For any thread; does not block. */

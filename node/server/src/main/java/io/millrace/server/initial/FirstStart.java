@@ -6,9 +6,11 @@ import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.ephemeral.HoldState;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.StoredValue;
+import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
@@ -37,17 +39,17 @@ public final class FirstStart {
     private static final String LEASE = "initial-statements";
 
     private final String node;
-    private final Znodes znodes;
+    private final StoredValue<InitialProgress> stored;
     private final Leases leases;
     private final DdlLog log;
     private final LongSupplier appliedIndex;
     private final QueryService queries;
 
     /** @param appliedIndex up to which statement of the DDL log this node has applied them */
-    public FirstStart(String node, Znodes znodes, Leases leases, DdlLog log, LongSupplier appliedIndex,
+    public FirstStart(WriterFence fence, Leases leases, DdlLog log, LongSupplier appliedIndex,
             QueryService queries) {
-        this.node = node;
-        this.znodes = znodes;
+        this.node = fence.node();
+        this.stored = new StoredValue<>(fence, InitialProgress.PATH, InitialProgress.CODEC);
         this.leases = leases;
         this.log = log;
         this.appliedIndex = appliedIndex;
@@ -66,7 +68,7 @@ public final class FirstStart {
         }
         // The log first: whoever appends to it for this has made the znode before. Step 1
         boolean hasStatements = log.lastIndex().isPresent();
-        Optional<Versioned<InitialProgress>> progress = InitialProgress.read(znodes);
+        Optional<Versioned<InitialProgress>> progress = stored.readVersioned();
         if (progress.isPresent() && progress.get().value().isComplete()) {
             return;
         }
@@ -94,8 +96,8 @@ public final class FirstStart {
     }
 
     private void runRest(List<InitialStatement> statements) {
-        if (InitialProgress.read(znodes).isEmpty()) {
-            InitialProgress.NONE.create(znodes); // step 3
+        if (stored.readVersioned().isEmpty()) {
+            write(Optional.empty(), InitialProgress.NONE); // step 3
         }
         Session session = new Session(Catalog.DEFAULT_DATABASE);
         String file = "";
@@ -107,7 +109,7 @@ public final class FirstStart {
                 session.end();
                 session = new Session(Catalog.DEFAULT_DATABASE);
             }
-            Versioned<InitialProgress> progress = InitialProgress.read(znodes)
+            Versioned<InitialProgress> progress = stored.readVersioned()
                     .orElseThrow(() -> new RetriableException(InitialProgress.PATH + " was deleted"));
             if (progress.value().isComplete()) {
                 return;
@@ -122,13 +124,23 @@ public final class FirstStart {
             }
             LOG.info("Running {}", statement);
             execute(statement, session); // step 4
-            progress.value().with(i, statement.hash()).replace(znodes, progress.version()); // step 5
+            write(Optional.of(progress), progress.value().with(i, statement.hash())); // step 5
         }
         session.end();
-        Versioned<InitialProgress> last = InitialProgress.read(znodes)
+        Versioned<InitialProgress> last = stored.readVersioned()
                 .orElseThrow(() -> new RetriableException(InitialProgress.PATH + " was deleted"));
-        last.value().complete().replace(znodes, last.version()); // step 6
+        write(Optional.of(last), last.value().complete()); // step 6
         LOG.info("All {} initial statements have run", statements.size());
+    }
+
+    private void write(Optional<Versioned<InitialProgress>> before, InitialProgress next) {
+        try {
+            if (!stored.replace(before, next, List::of)) {
+                throw new RetriableException("another node has written " + InitialProgress.PATH);
+            }
+        } catch (UnknownOutcomeException e) {
+            throw new RetriableException(InitialProgress.PATH + " may have been written", e);
+        }
     }
 
     /** USE and SET count for what follows them in their file, also when that is run later. */

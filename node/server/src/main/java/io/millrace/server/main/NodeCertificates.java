@@ -2,11 +2,13 @@ package io.millrace.server.main;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.rpc.CurrentSslContext;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.Loops;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.tls.TlsException;
 import io.millrace.coordination.tls.TlsFiles;
-import io.millrace.coordination.tls.TlsRenewal;
 import io.millrace.coordination.tls.TlsSettings;
 import io.millrace.coordination.tls.TlsSettings.Check;
 import io.millrace.server.config.ConfigInForce;
@@ -36,17 +38,20 @@ final class NodeCertificates implements AutoCloseable {
 
     private final Optional<TlsFiles> server;
     private final Optional<TlsFiles> client;
-    private final Optional<TlsRenewal> renewal;
+    private final Optional<Loop> renewal;
 
-    private NodeCertificates(Optional<TlsFiles> server, Optional<TlsFiles> client, Threads threads) {
+    private NodeCertificates(Optional<TlsFiles> server, Optional<TlsFiles> client, Loops loops) {
         this.server = server;
         this.client = client;
         List<TlsFiles> files = Stream.of(server, client).flatMap(Optional::stream).toList();
-        this.renewal = files.isEmpty() ? Optional.empty() : Optional.of(new TlsRenewal(threads, files, PAUSE));
+        this.renewal = files.isEmpty() ? Optional.empty() : Optional.of(loops
+                .create(LoopSpec.of("tls-renewal", "checking for new certificates", OnFailure.RETRY, PAUSE),
+                        _ -> files.forEach(TlsFiles::look))
+                .start());
     }
 
     /** @throws ConfigException when one is missing or cannot be used; says what to do */
-    static NodeCertificates load(ConfigInForce inForce, Threads threads, Meters meters) {
+    static NodeCertificates load(ConfigInForce inForce, Loops loops, Meters meters) {
         NodeConfig config = inForce.get();
         TlsSettings server = config.tls().server();
         TlsSettings client = config.tls().client();
@@ -71,7 +76,7 @@ final class NodeCertificates implements AutoCloseable {
                 || config.zooKeeper() != null && config.zooKeeper().isSecure() && client.certificate() != null;
         NodeCertificates certificates = new NodeCertificates(
                 readServer(server, config.securePorts()),
-                isShownToOthers ? Optional.of(read(client)) : Optional.empty(), threads);
+                isShownToOthers ? Optional.of(read(client)) : Optional.empty(), loops);
         inForce.follow(next -> certificates.readAgain());
         meters.gauges("millrace_certificate_end_seconds",
                 "Unix time when the node's server or client certificate expires.",
@@ -152,9 +157,7 @@ final class NodeCertificates implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
-        if (renewal.isPresent()) {
-            renewal.get().close();
-        }
+    public void close() {
+        renewal.ifPresent(Loop::close);
     }
 }

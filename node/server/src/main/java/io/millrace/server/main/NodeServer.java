@@ -83,11 +83,6 @@ final class NodeServer implements AutoCloseable {
         this.startup = startup;
     }
 
-    /** Without statements for the first start. */
-    static NodeServer start(ConfigInForce inForce, ProcessEnd end) {
-        return start(inForce, List.of(), NodeFeatures.all(inForce), end);
-    }
-
     /**
      * @param initial for the cluster's first start
      * @throws ConfigException ports taken, directory in use: a sentence that says what to do
@@ -128,7 +123,7 @@ final class NodeServer implements AutoCloseable {
             Authentication authentication = new Authentication(inForce::users,
                     () -> currentDirectory(queries.principals()), tokens::verify,
                     () -> inForce.get().takesClientsForNodes(), audit, InstantSource.system(), Ticker.SYSTEM, meters);
-            NodeCertificates certificates = NodeCertificates.load(inForce, Threads.PLATFORM, meters);
+            NodeCertificates certificates = NodeCertificates.load(inForce, loops, meters);
             started.keep(certificates);
             NodeSchemas schemas = new NodeSchemas(inForce);
             HttpServer http = HttpServer.start(HttpServerOptions.of(inForce, authentication), queries,
@@ -152,7 +147,7 @@ final class NodeServer implements AutoCloseable {
             StoreWatch watch = new StoreWatch(medium::checkWriteStop, hasZooKeeperFailed, medium::hasRoom,
                     Ticker.SYSTEM, end);
             readiness.followWriteStop(() -> watch.describe(medium.writeStop()));
-            started.keep(watch.start());
+            started.keep(watch.start(loops));
             config.prometheus()
                     .ifPresent(section -> started.keep(MeterServer.start(config.listenHost(), section, meters)));
             TcpServer tcp = TcpServer.start(new TcpServices(inForce, authentication, http.admission(), queries),

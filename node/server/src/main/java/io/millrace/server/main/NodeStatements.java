@@ -52,6 +52,7 @@ import io.millrace.database.statement.system.SyncReplica;
 import io.millrace.database.system.AccessListing;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.formatschema.NodeSchemas;
@@ -69,12 +70,14 @@ final class NodeStatements {
     private final StatementTasks tasks = new StatementTasks();
     private final CatalogHolder catalog;
     private final LiveTables tables;
+    private final StorageServices storage;
     private final Ticker ticker;
 
-    NodeStatements(CatalogHolder catalog, LiveTables tables, Ticker ticker) {
+    NodeStatements(CatalogHolder catalog, LiveTables tables, StorageServices storage) {
         this.catalog = catalog;
         this.tables = tables;
-        this.ticker = ticker;
+        this.storage = storage;
+        this.ticker = storage.ticker();
     }
 
     StatementTasks tasks() {
@@ -90,7 +93,7 @@ final class NodeStatements {
 
     void addQueries(Activity activity, AccessListing access) {
         tasks.add(Statement.SelectStatement.class,
-                new OwnShardNotice(new SelectRows(tables), tables.services().storage().topologies(), catalog::catalog));
+                new OwnShardNotice(new SelectRows(tables), storage.topologies(), catalog::catalog));
         tasks.add(Statement.Explain.class, new ExplainStatement(tables));
         tasks.add(Statement.Use.class, new UseDatabase(tables));
         tasks.add(Statement.SetSettings.class, new SetInSession(tables.principals()));
@@ -118,7 +121,7 @@ final class NodeStatements {
         tasks.add(Statement.CheckTable.class, new TableCheck(targets));
         tasks.add(Statement.Kill.class, new KillMutation(targets));
         tasks.add(DdlStatement.class, temporary);
-        Population population = new Population(catalog, tables, logged);
+        Population population = new Population(catalog, tables, logged.services().server().definers(), logged);
         tasks.add(DdlStatement.class, new PartialFill(logged, population));
         tasks.add(DdlStatement.class, new ShardedDdl(changes, population));
         tasks.add(DdlStatement.class, new SmallTableChange(targets, tables));
@@ -153,12 +156,12 @@ final class NodeStatements {
     void addNodeCommands(ConfigInForce config, NodeSchemas schemas, Replicas replicas) {
         tasks.add(Set.of(SystemAction.SYNC_REPLICA), new SyncReplica(catalog, replicas, ticker));
         tasks.add(Set.of(SystemAction.DROP_REPLICA),
-                new DropReplica(catalog::catalog, tables.services().storage()));
+                new DropReplica(catalog::catalog, storage));
         tasks.add(Set.of(SystemAction.RELOAD_CONFIG, SystemAction.RELOAD_USERS), new ReloadConfig(config));
         tasks.add(Set.of(SystemAction.DROP_FORMAT_SCHEMA_CACHE, SystemAction.DROP_FORMAT_SCHEMA_CACHE_FOR_PROTOBUF,
                 SystemAction.CLEAR_FORMAT_SCHEMA_CACHE), new DropSchemaCache(schemas));
         tasks.add(Set.of(SystemAction.DROP_FILESYSTEM_CACHE, SystemAction.CLEAR_FILESYSTEM_CACHE), (_, call) -> {
-            tables.services().storage().context().store().coldParts().dropCaches();
+            storage.context().store().coldParts().dropCaches();
             return call.done();
         });
         // System tables are made when they are read, so nothing is ever waiting to be flushed.

@@ -106,15 +106,16 @@ final class NodeWiring {
             TableWiring.Opened opened = tables.open(); // step 5
             start.keep(drain)
                     .opened(new Drain.Work(start.readiness(), () -> start.inForce().get().availability().handover(),
-                            tables.catalog::catalog, tables.live, opened.ddl()::followConsumers, storage.merges(),
+                            tables.catalog::catalog, tables.live, tables.services.storage(),
+                            opened.ddl()::followConsumers, storage.merges(),
                             storage.calls(), tables.refreshes, tables.activity::runningIds, opened.asyncInserts()));
             start.failpoints().reach(StartFailpoints.AFTER_TABLES);
             StatementRunner statements = statements(rebuild, storage, tables, opened, self);
-            AllNodes.serve(storage.calls(), statements, ticker);
+            AllNodes.serve(storage.calls(), statements);
             start.keep(tables.live.consumption()
                     .newFields()
                     .start(statements, new Leases(cluster.znodes, cluster.ephemerals),
-                            () -> tables.log.lastIndex().orElse(-1) <= opened.applier().appliedIndex()));
+                            () -> tables.log.lastIndex().orElse(-1) <= tables.position.appliedIndex()));
             runInitial(initial, cluster, tables, statements);
             serve(statements, cluster, storage, tables);
             tables.registry.serving(statements);
@@ -140,7 +141,7 @@ final class NodeWiring {
     private int openAdminPort(int port, ZkRecoveryWiring rebuild, TableWiring tables) {
         DrainService drainer = new DrainService(drain);
         AdminServer admin = start.keep(AdminServer.start(config.listenHost(), port,
-                new RunningNodeAdmin(tables.running, tables.live.services().kafka().ledgers(), ticker,
+                new RunningNodeAdmin(tables.running, tables.services.kafka().ledgers(), ticker,
                         Optional.of(drainer)),
                 doors.authentication(), new CallRights(tables.live.principals(), start.audit()),
                 start.certificates().rpc(config), doors.armed(), tables.registry.provided(Rebalancer.class),
@@ -180,16 +181,16 @@ final class NodeWiring {
         CatalogHolder catalog = parts.catalog;
         LiveTables tables = parts.live;
         Supplier<DatabaseConfig> inForce = () -> start.inForce().get().database();
-        Inserts inserts = new Inserts(catalog, tables, schemas, opened.asyncInserts());
-        TargetTables targets = new TargetTables(tables, storage.merges(), parts.retention.catalog(), ticker);
+        Inserts inserts = new Inserts(catalog, tables, parts.services.server(), schemas, opened.asyncInserts());
+        TargetTables targets = new TargetTables(tables, parts.services.storage(), parts.retention.catalog());
         ShardChanges changes = new ShardChanges(
                 new AlterParts(targets, tables, parts.retention,
-                        new PartitionMoves(targets, new Partitions(storage.context()), tables.services().contexts())),
-                new LoggedDdl(catalog, opened.ddl(), tables, inserts, inForce, parts.registry.ddlHooks()));
+                        new PartitionMoves(targets, new Partitions(storage.context()), parts.services)),
+                new LoggedDdl(catalog, opened.ddl(), tables, parts.services, inserts, inForce, parts.registry.ddlHooks()));
         start.keep(parts.orders)
-                .start(new OnClusterExecution(changes, parts.resources, opened.applier()::appliedIndex),
+                .start(new OnClusterExecution(changes, parts.resources, parts.position::appliedIndex),
                         opened.applier()::wake);
-        NodeStatements kinds = new NodeStatements(catalog, tables, ticker);
+        NodeStatements kinds = new NodeStatements(catalog, tables, parts.services.storage());
         kinds.addOnCluster(changes);
         kinds.tasks().add(RestoreReplica.ACTIONS, rebuild.statement());
         kinds.addQueries(parts.activity, parts.listing);
@@ -198,13 +199,14 @@ final class NodeWiring {
         kinds.addTableCommands(storage.merges(), parts.retention, opened.asyncInserts(), parts.refreshes.commands());
         kinds.addNodeCommands(start.inForce(), schemas, storage.replicas());
         parts.registry.opened(new OpenNode(kinds.tasks(), changes.logged(), opened.staging(), self));
-        return new StatementRunner(inForce, kinds.tasks(), catalog, tables, opened.asyncInserts(), parts.resources,
+        return new StatementRunner(inForce, kinds.tasks(), catalog, tables, parts.services.storage().rescue(),
+                opened.asyncInserts(), parts.resources,
                 parts.activity, start.audit(), start.meters());
     }
 
     private void runInitial(List<InitialStatement> initial, ClusterWiring cluster, TableWiring tables,
             StatementRunner statements) {
-        FirstStart first = new FirstStart(config.nodeName(), cluster.znodes,
+        FirstStart first = new FirstStart(cluster.fence,
                 new Leases(cluster.znodes, cluster.ephemerals), tables.log, () -> tables.catalog.catalog().ddlIndex(),
                 statements);
         var _ = start.patiently().unlessRescued(cluster.rescue, "the initial statements are running", () -> {

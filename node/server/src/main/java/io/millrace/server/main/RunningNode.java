@@ -20,6 +20,7 @@ import io.millrace.database.system.OutboxStatus;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.database.system.ShardWarning;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.dictionary.DictionaryRows;
 import io.millrace.database.table.distributed.DistributedRules;
 import io.millrace.database.table.distributed.ShardWarnings;
@@ -47,8 +48,11 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The node as its system tables see it. Any thread. */
-record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables tables, Replicas replicas,
+record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables tables, TableServices services,
         Members membership, Refreshes refreshes, List<String> adoptionWarnings) implements NodeFacts {
+    Replicas replicas() {
+        return services.storage().replicas();
+    }
 
     @Override
     public String nodeName() {
@@ -62,12 +66,12 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
 
     @Override
     public Tiers tiers() {
-        return tables.services().storage().retention().tiers();
+        return services.storage().retention().tiers();
     }
 
     @Override
     public DiskRoom diskRoom() {
-        return replicas.diskRoom();
+        return replicas().diskRoom();
     }
 
     @Override
@@ -99,7 +103,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
 
     @Override
     public Optional<TableReplica> replica(UUID tableId) {
-        return replicas.find(tableId);
+        return replicas().find(tableId);
     }
 
     @Override
@@ -120,7 +124,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
 
     @Override
     public List<Fetch> fetches() {
-        return replicas.fetches();
+        return replicas().fetches();
     }
 
     @Override
@@ -161,7 +165,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
         return topology().map(topology -> Stream
                 .of(OpenPortWarning.of(inForce.get(), topology.shards().size()),
                         EmptiedShardWarning.of(topology), ShardWarnings.of(catalog(), topology),
-                        DistributedRules.warnings(catalog(), topology, tables.services().contexts()),
+                        DistributedRules.warnings(catalog(), topology, services.contexts()),
                         tables.consumption().grownTopics())
                 .flatMap(List::stream)
                 .toList())
@@ -170,12 +174,12 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
 
     @Override
     public Optional<ClusterQueue> orders() {
-        return Optional.of(tables.services().storage().orders()).filter(_ -> rescueMessage().isEmpty());
+        return Optional.of(services.storage().orders()).filter(_ -> rescueMessage().isEmpty());
     }
 
     @Override
     public Optional<Topology> topology() {
-        return tables.services().storage().topologies().known();
+        return services.storage().topologies().known();
     }
 
     @Override
@@ -190,7 +194,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
 
     @Override
     public Optional<String> rescueMessage() {
-        return tables.services().storage().rescue().message();
+        return services.storage().rescue().message();
     }
 
     @Override
@@ -215,7 +219,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
                     .flatMap(TableSource::exactRowCount)
                     .map(rows -> new RowsAndBytes(rows, 0));
         }
-        return replicas.find(table.uuid()).map(replica -> {
+        return replicas().find(table.uuid()).map(replica -> {
             try (PartSnapshot snapshot = replica.storage().snapshot()) {
                 return new RowsAndBytes(snapshot.rowCount(),
                         snapshot.parts().stream().mapToLong(part -> part.fact().sizeBytes()).sum());

@@ -56,7 +56,7 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
 
     @Override
     public List<MemberView> members() {
-        StorageServices storage = node.tables().services().storage();
+        StorageServices storage = node.services().storage();
         return MemberView.all(node.membership().live(), KnownWriter.list(storage.context().znodes()),
                 storage.topologies().current(), nodeName());
     }

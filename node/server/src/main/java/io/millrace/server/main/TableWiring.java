@@ -6,6 +6,7 @@ import io.millrace.catalog.ddl.CatalogHolder;
 import io.millrace.catalog.ddl.CatalogSnapshot;
 import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.catalog.ddl.DdlApplier;
+import io.millrace.catalog.ddl.DdlPosition;
 import io.millrace.catalog.ddl.DdlService;
 import io.millrace.catalog.ddl.FirstCatalog;
 import io.millrace.catalog.ddl.StagingLog;
@@ -17,6 +18,7 @@ import io.millrace.coordination.ddl.DdlTruncation;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.oncluster.ClusterQueue;
 import io.millrace.coordination.oncluster.ClusterQueueRunner;
 import io.millrace.coordination.shard.OwnNode;
 import io.millrace.coordination.shard.Topologies;
@@ -46,6 +48,7 @@ import io.millrace.database.system.LimitTables;
 import io.millrace.database.system.ShardWarning;
 import io.millrace.database.system.StorageFacts;
 import io.millrace.database.system.SystemTables;
+import io.millrace.database.table.Consumption;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
@@ -91,7 +94,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -107,8 +110,8 @@ final class TableWiring {
     final TableLifecycle lifecycle;
     final QueryResources resources;
     final Refreshes refreshes;
-    final Cuts cuts;
-    final NodeCuts heldCuts;
+    final TableServices services;
+    final DdlPosition position;
     final ClusterQueueRunner orders;
     final RunningNode running;
     final Activity activity;
@@ -127,7 +130,6 @@ final class TableWiring {
     private volatile SettingValues serverSettings;
     /** Follows the configuration too. */
     private volatile AccessConfig access;
-    private volatile BooleanSupplier knowsAllItCan = () -> false;
     private volatile boolean isOpen;
 
     /** What statements need, and what exists only when the tables are open. */
@@ -149,6 +151,7 @@ final class TableWiring {
         catalog = new CatalogHolder(cluster.unlessRescued(
                 () -> FirstCatalog.load(cluster.stored, log, new DdlSnapshots(cluster.znodes, cluster.fence), progress))
                 .orElse(cluster.onDisk));
+        position = new DdlPosition(catalog.catalog().ddlIndex());
         cluster.check.follow(catalog::catalog, storage.replicas()::all);
         start.store().damageReports().nameTablesBy(this::nameOf);
         topologies = new Topologies(cluster.znodes, Ticker.SYSTEM,
@@ -162,25 +165,28 @@ final class TableWiring {
         access = start.inForce().get().access();
         start.inForce().follow(next -> () -> access = next.access());
         Principals principals = new Principals(() -> catalog.catalog().directory(), () -> access,
-                () -> knowsAllItCan.getAsBoolean() || cluster.rescue.isOn(), Ticker.SYSTEM, InstantSource.system());
+                () -> position.knowsAllItCan() || cluster.rescue.isOn(), Ticker.SYSTEM, InstantSource.system());
         SystemTables systemTables = new SystemTables();
         registry = new FeatureRegistry(systemTables, start::keep, action -> start.inForce().follow(_ -> action));
         TableEngines engines = new TableEngines(features.stream()
                 .flatMap(feature -> feature.engines().entrySet().stream())
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+        orders = new ClusterQueueRunner(new ClusterQueue(cluster.znodes, cluster.fence), macros.shard(), topologies,
+                storage.context().threads(), start.failpoints(), start.end());
         live = new LiveTables(services(schemas),
-                new LiveTables.Additions(principals, systemTables, () -> registry.provided(TopicTables.class), engines));
-        live.inserts().holdForOtherShards();
-        heldCuts = new NodeCuts(storage.context(), storage.replicas());
+                new LiveTables.Additions(principals, systemTables, () -> registry.provided(TopicTables.class), engines,
+                        new Consumption.DdlState(() -> position.hasCaughtUp() && orders.backlog().isEmpty(),
+                                position::appliedIndex)));
+        services = live.services();
+        live.inserts().serveOtherShards();
+        NodeCuts heldCuts = new NodeCuts(storage.context(), storage.replicas());
         heldCuts.serve(storage.calls());
-        cuts = new ClusterCuts(live, current, heldCuts);
-        orders = new ClusterQueueRunner(live.services().storage().orders(), live.services().storage().macros().shard(),
-                topologies, storage.context().threads(), start.failpoints(), start.end());
+        Cuts cuts = new ClusterCuts(live, services, current, heldCuts);
         resources = new QueryResources(storage.memory(), new QueryThreads(CpuShare.ofMachine(meters)),
                 new TemporaryDisk(config.temporaryPath(), config.maxTemporaryBytes(), config.keepFreeBytes())
                         .shownIn(meters));
-        refreshes = new Refreshes(live, current, resources, meters);
-        running = new RunningNode(start.inForce(), catalog, live, storage.replicas(), cluster.members, refreshes,
+        refreshes = new Refreshes(live, services, current, resources, meters);
+        running = new RunningNode(start.inForce(), catalog, live, services, cluster.members, refreshes,
                 cluster.adopted.orElse(List.of()));
         shards = new ShardWatch(() -> running.shardWarnings().stream().map(ShardWarning::message).toList());
         lifecycle = new TableLifecycle(live, changed -> {
@@ -193,13 +199,13 @@ final class TableWiring {
         listing = new AccessListing(principals, () -> ListedUsers.of(start.inForce().get()));
         systemTables.add(SystemTables.builtIn(running, meters,
                 new StorageFacts(start.store(), storage.merges().history(), sweeps, cluster.inspector,
-                        live.services().contexts()),
+                        services.contexts()),
                 Ticker.SYSTEM, live::collections, activity, history, registry::warnings));
         systemTables.add(AuditTables.of(config.nodeName(), start.audit()));
         systemTables.add(AccessTables.of(listing));
         systemTables.add(LimitTables.of(principals, activity));
         systemTables.add(List.of(BackgroundTaskTable.of(start.loops())));
-        FeatureContext context = new FeatureContext(live, live.services(), catalog::catalog, running, resources, cuts,
+        FeatureContext context = new FeatureContext(live, services, catalog::catalog, running, resources, cuts,
                 heldCuts, meters);
         features.forEach(feature -> feature.register(context, registry));
         KafkaGauges.showIn(meters, running, InstantSource.system());
@@ -232,34 +238,29 @@ final class TableWiring {
         start.keep(lifecycle);
         start.keep(refreshes);
         start.keep(shards);
+        AsyncInserts asyncInserts = new AsyncInserts(storage.memory(), activity.asyncInserts(), start.meters());
+        // The applier discards abandoned restores through the log that it applies.
+        CompletableFuture<StagingLog> staging = new CompletableFuture<>();
+        DdlApplier.Hooks hooks = new DdlApplier.Hooks(asyncInserts::change,
+                last -> cluster.known.remember(new ClusterMemory.KnownStatement(last.index(), last.statement().token())),
+                () -> {
+                    cluster.check.judgeTables();
+                    topologies.enter(); // consumers wait for this
+                    staging.resultNow().discardAbandoned();
+                }, orders::lastDdlIndex);
         DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, cluster.stored, lifecycle,
-                start.end(), start.failpoints());
-        AsyncInserts asyncInserts = new AsyncInserts(storage.memory(),
-                activity.asyncInserts(), start.meters());
-        applier.runChangesIn(asyncInserts::change);
-        knowsAllItCan = applier::knowsAllItCan;
-        applier.afterEachBatch(last -> cluster.known
-                .remember(new ClusterMemory.KnownStatement(last.index(), last.statement().token())));
+                position, hooks, start.end(), start.failpoints());
         DdlService ddl = new DdlService(config.nodeName(), log, cluster.members, new ClusterLevel(cluster.znodes),
-                catalog, lifecycle, applier,
-                Ticker.SYSTEM, start.end(), start.failpoints());
-        StagingLog staging = new StagingLog(ddl, log, cluster.fence, cluster.members, catalog);
-        applier.atEndOfLog(() -> {
-            cluster.check.judgeTables();
-            topologies.enter(); // consumers wait for this
-            staging.discardAbandoned();
-        });
+                catalog, lifecycle, applier, Ticker.SYSTEM, start.end(), start.failpoints());
+        staging.complete(new StagingLog(ddl, log, cluster.fence, cluster.members, catalog));
         cluster.rescue.whenEntered(applier::configurationChanged); // stops the consumers
         cluster.znodes.addSessionListener(applier::sessionChanged);
         var _ = cluster.unlessRescued(orders::lookForBacklog);
-        applier.applyUpTo(orders::lastDdlIndex);
         storage.calls()
                 .addGate(service -> FragmentService.NAMES.contains(service) ? Optional.empty() : orders.backlog());
         new FragmentService(live.reads(), resources, activity, live.principals(),
                 () -> start.inForce().get().database(), orders::backlog)
                 .serve();
-        live.consumption()
-                .holdBlocksUnless(() -> applier.hasCaughtUp() && orders.backlog().isEmpty(), applier::appliedIndex);
         // The disk may be full, and opening puts right what the last run has left.
         start.patiently().untilDone("the tables cannot be opened yet", () -> {
             lifecycle.start(catalog.catalog());
@@ -276,9 +277,9 @@ final class TableWiring {
         cluster.unlessRescued(() -> cluster.members.watch(shards::wake)).ifPresent(start::keep);
         startMaintenance(ddl);
         start.keep(asyncInserts);
-        start.keep(storage.calls()).followDdl(applier::appliedIndex);
+        start.keep(storage.calls()).followDdl(position::appliedIndex);
         isOpen = true;
-        return new Opened(ddl, applier, asyncInserts, staging);
+        return new Opened(ddl, applier, asyncInserts, staging.resultNow());
     }
 
     private void startMaintenance(DdlService ddl) {
@@ -300,7 +301,7 @@ final class TableWiring {
         start.keep(retention).start();
         start.keep(retention.tiers()).start();
         cluster.unlessRescued(sweeps::start).ifPresent(start::keep);
-        start.keep(history.start());
+        start.keep(history.start(start.loops()));
     }
 
     private KafkaTableSettings.SessionDefaults kafkaDefaults() {

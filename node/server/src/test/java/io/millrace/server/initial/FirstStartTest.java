@@ -133,8 +133,8 @@ final class FirstStartTest {
         String golden = """
                 {"millrace":"initial-statements/1","hashes":["0123456789abcdef"],"complete":true}
                 #43e9d492""";
-        assertThat(progress.encode()).isEqualTo(golden);
-        assertThat(InitialProgress.decode(golden)).isEqualTo(progress);
+        assertThat(InitialProgress.CODEC.text(progress)).isEqualTo(golden);
+        assertThat(InitialProgress.CODEC.parse(golden, "golden")).isEqualTo(progress);
     }
 
     @Test
@@ -176,9 +176,10 @@ final class FirstStartTest {
 
         Node(String name) {
             this.name = name;
-            this.log = new DdlLog(znodes, WriterFence.open(znodes, ticker, name, name, name, Duration.ofSeconds(5)));
+            WriterFence fence = WriterFence.open(znodes, ticker, name, name, name, Duration.ofSeconds(5));
+            this.log = new DdlLog(znodes, fence);
             Leases leases = new Leases(znodes, new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM));
-            this.start = new FirstStart(name, znodes, leases, log, () -> log.lastIndex().orElse(DdlLog.START), this);
+            this.start = new FirstStart(fence, leases, log, () -> log.lastIndex().orElse(DdlLog.START), this);
         }
 
         void log(String text) {

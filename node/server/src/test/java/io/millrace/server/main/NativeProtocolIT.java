@@ -3,6 +3,7 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.configfile.ConfigFiles;
+import io.millrace.coordination.loop.Loops;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
@@ -10,6 +11,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.NodeConfigParser;
+import io.millrace.server.health.ProcessEnd;
 import io.millrace.server.http.FakeQueryService;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.tcp.TcpServer;
@@ -28,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -263,7 +266,7 @@ final class NativeProtocolIT {
         String yaml = "{tcp_port: 0, tcp_port_secure: 0, openSSL: {server: {certificateFile: no.crt, privateKeyFile: no.key}}}";
         Path file = Files.writeString(dir.resolve("secure.yaml"), yaml);
         try (NodeCertificates certificates = NodeCertificates.load(new ConfigInForce(() -> ConfigFiles.load(file)),
-                Threads.PLATFORM, Meters.NONE);
+                new Loops(Threads.PLATFORM, InstantSource.system(), new ProcessEnd()), Meters.NONE);
                 TcpServer server = server(yaml)) {
             assertThat(certificates.server()).isEmpty();
             assertThat(server.ports()).containsOnlyKeys("tcp");

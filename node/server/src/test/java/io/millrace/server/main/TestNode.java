@@ -7,6 +7,7 @@ import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.database.feature.Feature;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.health.ProcessEnd;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
 
 /** A whole node in the test's process, on free ports, and an HTTP client for it. Any thread. */
 final class TestNode implements AutoCloseable {
@@ -30,10 +33,15 @@ final class TestNode implements AutoCloseable {
     private final HttpClient client;
 
     private TestNode(Path data, String name, String keys) throws IOException {
+        this(data, name, keys, _ -> true);
+    }
+
+    private TestNode(Path data, String name, String keys, Predicate<Feature> isWanted) throws IOException {
         this.data = data;
         this.name = name;
         Path config = configure(keys);
-        server = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), end);
+        ConfigInForce inForce = new ConfigInForce(() -> ConfigFiles.load(config));
+        server = NodeServer.start(inForce, List.of(), NodeFeatures.all(inForce).stream().filter(isWanted).toList(), end);
         client = HttpClient.newHttpClient();
     }
 
@@ -45,6 +53,11 @@ final class TestNode implements AutoCloseable {
      */
     static TestNode alone(Path data, String keys) throws IOException {
         return new TestNode(data, "n1", keys);
+    }
+
+    /** As {@link #alone}, without one feature. */
+    static TestNode without(Class<? extends Feature> left, Path data) throws IOException {
+        return new TestNode(data, "n1", "", feature -> !left.isInstance(feature));
     }
 
     /** @param keys may name a ZooKeeper */

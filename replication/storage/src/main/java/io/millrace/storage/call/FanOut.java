@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -101,7 +102,7 @@ public final class FanOut<Q, A> implements AutoCloseable {
             for (String node : waiting) {
                 answerOf(node, round, takesAsProgress).ifPresent(answer -> answers.put(node, answer));
                 if (isLate && !answers.containsKey(node) && calls.containsKey(node)) {
-                    fail(node, new PeerLostException("node " + node + " did not answer in time"));
+                    fail(node, new PeerLostException("node " + node + " did not answer in time", new TimeoutException()));
                 }
             }
             waiting.removeIf(node -> answers.containsKey(node) || !calls.containsKey(node));

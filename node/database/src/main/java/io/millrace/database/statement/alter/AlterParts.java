@@ -35,7 +35,7 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
     List<Runnable> prepare(DdlStatement.AlterTable statement, QueryContext context) {
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
         boolean onlyFreezes = RescueRule.onlyFreezes(statement);
-        Catalog catalog = onlyFreezes && tables.services().storage().rescue().isOn() ? targets.appliedCatalog()
+        Catalog catalog = onlyFreezes && targets.storage().rescue().isOn() ? targets.appliedCatalog()
                 : targets.currentCatalog(name, context);
         TableEntry table = TargetTables.ownRows(name, catalog);
         List<Runnable> commands = statement.actions()

@@ -85,7 +85,7 @@ public record KillMutation(TargetTables targets) implements StatementTask<Statem
     private void requireMayKill(QualifiedName table, long id, Principal principal) {
         List<Privilege> needed = targets.appliedCatalog()
                 .attached(table)
-                .flatMap(entry -> targets.tables().services().storage().replicas().find(entry.uuid()))
+                .flatMap(entry -> targets.storage().replicas().find(entry.uuid()))
                 .flatMap(replica -> replica.storage().index().mutations().find(id))
                 .map(Mutation::command)
                 .map(command -> command.isLightweight() ? List.of(Privilege.ALTER_DELETE)

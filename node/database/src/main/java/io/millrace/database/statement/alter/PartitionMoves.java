@@ -6,6 +6,7 @@ import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.cut.FrozenOffsets;
 import io.millrace.database.statement.define.DropLimits;
 import io.millrace.database.system.ShownStatements;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.mergetree.AttachedRows;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.mergetree.MergeTreeSource;
@@ -27,11 +28,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The commands of ALTER TABLE that detach, attach, move, replace or freeze parts. They run on this node. Any thread. */
-public record PartitionMoves(TargetTables targets, Partitions partitions, Supplier<QueryContext> serverContexts) {
+public record PartitionMoves(TargetTables targets, Partitions partitions, TableServices services) {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /** Checks a command. Nothing changes until the result is run. */
@@ -59,7 +59,7 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, Suppli
 
     private PartitionTable open(TableEntry table) {
         return AttachedRows.partitionTable(table, sourceOf(table),
-                targets.mergesOf(table), targets.tables().services().storage().policies(), serverContexts);
+                targets.mergesOf(table), targets.storage().policies(), services.contexts());
     }
 
     private MergeTreeSource sourceOf(TableEntry table) {
@@ -108,7 +108,7 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, Suppli
                     PartChoice choice = choiceOf(freeze.partition());
                     yield changes -> changes.freeze(choice, freeze.name(),
                             new ShownStatements(catalog, _ -> List.of()).text(table),
-                            FrozenOffsets.of(table, catalog, targets.tables(), context::notice));
+                            FrozenOffsets.of(table, catalog, targets.tables(), services, context::notice));
                 }
                 case PartitionCommand.Unfreeze unfreeze -> {
                     PartChoice choice = choiceOf(unfreeze.partition());

@@ -145,8 +145,7 @@ public record ShardChanges(AlterParts parts, LoggedDdl logged) {
         TableMerges merges = parts.targets().mergesOf(table);
         merges.sync(TargetTables.PATIENCE);
         OptionalLong awaited = id.isPresent() ? id
-                : parts.tables()
-                        .services()
+                : parts.targets()
                         .storage()
                         .replicas()
                         .find(table.uuid())

@@ -10,6 +10,7 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
@@ -33,19 +34,27 @@ import java.util.function.Function;
  *
  * @param order present for the tasks of one order; they belong to its thread
  */
-public record TargetTables(LiveTables tables, Merges merges, CurrentCatalog catalog, Ticker ticker,
+public record TargetTables(LiveTables tables, StorageServices storage, CurrentCatalog catalog,
         Optional<SharedValues> order) {
     /** For ZooKeeper, for other replicas, for running merges and for missing parts, each time. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
     static final Duration CATALOG_PATIENCE = Duration.ofSeconds(15);
     private static final Duration POLL = Duration.ofMillis(50);
 
-    public TargetTables(LiveTables tables, Merges merges, CurrentCatalog catalog, Ticker ticker) {
-        this(tables, merges, catalog, ticker, Optional.empty());
+    public TargetTables(LiveTables tables, StorageServices storage, CurrentCatalog catalog) {
+        this(tables, storage, catalog, Optional.empty());
+    }
+
+    Merges merges() {
+        return storage.merging().merges();
+    }
+
+    Ticker ticker() {
+        return storage.ticker();
     }
 
     TargetTables inOrder(SharedValues values) {
-        return new TargetTables(tables, merges, catalog, ticker, Optional.of(values));
+        return new TargetTables(tables, storage, catalog, Optional.of(values));
     }
 
     /** As far as this node has come. */
@@ -62,7 +71,7 @@ public record TargetTables(LiveTables tables, Merges merges, CurrentCatalog cata
             return appliedCatalog(); // later statements wait for the order
         }
         return Retry.every(POLL)
-                .call(Deadline.after(ticker, CATALOG_PATIENCE), List.of(RetriableException.class), () -> {
+                .call(Deadline.after(ticker(), CATALOG_PATIENCE), List.of(RetriableException.class), () -> {
                     context.checkRunning();
                     return catalog.require();
                 }, (last, _) -> new UserException(ErrorCode.TABLE_IS_READ_ONLY,
@@ -104,11 +113,11 @@ public record TargetTables(LiveTables tables, Merges merges, CurrentCatalog cata
     }
 
     TablePlacements placements() {
-        return new TablePlacements(tables.services().storage(), appliedCatalog());
+        return new TablePlacements(storage, appliedCatalog());
     }
 
     TableMerges mergesOf(TableEntry table) {
-        return merges.find(table.uuid()).orElseThrow(() -> withoutParts(table));
+        return merges().find(table.uuid()).orElseThrow(() -> withoutParts(table));
     }
 
     UserException withoutParts(TableEntry table) {

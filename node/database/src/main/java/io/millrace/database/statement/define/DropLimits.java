@@ -27,6 +27,8 @@ public record DropLimits(LiveTables tables, SettingValues settings) {
         for (TableEntry table : dropped(statement, catalog, database).toList()) {
             if (table.kind() != TableKind.ICEBERG) {
                 checkTable(table);
+            } else {
+                tables.requireEngine(table); // only its feature knows whether it has unsent rows
             }
             hooks.forEach(hook -> hook.checkDrop(table, catalog, context));
         }

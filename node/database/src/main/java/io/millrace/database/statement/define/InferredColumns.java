@@ -1,6 +1,7 @@
 package io.millrace.database.statement.define;
 
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.syntax.DdlStatement;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
  * Writes into a CREATE TABLE without columns those that its data have. The data are looked at once, by the node that got the statement,
  * with the author's rights and settings. So the DDL log has a plain definition, the same for every node and after every restart.
  */
-record InferredColumns(LiveTables tables, QueryContext context) {
+record InferredColumns(LiveTables tables, ServerDefaults server, QueryContext context) {
 
     /** Whether {@link #complete} would look at data. */
     boolean isNeeded(DdlStatement statement) {
@@ -28,7 +29,7 @@ record InferredColumns(LiveTables tables, QueryContext context) {
             return statement;
         }
         if (InferredFileTable.isNeeded(s)) {
-            return new InferredFileTable(tables.services().server(), context).complete(s);
+            return new InferredFileTable(server, context).complete(s);
         }
         return inference(s).map(Supplier::get)
                 .<DdlStatement> map(schema -> s.with(

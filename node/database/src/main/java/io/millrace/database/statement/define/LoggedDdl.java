@@ -17,6 +17,8 @@ import io.millrace.database.statement.insert.Inserts;
 import io.millrace.database.statement.need.RequestScope;
 import io.millrace.database.statement.need.StatementNeeds;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.database.table.kafka.LentCredentials;
 import io.millrace.database.table.newfield.LentAlters;
@@ -40,7 +42,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Sends a statement through the DDL log, and fills the table that it creates. Any thread. */
-public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts inserts,
+public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables, TableServices services,
+        Inserts inserts,
         Supplier<DatabaseConfig> config, List<DdlHook> hooks) implements StatementTask<DdlStatement> {
     private static final long LARGE_BLOCK_BYTES = 256 << 20;
 
@@ -60,12 +63,16 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         if (statement instanceof DdlStatement.AlterTable alter) {
             Catalog now = catalog.catalog();
             now.attached(alter.name().inDatabase(database))
-                    .ifPresentOrElse(table -> new TablePlacements(tables.services().storage(), now).alter(table,
+                    .ifPresentOrElse(table -> new TablePlacements(storage(), now).alter(table,
                             alter.actions(), execution), execution);
         } else {
             execution.run();
         }
         return call.done();
+    }
+
+    public StorageServices storage() {
+        return services.storage();
     }
 
     private DdlStatement completed(DdlStatement written, String database) {
@@ -84,8 +91,8 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         Principal author = context.principal();
         return new DdlGuard((before, step) -> {
             PrivilegeEscalation.check(author, step);
-            new LentCredentials(tables.services()).check(author, before, step.next());
-            new LentAlters(tables.services()).check(author, before, step.next());
+            new LentCredentials(services).check(author, before, step.next());
+            new LentAlters(services).check(author, before, step.next());
         }, statement -> LentCredentials.mayLend(author, statement)
                 || (!author.isUnrestricted() && StatementNeeds.dependsOnKind(statement)));
     }
@@ -129,7 +136,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         }
         NestedColumns nested = new NestedColumns(catalog.catalog(), database,
                 settings);
-        InferredColumns inferred = new InferredColumns(tables, context);
+        InferredColumns inferred = new InferredColumns(tables, services.server(), context);
         if (isThere && inferred.isNeeded(statement)) {
             return; // its data may be gone, and nothing would change
         }
@@ -170,7 +177,7 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
 
     /** Then a DROP must make room at once, and keeps nothing for UNDROP. */
     private boolean isDiskFull() {
-        return tables.diskRoom().refusal(LARGE_BLOCK_BYTES, 0).isPresent();
+        return storage().replicas().diskRoom().refusal(LARGE_BLOCK_BYTES, 0).isPresent();
     }
 
     /** The result columns of a query as they would be written in CREATE TABLE. */

@@ -3,6 +3,7 @@ package io.millrace.database.statement.insert;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.file.FileFunction;
 import io.millrace.database.table.file.FileOutput;
@@ -51,21 +52,22 @@ abstract sealed class FileInsert<O extends InsertOutput> implements InsertWriter
     }
 
     /** The writer itself, unless the table is a File table. */
-    static InsertWriter around(InsertWriter writer, TableEntry table, LiveTables tables, SettingValues settings) {
+    static InsertWriter around(InsertWriter writer, TableEntry table, ServerDefaults server, SettingValues settings) {
         return table.kind() == TableKind.FILE
-                ? new IntoTable(new FileTable(table, tables.services().server()), writer, settings)
+                ? new IntoTable(new FileTable(table, server), writer, settings)
                 : writer;
     }
 
     /** @throws UserException NOT_IMPLEMENTED (48) for any function but {@code file} and {@code s3} */
     static InsertWriter ofFunction(Expression.FunctionCall call, Statement.Insert insert, LiveTables tables,
+            ServerDefaults server,
             QueryContext context) {
         Supplier<Optional<Schema>> selected = () -> insert.source() instanceof Statement.InsertSource.FromQuery q
                 ? Optional.of(
                         SelectExecutor.describe(q.query(), context, new TablesWithInput(tables, (_, _) -> () -> null)))
                 : Optional.empty();
         if (S3Call.isOne(call)) {
-            return new IntoFunction(new S3Function(tables.services().server(), tables.s3()).target(
+            return new IntoFunction(new S3Function(server, tables.s3()).target(
                     S3Function.evaluate(call, context), Optional.ofNullable(insert.partitionBy()), selected, context),
                     context);
         }
@@ -77,7 +79,7 @@ abstract sealed class FileInsert<O extends InsertOutput> implements InsertWriter
         if (insert.partitionBy() != null) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "PARTITION BY is not supported for file, only for s3");
         }
-        return new IntoFunction(new FileFunction(tables.services().server())
+        return new IntoFunction(new FileFunction(server)
                 .target(FileFunction.evaluate(call, context), selected, context), context);
     }
 

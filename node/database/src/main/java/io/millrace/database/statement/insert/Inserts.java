@@ -13,6 +13,7 @@ import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.asyncinsert.AsyncWriter;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.distributed.ShardChoice;
@@ -67,12 +68,14 @@ public final class Inserts implements StatementTask<Statement.Insert> {
 
     private final CatalogHolder catalog;
     private final LiveTables tables;
+    private final ServerDefaults server;
     private final ExternalSchemas schemas;
     private final AsyncInserts queues;
 
-    public Inserts(CatalogHolder catalog, LiveTables tables, ExternalSchemas schemas, AsyncInserts queues) {
+    public Inserts(CatalogHolder catalog, LiveTables tables, ServerDefaults server, ExternalSchemas schemas, AsyncInserts queues) {
         this.catalog = catalog;
         this.tables = tables;
+        this.server = server;
         this.schemas = schemas;
         this.queues = queues;
     }
@@ -106,7 +109,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
             queues.flushAnswered(table);
             writer = FileInsert.around(writer(table, lenient.options(options(insert.source(), settings)), settings),
                     table,
-                    tables, settings);
+                    server, settings);
             remembersBlocks = table.kind() == TableKind.MERGE_TREE || table.kind() == TableKind.DISTRIBUTED;
         }
         List<ColumnDefinition> columns = columns(insert, writer.definition());
@@ -118,7 +121,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         InsertWriter writer = switch (insert.target()) {
             case Statement.InsertTarget.Table table -> writer(table.name(), insert.source(), context);
             case Statement.InsertTarget.TableFunction function ->
-                FileInsert.ofFunction(function.call(), insert, tables, context);
+                FileInsert.ofFunction(function.call(), insert, tables, server, context);
         };
         FileInsert.completing(writer, () -> send(insert, call, spill, writer));
         return new QueryResult.Done(new QueryProgress(context.readRows(), context.readBytes(), writer.writtenRows(),
@@ -168,7 +171,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
             return new AsyncWriter(queues, table, settings, options, changed -> writer(table, changed, settings));
         }
         queues.flushAnswered(table);
-        return FileInsert.around(writer(table, options, settings), table, tables, settings);
+        return FileInsert.around(writer(table, options, settings), table, server, settings);
     }
 
     private TableWriter writer(TableEntry table, TableWriter.Options options, SettingValues settings) {
@@ -186,7 +189,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         TableWriter writer = tables.inserts()
                 .writer(table, options(new Statement.InsertSource.FromQuery(query), context.settings()));
         writer.setShardChoice(ShardChoice.of(context.settings()));
-        fill(FileInsert.around(writer, table, tables, context.settings()), query, context);
+        fill(FileInsert.around(writer, table, server, context.settings()), query, context);
     }
 
     public void fill(TemporaryTable table, Query query, QueryContext context) {

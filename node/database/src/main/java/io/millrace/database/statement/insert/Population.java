@@ -1,6 +1,7 @@
 package io.millrace.database.statement.insert;
 
 import io.millrace.catalog.ddl.CatalogHolder;
+import io.millrace.catalog.definer.Definers;
 import io.millrace.catalog.definer.PrivilegeEscalation;
 import io.millrace.catalog.definer.SecurityClauses;
 import io.millrace.catalog.definition.NameQualifier;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * CREATE MATERIALIZED VIEW … POPULATE. The source is read as it was before the view existed, so no row arrives twice. As in ClickHouse,
  * rows that are inserted while the view is being created are missed.
  */
-public record Population(CatalogHolder catalog, LiveTables tables, StatementTask<DdlStatement> ddl)
+public record Population(CatalogHolder catalog, LiveTables tables, Definers definers,
+        StatementTask<DdlStatement> ddl)
         implements
             StatementTask<DdlStatement.CreateMaterializedView> {
     @Override
@@ -83,7 +85,7 @@ public record Population(CatalogHolder catalog, LiveTables tables, StatementTask
             return context;
         }
         PrivilegeEscalation.requireMayActAs(context.principal(), definer);
-        return context.as(tables.services().server().definers().named(definer.get()));
+        return context.as(definers.named(definer.get()));
     }
 
     private void fill(TableEntry view, @Nullable Block first, SelectResult rest, QueryContext context) {

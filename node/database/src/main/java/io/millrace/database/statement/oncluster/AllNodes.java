@@ -7,7 +7,6 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.ShardNode;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.coordination.time.Ticker;
 import io.millrace.database.session.ClientLink;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
@@ -25,21 +24,22 @@ import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.SystemAction;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.call.FanOut;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.call.Replies;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A statement that acts on one node, with ON CLUSTER: all live nodes run it at once. A stopped node does not run it later.
@@ -48,9 +48,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements StatementTask<Statement> {
 
-    private static final String SERVICE = "statement";
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
-    private static final Duration POLL = Duration.ofMillis(100);
     /** One node does them for all. */
     private static final Set<SystemAction> OF_CLUSTER = Set.of(SystemAction.SEEK, SystemAction.DROP_REPLICA,
             SystemAction.FLUSH_DISTRIBUTED, SystemAction.RESTORE_REPLICA, SystemAction.RESTORE_DATABASE_REPLICA);
@@ -60,16 +57,14 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
             SystemAction.REFRESH_VIEW, SystemAction.STOP_REPLICATED_VIEW, SystemAction.START_REPLICATED_VIEW);
 
     /** Runs the statements that other nodes send. */
-    public static void serve(PeerCalls calls, QueryService statements, Ticker ticker) {
-        calls.serve(SERVICE, call -> {
-            NodeStatement sent = NodeStatement.decode(call.receive(Deadline.after(ticker, CONNECT_TIMEOUT)));
-            call.send(Answer.of(statements.execute(sent.request(new ClientLink() {
-                @Override
-                public void started(QueryContext context) {
-                    call.onBroken(context::cancel);
-                }
-            }))).encode());
-        });
+    public static void serve(PeerCalls calls, QueryService statements) {
+        NodeStatement.SERVICE.serve(calls,
+                (sent, call) -> call.send(Answer.of(statements.execute(sent.request(new ClientLink() {
+                    @Override
+                    public void started(QueryContext context) {
+                        call.raw().onBroken(context::cancel);
+                    }
+                })))));
     }
 
     @Override
@@ -96,10 +91,10 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
     @Override
     public QueryResult run(Statement written, StatementCall call) {
         Statement statement = forOneNode(written);
-        List<Shard> shards = desk().storage()
+        List<Shard> shards = logged.storage()
                 .topologies()
                 .known()
-                .filter(_ -> !desk().storage().rescue().isOn())
+                .filter(_ -> !logged.storage().rescue().isOn())
                 .map(topology -> topology.withEmptied().toList())
                 .orElse(List.of());
         if (shards.stream().mapToInt(shard -> shard.nodes().size()).sum() <= 1 || isOneOf(OF_CLUSTER, statement)) {
@@ -107,16 +102,12 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
         }
         boolean isOfShard = isOneOf(OF_SHARD, statement)
                 || (statement instanceof Statement.Kill kill && kill.target() == Statement.KillTarget.MUTATION);
-        List<Visit> visits = shards.stream()
-                .flatMap(shard -> (isOfShard ? Stream.of(standingFor(shard)) : shard.nodes().stream())
-                        .map(node -> new Visit(shard.name(), node)))
-                .toList();
-        try {
-            visit(visits, statement, call);
-        } finally {
-            visits.forEach(Visit::close);
-        }
-        return answer(visits, call);
+        Map<ShardNode, String> shardsByNode = new LinkedHashMap<>();
+        shards.forEach(shard -> (isOfShard ? List.of(standingFor(shard)) : shard.nodes())
+                .forEach(node -> shardsByNode.put(node, shard.name())));
+        Replies<Answer> replies = runOn(shardsByNode.keySet(), statement, call);
+        return answer(shardsByNode.entrySet().stream().map(each -> line(each.getValue(), each.getKey(), replies)).toList(),
+                replies, call);
     }
 
     private ShardNode standingFor(Shard shard) {
@@ -128,56 +119,69 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
     }
 
     private boolean isHere(ShardNode node) {
-        return node.name().equals(desk().storage().nodeName());
+        return node.name().equals(logged.storage().nodeName());
     }
 
-    private void visit(List<Visit> visits, Statement statement, StatementCall call) {
+    /** This node runs the statement on the calling thread, while the others work. */
+    private Replies<Answer> runOn(Set<ShardNode> nodes, Statement statement, StatementCall call) {
         QueryContext context = call.context();
-        StorageServices storage = desk().storage();
+        StorageServices storage = logged.storage();
         Deadline deadline = Deadline.after(storage.ticker(), logged.timeout(context));
-        byte[] message = new NodeStatement(SqlText.format(statement), context.principal(), context.currentDatabase(),
-                context.queryId(), context.settings(), OnClusterAttributes.parametersOf(statement, context)).encode();
-        for (Visit visit : visits) {
-            visit.node.live()
-                    .filter(_ -> !isHere(visit.node))
-                    .ifPresent(node -> visit.attempt(() -> {
-                        PeerCall opened = storage.calls()
-                                .open(node, SERVICE, Deadline.after(storage.ticker(), CONNECT_TIMEOUT));
-                        visit.call = opened;
-                        opened.send(message);
-                        return Optional.empty();
-                    }));
-        }
-        visits.stream()
-                .filter(visit -> isHere(visit.node))
-                .forEach(visit -> visit.attempt(() -> Optional.of(Answer.of(tasks.run(statement, call)))));
-        for (Visit visit : visits) {
-            PeerCall opened = visit.call;
-            for (boolean isLast = false; opened != null && visit.result.isEmpty() && !isLast;) {
-                context.checkRunning();
-                isLast = deadline.isPassed();
-                visit.attempt(() -> opened.poll(Deadline.after(storage.ticker(), POLL)).map(Answer::decode));
+        NodeStatement message = new NodeStatement(SqlText.format(statement), context.principal(),
+                context.currentDatabase(), context.queryId(), context.settings(),
+                OnClusterAttributes.parametersOf(statement, context));
+        Map<String, Answer> answers = new HashMap<>();
+        Map<String, RuntimeException> failures = new HashMap<>();
+        try (var others = new FanOut<>(NodeStatement.SERVICE, storage.calls(), context::checkRunning, (_, _) -> {})) {
+            others.open(nodes.stream().filter(node -> !isHere(node)).flatMap(node -> node.live().stream()).toList(),
+                    _ -> message);
+            if (nodes.stream().anyMatch(this::isHere)) {
+                try {
+                    answers.put(storage.nodeName(), Answer.of(tasks.run(statement, call)));
+                } catch (UserException | RetriableException | PeerLostException e) {
+                    failures.put(storage.nodeName(), e);
+                }
             }
+            Replies<Answer> replies = others.await(deadline, (_, _) -> false);
+            answers.putAll(replies.answers());
+            failures.putAll(replies.failures());
         }
+        return new Replies<>(answers, failures);
     }
 
-    private QueryResult answer(List<Visit> visits, StatementCall call) {
-        HostReport report = new HostReport(visits.stream().map(Visit::line).toList());
-        List<String> columns = visits.stream()
-                .map(visit -> visit.answer.columns())
+    private static HostReport.Line line(String shard, ShardNode node, Replies<Answer> replies) {
+        Optional<DdlResult> result = replies.answers().containsKey(node.name()) ? Optional.of(DdlResult.OK)
+                : Optional.ofNullable(replies.failures().get(node.name()))
+                        .filter(_ -> !replies.isLate(node.name()))
+                        .map(e -> new DdlResult(
+                                (e instanceof PeerLostException ? ErrorCode.NETWORK_ERROR : UserErrors.of(e).code()).number(),
+                                String.valueOf(e.getMessage())));
+        String who = "Node " + node.name();
+        return new HostReport.Line(who, shard, node, result, node.live().isEmpty(),
+                who + (node.live().isEmpty() ? " is stopped, and does not get the statement"
+                        : " has not answered within distributed_ddl_task_timeout"));
+    }
+
+    private QueryResult answer(List<HostReport.Line> lines, Replies<Answer> replies, StatementCall call) {
+        HostReport report = new HostReport(lines);
+        List<String> columns = replies.answers()
+                .values()
+                .stream()
+                .map(Answer::columns)
                 .max(Comparator.comparingInt(List::size))
-                .orElseThrow();
+                .orElse(List.of());
         if (columns.isEmpty()) {
             return report.answer(call, logged.tables());
         }
         var _ = report.judge(call.context());
         List<List<String>> rows = new ArrayList<>();
-        for (Visit visit : visits) {
-            visit.answer.rows().forEach(row -> rows.add(followedBy(row, visit.node.name())));
-            if (!visit.result.equals(Optional.of(DdlResult.OK))) {
+        for (HostReport.Line line : lines) {
+            String node = line.node().name();
+            replies.answers().getOrDefault(node, Answer.NONE).rows().forEach(row -> rows.add(followedBy(row.cells(), node)));
+            if (!replies.answers().containsKey(node)) {
                 List<String> row = new ArrayList<>(Collections.nCopies(columns.size() - 1, ""));
-                row.add(visit.line().text());
-                rows.add(followedBy(row, visit.node.name()));
+                row.add(line.text());
+                rows.add(followedBy(row, node));
             }
         }
         return call.texts(followedBy(columns, "host"), rows);
@@ -185,47 +189,6 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
 
     private static List<String> followedBy(List<String> texts, String last) {
         return Stream.concat(texts.stream(), Stream.of(last)).toList();
-    }
-
-    /** The statement on one node. Owned by the statement's thread. */
-    private static final class Visit {
-
-        private final String shard;
-        private final ShardNode node;
-        private @Nullable PeerCall call;
-        private Optional<DdlResult> result = Optional.empty();
-        private Answer answer = new Answer(List.of(), List.of());
-
-        Visit(String shard, ShardNode node) {
-            this.shard = shard;
-            this.node = node;
-        }
-
-        void attempt(Supplier<Optional<Answer>> step) {
-            try {
-                step.get().ifPresent(given -> {
-                    answer = given;
-                    result = Optional.of(DdlResult.OK);
-                });
-            } catch (UserException | RetriableException e) {
-                result = Optional.of(new DdlResult(UserErrors.of(e).code().number(), String.valueOf(e.getMessage())));
-            } catch (PeerLostException e) {
-                result = Optional.of(new DdlResult(ErrorCode.NETWORK_ERROR.number(), String.valueOf(e.getMessage())));
-            }
-        }
-
-        HostReport.Line line() {
-            String who = "Node " + node.name();
-            return new HostReport.Line(who, shard, node, result, node.live().isEmpty(),
-                    who + (node.live().isEmpty() ? " is stopped, and does not get the statement"
-                            : " has not answered within distributed_ddl_task_timeout"));
-        }
-
-        void close() {
-            if (call != null) {
-                call.close();
-            }
-        }
     }
 
     private static boolean isOneOf(Set<SystemAction> actions, Statement statement) {

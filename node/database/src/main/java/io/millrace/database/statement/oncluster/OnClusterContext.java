@@ -39,7 +39,7 @@ record OnClusterContext(LoggedDdl logged) {
     private static final int MAX_OPEN = 10_000;
 
     StorageServices storage() {
-        return logged.tables().services().storage();
+        return logged.storage();
     }
 
     /** In rescue mode no other shard can be reached. */

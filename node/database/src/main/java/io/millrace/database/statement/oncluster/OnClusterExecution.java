@@ -169,7 +169,7 @@ public final class OnClusterExecution implements ClusterWork {
     }
 
     private void heavy(Runnable work, QueryContext context) {
-        tables.services().storage().context().threads().runHeavy("order", () -> during(context, work));
+        changes.logged().storage().context().threads().runHeavy("order", () -> during(context, work));
     }
 
     private Optional<TableEntry> storing(OnClusterAttributes terms, QualifiedName name) {
@@ -196,10 +196,10 @@ public final class OnClusterExecution implements ClusterWork {
                 .serverZone(terms.zone())
                 .nodeZone(changes.logged().config().get().zone())
                 .currentDatabase(terms.database())
-                .hostName(tables.services().storage().nodeName())
+                .hostName(changes.logged().storage().nodeName())
                 .queryId(terms.queryId())
                 .parameters(terms.parameters())
-                .macros(tables.services().storage().macros().ofNode())
+                .macros(changes.logged().storage().macros().ofNode())
                 .userFunctions(catalog().functions())
                 .build()
                 .useDictionaries(tables);

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Stands for an engine whose feature this node does not have. The table never opens, so views that write to it wait. */
-record DisabledEngine(TableEntry entry) implements TableEngine {
+public record DisabledEngine(TableEntry entry) implements TableEngine {
     @Override
     public void check(Catalog after, boolean isNew) {
         throw refusal();
@@ -32,7 +32,7 @@ record DisabledEngine(TableEntry entry) implements TableEngine {
         throw refusal();
     }
 
-    private UserException refusal() {
+    public UserException refusal() {
         return new UserException(ErrorCode.SUPPORT_IS_DISABLED,
                 "This node runs without the feature for the engine " + entry.engineName());
     }

@@ -198,7 +198,7 @@ final class ShardedBlock {
             Shipment shipment = new Shipment(terms, isPlaced(shard),
                     all.stream().map(each -> load(each, hashes.apply(each))).toList());
             holders.send(new ShardRows(shard, replicasOf(shard), out -> {
-                out.accept(shipment.encode());
+                out.accept(Shipment.CODEC.encode(shipment));
                 for (int i = 0; i < all.size(); i++) {
                     send(all.get(i).block(), shipment.loads().get(i).messageCount(), out);
                 }

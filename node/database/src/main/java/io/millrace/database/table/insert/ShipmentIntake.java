@@ -46,7 +46,7 @@ public record ShipmentIntake(Function<UUID, Optional<TableEngine>> engines, Serv
 
     @Override
     public Taken take(Supplier<byte[]> messages) {
-        Shipment shipment = Shipment.decode(messages.get());
+        Shipment shipment = Shipment.CODEC.decode(messages.get());
         Shipment.Terms terms = shipment.terms();
         List<InsertTarget> targets = new ArrayList<>();
         Set<TableQuorum> quorums = new LinkedHashSet<>();

@@ -151,7 +151,7 @@ public final class Outbox {
         OutboxWorker running = worker;
         if (running == null) {
             requireOpen();
-            running = new OutboxWorker(this, storage);
+            running = new OutboxWorker(this, destination.table().toString(), storage);
             worker = running;
             running.start();
         }

@@ -3,8 +3,10 @@ package io.millrace.database.table.outbox;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.thread.Signal;
-import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.database.table.definition.StorageServices;
@@ -21,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The thread {@code outbox-<table>}: it finds or creates the outbox, and then sends. Its package-private methods are for any thread. */
-final class OutboxWorker {
+final class OutboxWorker implements Loop.Step {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxWorker.class);
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
@@ -37,9 +39,8 @@ final class OutboxWorker {
     private final StorageServices storage;
     private final ReplicaContext node;
     private final Signal changes;
-    private final Signal stops;
+    private final Loop loop;
     private final AtomicReference<@Nullable CompletableFuture<Optional<String>>> question = new AtomicReference<>();
-    private volatile @Nullable Task thread;
     private volatile @Nullable Obstacle obstacle;
     private volatile @Nullable LeasedSender sender;
     private volatile String lastError = "";
@@ -47,19 +48,21 @@ final class OutboxWorker {
     /** The first parcel at the last round. */
     private Optional<Long> head = Optional.empty();
 
-    OutboxWorker(Outbox outbox, StorageServices storage) {
+    OutboxWorker(Outbox outbox, String table, StorageServices storage) {
         this.outbox = outbox;
         this.storage = storage;
         this.node = storage.context();
         this.changes = node.threads().newSignal();
-        this.stops = node.threads().newSignal();
+        this.loop = node.loops()
+                .create(LoopSpec.of("outbox-" + table, "sending the outbox of " + table, OnFailure.STOP_NODE, IDLE)
+                        .startingAtOnce(), this);
     }
 
     void start() {
-        thread = node.threads().start("outbox-" + outbox.destination().table(), this::run);
+        loop.start();
     }
 
-    /** Rung when there may be work, or parcels have left. */
+    /** Raised when there may be work, or parcels have left. */
     Signal changes() {
         return changes;
     }
@@ -97,21 +100,15 @@ final class OutboxWorker {
         return lastError;
     }
 
-    private void run() {
-        try {
-            while (stops.count() == 0) {
-                round();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error e) {
-            node.faults().fault("sending the outbox of " + outbox.destination().table(), e);
-        } finally {
-            resign();
-        }
+    @Override
+    public void end() {
+        resign();
     }
 
-    private void round() throws InterruptedException {
+    /** It waits by itself, on the signal that other threads wait on too. */
+    @Override
+    public void run(Loop running) throws InterruptedException {
+        running.pauseFor(Duration.ZERO);
         long seen = changes.count();
         CompletableFuture<Optional<String>> asked = question.get();
         try {
@@ -121,7 +118,7 @@ final class OutboxWorker {
             if (asked != null && !asked.isDone()) {
                 asked.complete(outbox.table().isPresent() ? Optional.empty() : tryToCreate());
             }
-            if (!outbox.table().map(this::send).orElse(false) && stops.count() == 0) {
+            if (!outbox.table().map(this::send).orElse(false) && !loop.isStopping()) {
                 changes.awaitBeyond(seen, IDLE);
             }
         } catch (SupersededException e) {
@@ -172,12 +169,13 @@ final class OutboxWorker {
         boolean isExpected = failure instanceof RetriableException || failure instanceof UserException
                 || failure instanceof UnknownOutcomeException;
         String error = isExpected ? String.valueOf(failure.getMessage()) : failure.toString();
-        if (!error.equals(lastError) && stops.count() == 0) {
+        if (!error.equals(lastError) && !loop.isStopping()) {
             LOG.atWarn()
                     .setCause(isExpected ? null : failure)
                     .log("The outbox of {} waits: {}", outbox.destination().table(), error);
         }
         lastError = error;
+        loop.report(error);
         if (outbox.table().isEmpty()) {
             changes.awaitBeyond(seen, IDLE);
             return;
@@ -185,7 +183,7 @@ final class OutboxWorker {
         if (failureCount >= FAILURES_WITH_LEASE) {
             resign();
         }
-        stops.awaitBeyond(0, PAUSES.pauseAfter(failureCount++));
+        loop.sleep(PAUSES.pauseAfter(failureCount++));
     }
 
     private void resign() {
@@ -198,16 +196,11 @@ final class OutboxWorker {
 
     /** Does not interrupt the thread: it may be reading a part's file. */
     void stop() {
-        stops.raise();
+        loop.signalStop();
         changes.raise();
-        Task running = thread;
-        try {
-            if (running != null && !running.join(STOP_TIMEOUT)) {
-                LOG.info("The outbox of {} still waits for another server; it will stop in the background",
-                        outbox.destination().table());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!loop.stop(STOP_TIMEOUT)) {
+            LOG.info("The outbox of {} still waits for another server; it will stop in the background",
+                    outbox.destination().table());
         }
     }
 }

@@ -1,14 +1,15 @@
 package io.millrace.database.table.remote;
 
+import io.millrace.coordination.codec.StoredAs;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.activity.InitialQuery;
+import io.millrace.database.table.definition.StoredForms;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryOwner;
 import io.millrace.storage.call.PeerCall;
-import io.millrace.storage.part.ByteReader;
-import io.millrace.storage.part.ByteWriter;
+import io.millrace.storage.part.BinaryCodec;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -56,75 +57,39 @@ record FragmentRequest(Work work, int shardNumber, Duration patience, boolean ac
 
     /** All but the fragment. */
     byte[] encode() {
-        ByteWriter out = FragmentReply.begin(1024);
-        out.i32(shardNumber);
-        out.i64(patience.toMillis());
-        FragmentReply.flag(out, acceptsStale);
-        FragmentReply.flag(out, work.readsAsItIs());
-        out.text(work.initial().id());
-        out.sized(work.initial().address().getAddress());
-        instant(out, work.initial().startedAt());
-        out.text(work.initial().text());
-        FragmentReply.flag(out, work.initial().hasSecret());
-        out.text(work.owner().principal().encode());
-        pairs(out, work.owner().settings().texts());
-        out.text(work.user());
-        out.text(work.principal().encode());
-        pairs(out, work.settings().texts());
-        pairs(out, work.parameters());
-        out.text(work.database());
-        instant(out, work.now());
-        out.text(work.zone().getId());
-        out.i32(work.depth());
-        FragmentReply.flag(out, work.mayBePartial());
-        return out.copyBytes();
+        return Head.CODEC.encode(new Head(shardNumber, patience, acceptsStale, work.readsAsItIs(), work.initial(),
+                work.owner(), work.user(), work.principal(), work.settings(), new TreeMap<>(work.parameters()),
+                work.database(), work.now(), work.zone(), work.depth(), work.mayBePartial()));
     }
 
     static FragmentRequest decode(byte[] message, byte[] fragment) {
-        ByteReader in = FragmentReply.begin(message);
-        int shardNumber = in.count();
-        Duration patience = Duration.ofMillis(in.i64());
-        boolean acceptsStale = in.u8() != 0;
-        Work work = new Work(fragment, in.u8() != 0,
-                new InitialQuery(in.text(), address(in), instant(in), in.text(), in.u8() != 0),
-                new QueryOwner(Principal.decode(in.text()), SettingValues.ofChecked(pairs(in))), in.text(),
-                Principal.decode(in.text()),
-                SettingValues.ofChecked(pairs(in)), pairs(in), in.text(), instant(in), ZoneId.of(in.text()), in.count(),
-                in.u8() != 0);
-        in.expectEnd();
-        return new FragmentRequest(work, shardNumber, patience, acceptsStale);
+        var _ = FragmentReply.requireVersion(message);
+        Head head = Head.CODEC.decode(message);
+        return new FragmentRequest(
+                new Work(fragment, head.readsAsItIs, head.initial, head.owner, head.user, head.principal, head.settings,
+                        head.parameters, head.database, head.now, head.zone, head.depth, head.mayBePartial),
+                head.shardNumber, head.patience, head.acceptsStale);
     }
 
-    private static void instant(ByteWriter out, Instant time) {
-        out.i64(time.getEpochSecond());
-        out.i32(time.getNano());
+    private record Head(int shardNumber, Duration patience, boolean acceptsStale, boolean readsAsItIs,
+            InitialQuery initial, QueryOwner owner, String user, Principal principal, SettingValues settings,
+            Map<String, String> parameters, String database, Instant now, ZoneId zone, int depth,
+            boolean mayBePartial) {
+        static final BinaryCodec<Head> CODEC = BinaryCodec
+                .of(Head.class, StoredForms.PRINCIPAL, StoredForms.SETTINGS, StoredForms.ZONE,
+                        new StoredAs<>(InetAddress.class, byte[].class, InetAddress::getAddress, FragmentRequest::address),
+                        new StoredAs<>(Instant.class, Moment.class, at -> new Moment(at.getEpochSecond(), at.getNano()),
+                                at -> Instant.ofEpochSecond(at.seconds, at.nanos)))
+                .withVersion(FragmentReply.VERSION);
     }
 
-    private static Instant instant(ByteReader in) {
-        return Instant.ofEpochSecond(in.i64(), in.count());
-    }
+    private record Moment(long seconds, int nanos) {}
 
-    private static InetAddress address(ByteReader in) {
+    private static InetAddress address(byte[] bytes) {
         try {
-            return InetAddress.getByAddress(in.sized());
+            return InetAddress.getByAddress(bytes);
         } catch (UnknownHostException e) {
             throw new CorruptionException("a fragment's request has no address: " + e.getMessage(), e);
         }
-    }
-
-    private static void pairs(ByteWriter out, Map<String, String> texts) {
-        out.i32(texts.size());
-        new TreeMap<>(texts).forEach((name, text) -> {
-            out.text(name);
-            out.text(text);
-        });
-    }
-
-    private static Map<String, String> pairs(ByteReader in) {
-        Map<String, String> texts = new TreeMap<>();
-        for (int left = in.count(); left > 0; left--) {
-            texts.put(in.text(), in.text());
-        }
-        return texts;
     }
 }

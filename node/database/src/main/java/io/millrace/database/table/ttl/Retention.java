@@ -3,9 +3,10 @@ package io.millrace.database.table.ttl;
 import io.millrace.catalog.ddl.CurrentCatalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TtlClauses;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.thread.Signal;
-import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.definition.Macros;
@@ -51,9 +52,8 @@ public final class Retention implements TableRetention, AutoCloseable {
     private final Tiers tiers;
     private final Map<UUID, ExpiringTable> tables = new ConcurrentHashMap<>();
     private final Set<UUID> stopped = ConcurrentHashMap.newKeySet();
-    private final Signal closing;
     private volatile boolean isClosed;
-    private final List<Task> threads = new CopyOnWriteArrayList<>();
+    private final List<Loop> loops = new CopyOnWriteArrayList<>();
     private final Set<Allowance> rounds = ConcurrentHashMap.newKeySet();
 
     /** Of a node without storage policies. */
@@ -67,7 +67,6 @@ public final class Retention implements TableRetention, AutoCloseable {
         this.context = context;
         this.merges = merges;
         this.catalog = catalog;
-        this.closing = context.threads().newSignal();
     }
 
     @Override
@@ -158,24 +157,16 @@ public final class Retention implements TableRetention, AutoCloseable {
 
     /** Starts the threads. */
     public void start() {
-        threads.add(context.threads().start("ttl", () -> run(false)));
+        start("ttl", false);
         if (!tiers.policies().coldDisks().isEmpty()) {
-            threads.add(context.threads().start("ttl-cold", () -> run(true)));
+            start("ttl-cold", true);
         }
     }
 
-    private void run(boolean isCold) {
-        try {
-            long seen = closing.count();
-            while (!isClosed) {
-                closing.awaitBeyond(seen, INTERVAL);
-                doWork(isCold);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error e) {
-            context.faults().fault("applying TTL", e);
-        }
+    private void start(String name, boolean isCold) {
+        loops.add(context.loops()
+                .create(LoopSpec.of(name, "applying TTL", OnFailure.STOP_NODE, INTERVAL), _ -> doWork(isCold))
+                .start());
     }
 
     /** One round of a thread. */
@@ -194,16 +185,12 @@ public final class Retention implements TableRetention, AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        closing.raise();
+        loops.forEach(Loop::signalStop);
         rounds.forEach(Allowance::cancel);
-        try {
-            for (Task thread : threads) {
-                if (!thread.join(STOP_TIMEOUT)) {
-                    LOG.info("A TTL merge still waits for another server; it will end in the background");
-                }
+        for (Loop loop : loops) {
+            if (!loop.stop(STOP_TIMEOUT)) {
+                LOG.info("A TTL merge still waits for another server; it will end in the background");
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -29,11 +29,11 @@ final class OnClusterFormatsTest {
     void messagesAreThoseOfTheGoldenFiles() throws IOException {
         NodeStatement statement = new NodeStatement("SYSTEM FLUSH LOGS", USER.readOnly("why"), "d", "q",
                 SETTINGS, Map.of("p", "1"));
-        assertThat(statement.encode()).isEqualTo(file("node-statement"));
-        assertThat(NodeStatement.decode(file("node-statement"))).isEqualTo(statement);
-        NodeStatement.Answer answer = new NodeStatement.Answer(List.of("a", "b"), List.of(List.of("1", "2")));
-        assertThat(answer.encode()).isEqualTo(file("node-answer"));
-        assertThat(NodeStatement.Answer.decode(file("node-answer"))).isEqualTo(answer);
+        assertThat(NodeStatement.SERVICE.questions().encode(statement)).isEqualTo(file("node-statement"));
+        assertThat(NodeStatement.SERVICE.questions().decode(file("node-statement"))).isEqualTo(statement);
+        NodeStatement.Answer answer = new NodeStatement.Answer(List.of("a", "b"), List.of(new NodeStatement.Answer.Row(List.of("1", "2"))));
+        assertThat(NodeStatement.SERVICE.answers().encode(answer)).isEqualTo(file("node-answer"));
+        assertThat(NodeStatement.SERVICE.answers().decode(file("node-answer"))).isEqualTo(answer);
     }
 
     @Test

@@ -36,8 +36,8 @@ final class ShipmentTest {
                 List.of(new Shipment.Load(new UUID(7, 8), "default.t", List.of(new Shipment.StoredColumn(1, "UInt64")),
                         "view", 9, Optional.of(new BlockHash(10, 11)), 2)));
 
-        assertThat(Shipment.decode(shipment.encode())).isEqualTo(shipment);
-        GoldenFile.check("shipment-1.bin", shipment.encode());
+        assertThat(Shipment.CODEC.decode(Shipment.CODEC.encode(shipment))).isEqualTo(shipment);
+        GoldenFile.check("shipment-1.bin", Shipment.CODEC.encode(shipment));
     }
 
     @Test

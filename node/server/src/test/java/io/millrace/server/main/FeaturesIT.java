@@ -1,0 +1,70 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.backup.feature.BackupFeature;
+import io.millrace.database.feature.Feature;
+import io.millrace.lake.feature.LakeFeature;
+import io.millrace.pipelines.feature.PipelinesFeature;
+import io.millrace.rebalance.feature.RebalanceFeature;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A node runs without each feature, and refuses only what that feature does. */
+final class FeaturesIT {
+    private static final Map<Class<? extends Feature>, String> USES = Map.of(BackupFeature.class,
+            "BACKUP TABLE t TO File('b')", LakeFeature.class, "CREATE TABLE lake (x Int64) ENGINE = IcebergLocal('lake')",
+            PipelinesFeature.class, "SELECT * FROM system.pipelines", RebalanceFeature.class,
+            "SELECT * FROM system.rebalance");
+    private static final String TABLE = "CREATE TABLE t ENGINE = MergeTree ORDER BY x AS SELECT toInt64(number) AS x FROM numbers(5)";
+
+    @TempDir
+    private Path dir;
+
+    static Stream<Class<? extends Feature>> features() {
+        return USES.keySet().stream();
+    }
+
+    @ParameterizedTest
+    @MethodSource("features")
+    void theRestRunsWithoutIt(Class<? extends Feature> left) throws Exception {
+        try (TestNode node = TestNode.without(left, dir.resolve("n1"))) {
+            node.run(TABLE);
+            assertThat(node.ask("SELECT sum(x) FROM t")).isEqualTo("10");
+            for (Map.Entry<Class<? extends Feature>, String> use : USES.entrySet()) {
+                String answer = node.ask(use.getValue());
+                if (use.getKey() == left) {
+                    assertThat(answer).containsAnyOf("SUPPORT_IS_DISABLED", "UNKNOWN_TABLE");
+                } else {
+                    assertThat(answer).as(use.getValue()).doesNotStartWith("Code: ");
+                }
+            }
+            node.await("SELECT count() FROM system.background_tasks WHERE name IN ('ttl', 'meter-history', 'store-watch')"
+                    + " AND runs > 0 AND last_success_time > now() - 600 AND last_exception = ''", "3");
+            assertThat(node.ask("SELECT count() FROM system.background_tasks WHERE name = 'rebalance'"))
+                    .isEqualTo(left == RebalanceFeature.class ? "0" : "1");
+        }
+    }
+
+    @Test
+    void aLakeWaitsOnANodeWithoutItsEngineAndLosesNothing() throws Exception {
+        Path data = dir.resolve("n1");
+        try (TestNode node = TestNode.alone(data, "")) {
+            node.run("CREATE TABLE lake (x Int64) ENGINE = IcebergLocal('lake') SETTINGS iceberg_commit_interval_ms = 3600000",
+                    "CREATE TABLE source (x Int64) ENGINE = Null",
+                    "CREATE MATERIALIZED VIEW v TO lake AS SELECT x FROM source");
+        }
+        try (TestNode node = TestNode.without(LakeFeature.class, data)) {
+            assertThat(node.ask("INSERT INTO source VALUES (1)")).startsWith("Code: ").contains("without the feature");
+            assertThat(node.ask("DROP TABLE lake")).contains("SUPPORT_IS_DISABLED");
+        }
+        try (TestNode node = TestNode.alone(data, "")) {
+            node.run("INSERT INTO source VALUES (1)", "SYSTEM FLUSH OUTBOX lake");
+        }
+    }
+}
