@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The dead letters of all Kafka tables lie in one table, and READ DEAD LETTERS decides row by row who sees them. As a row filter, that
+ * The dead letters of all Kafka tables lie in one table, and READ DEAD LETTERS decides row by row who sees them. It is a row filter, so it
  * holds for every way of reading. Pure.
  */
 final class DeadLetterFilter {
@@ -19,7 +19,7 @@ final class DeadLetterFilter {
 
     private DeadLetterFilter() {}
 
-    /** Who may read some letters needs no other grant for that. One that names columns stays as it is. */
+    /** A user who may read some dead letters gets SELECT on their table. An existing grant of some columns stays as it is. */
     static Grants withSelect(Grants grants) {
         GrantTarget queue = GrantTarget.table("system", "dead_letter_queue");
         return !grants.hasAnyIn(Privilege.SELECT, queue)
@@ -39,7 +39,7 @@ final class DeadLetterFilter {
         return Optional.of(ofPolicies.map(granted::and).orElse(granted));
     }
 
-    /** By names, and not by the tables of the catalog: letters outlive their table. The narrowest target decides. */
+    /** The condition uses names, not the catalog's tables, because dead letters outlive their table. The narrowest target decides. */
     private static Expression condition(Grants grants) {
         Grants only = grants.intersect(Grants.NONE.grant(Privilege.READ_DEAD_LETTERS, GrantTarget.ALL, false));
         List<Expression> branches = new ArrayList<>();

@@ -15,13 +15,13 @@ import java.util.stream.Collectors;
 
 /** Grants in the order and the words of ClickHouse's SHOW GRANTS. Pure. */
 public final class GrantListing {
-    /** On one target, each of these has a statement of its own. GLOBAL stands for all that is not on a bare name. */
+    /** On one target, each kind of privilege has a statement of its own. GLOBAL stands for all that is not on a bare name. */
     private static final List<Level> KINDS = List.of(Level.GLOBAL, Level.SOURCE, Level.TABLE_ENGINE, Level.DEFINER,
             Level.USER_NAME, Level.NAMED_COLLECTION);
 
     private GrantListing() {}
 
-    /** As {@link Grants#lines}, each of one kind. On one target the grants come first; they and its revokes are about other privileges. */
+    /** As {@link Grants#lines}, each of one kind. On one target the grants come first; its grants and revokes never share a privilege. */
     public static List<GrantLine> lines(Grants grants) {
         return grants.lines()
                 .stream()
@@ -35,7 +35,7 @@ public final class GrantListing {
                 .toList();
     }
 
-    /** Run in their order, they give these grants to one who has none. */
+    /** The statements that, run in order, give these grants to a user who has none. */
     public static List<AccessStatement> statements(Grants grants, String grantee) {
         List<AccessStatement> statements = new ArrayList<>();
         List<GrantLine> run = new ArrayList<>();
@@ -80,7 +80,7 @@ public final class GrantListing {
         Map<Privilege, List<GrantElement>> byPrivilege = run.stream()
                 .flatMap(line -> line.privileges().stream().map(each -> new GrantElement(each, line.target(), false)))
                 .collect(Collectors.groupingBy(GrantElement::privilege, LinkedHashMap::new, Collectors.toList()));
-        // Of those that begin with the same column, the one with more columns comes first.
+        // Of the lines that begin with the same column, the one with more columns comes first.
         return byPrivilege.values()
                 .stream()
                 .sorted(Comparator.comparing((List<GrantElement> same) -> TargetPaths.of(same.getFirst().target()))

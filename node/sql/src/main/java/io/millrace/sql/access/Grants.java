@@ -23,10 +23,10 @@ import java.util.stream.Stream;
  */
 public final class Grants {
     public static final Grants NONE = new Grants(new TreeMap<>(Map.of("", new BitSet())));
-    /** With grant option. */
+    /** All privileges, with grant option. */
     public static final Grants ALL = NONE.grant(Privilege.ALL, GrantTarget.ALL, true);
 
-    /** Those that {@link #allows} may find without a grant. */
+    /** The privileges that {@link #allows} may find without a grant. */
     private static final List<Privilege> IMPLICIT = List.of(Privilege.SHOW_DATABASES, Privilege.SHOW_TABLES,
             Privilege.SHOW_COLUMNS, Privilege.SHOW_DICTIONARIES, Privilege.CREATE_VIEW, Privilege.DROP_VIEW,
             Privilege.FEED_VIEW, Privilege.ALTER_VIEW, Privilege.CREATE_ARBITRARY_TEMPORARY_TABLE);
@@ -64,7 +64,7 @@ public final class Grants {
         return next;
     }
 
-    /** Only while nobody else knows this object. */
+    /** Changes this object, so it may be called only before the object is shared. */
     private void apply(GrantLine line, Privilege privilege) {
         if (!fits(privilege, line.target())) {
             return;
@@ -81,22 +81,22 @@ public final class Grants {
         prune(place.path());
     }
 
-    /** What either has. */
+    /** The union of both sets of grants. */
     public Grants plus(Grants other) {
         return other.equals(NONE) ? this : equals(NONE) ? other : combine(other, PrivilegeBits::either);
     }
 
-    /** What both have. */
+    /** The intersection of both sets of grants. */
     public Grants intersect(Grants other) {
         return combine(other, PrivilegeBits::both);
     }
 
-    /** What only these have. */
+    /** These grants without the other ones. */
     public Grants minus(Grants other) {
         return combine(other, PrivilegeBits::without);
     }
 
-    /** Only the privileges that these may pass on. */
+    /** Only the privileges that are held with grant option. */
     public Grants grantable() {
         return combine(this, (bits, _) -> {
             BitSet options = bits.get(PrivilegeBits.COUNT, 2 * PrivilegeBits.COUNT);
@@ -137,7 +137,7 @@ public final class Grants {
         return somewhereIn(place.path(), place.bits());
     }
 
-    /** Whether it was granted on all of the target, or follows from what was: who may do anything with a table may see it, and so on. */
+    /** Whether it was granted on all of the target, or is implied: any privilege on a table implies seeing the table, and so on. */
     public boolean allows(Privilege privilege, GrantTarget target) {
         return has(privilege, target) || switch (privilege) {
             case SHOW_DATABASES -> !target.names().isEmpty()
@@ -172,7 +172,7 @@ public final class Grants {
         GrantTarget target = TargetPaths.target(path, false);
         Grants here = new Grants(new TreeMap<>(Map.of("", at(path))));
         return IMPLICIT.stream().map(privilege -> {
-            // These follow from what is granted on anything within the target, and the others from what holds on itself.
+            // These privileges are implied by a grant on anything within the target; the others only by grants on the target itself.
             boolean looksWithin = !target.isPrefix() && target.names().size() == switch (privilege) {
                 case CREATE_ARBITRARY_TEMPORARY_TABLE -> 0;
                 case SHOW_DATABASES -> 1;
@@ -208,7 +208,7 @@ public final class Grants {
                 entry -> held.higherEntry(entry.getKey()));
     }
 
-    /** Of the longest entry that begins the path. The empty one is always there. */
+    /** The privileges of the longest entry that is a prefix of the path. The empty path always has an entry. */
     private BitSet at(String path) {
         Map.Entry<String, BitSet> entry = held.floorEntry(path);
         while (!path.startsWith(entry.getKey())) {
@@ -283,7 +283,7 @@ public final class Grants {
             }
             BitSet all = PrivilegeBits.of(privilege);
             BitSet fitting = PrivilegeBits.both(all, PrivilegeBits.grantableOn(target));
-            // An empty set would be everybody's.
+            // An empty set of bits would count as granted to everybody.
             return new Place(TargetPaths.of(target), fitting.isEmpty() ? all : fitting);
         }
     }

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.UUID;
 
-/** Who somebody has proved to be. It outlives a statement, so it holds nothing that SQL can change. */
+/** The authenticated identity of a client. It outlives a statement, so it holds nothing that SQL can change. */
 public sealed interface Identity {
     String name();
 
@@ -52,7 +52,7 @@ public sealed interface Identity {
         }
     }
 
-    /** Somebody whom only a token names. Roles that do not exist count for nothing. */
+    /** A user known only from a token. Roles that do not exist are ignored. */
     record Token(String name, Set<String> roles, Instant expiresAt) implements Identity {
         public Token {
             roles = Set.copyOf(roles);

@@ -4,7 +4,7 @@ import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.SqlText;
 
-/** A privilege that something takes. */
+/** A privilege that an operation requires. */
 public record Need(Privilege privilege, GrantTarget target) {
     /** On {@code *.*}. */
     public static Need global(Privilege privilege) {

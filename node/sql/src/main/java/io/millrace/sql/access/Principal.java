@@ -18,14 +18,14 @@ import java.util.stream.Collectors;
  */
 public record Principal(Identity identity, Optional<Set<String>> chosenRoles, Rights rights,
         Optional<String> readOnlyReason) {
-    /** Of the node's own work, and of stored definitions that have no definer. */
+    /** The principal of the node's own work, and of stored definitions that have no definer. */
     public static final Principal NODE = of(new Identity.Node()).with(Rights.ALL);
 
     public Principal {
         chosenRoles = chosenRoles.map(Set::copyOf);
     }
 
-    /** As a door makes it. It may do nothing until it is resolved against a catalog. */
+    /** The principal right after login. It may do nothing until it is resolved against a catalog. */
     public static Principal of(Identity identity) {
         return new Principal(identity, Optional.empty(), Rights.NONE, Optional.empty());
     }
@@ -83,7 +83,7 @@ public record Principal(Identity identity, Optional<Set<String>> chosenRoles, Ri
         return readOnlyReason.isPresent();
     }
 
-    /** By its grants alone: {@link #requireWrite} is a question of its own. */
+    /** Looks only at the grants; {@link #requireWrite} is a separate check. */
     public boolean may(Need need) {
         return rights.grants().allows(need.privilege(), need.target());
     }
@@ -131,7 +131,7 @@ public record Principal(Identity identity, Optional<Set<String>> chosenRoles, Ri
         if (may(new Need(privilege, whole))) {
             return;
         }
-        // Who has none of them learns nothing of their names.
+        // A user with no grant on any column must not learn the column names.
         if (!rights.grants().hasAnyIn(privilege, whole)) {
             throw denial(new Need(privilege, whole).text());
         }

@@ -11,9 +11,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Sets of privileges as bits. Only what is no group has a bit, and a second one for its grant option. Nobody changes a set of here. */
+/** Sets of privileges as bits, which callers must not change. Each privilege that is no group has a bit, and one for its grant option. */
 final class PrivilegeBits {
-    /** By their bit. */
+    /** The privileges that are no group, indexed by bit. */
     private static final List<Privilege> SINGLE = Arrays.stream(Privilege.values())
             .filter(each -> each.level() != Privilege.Level.GROUP && each.level() != Privilege.Level.SOURCE_NAME)
             .toList();
@@ -47,7 +47,7 @@ final class PrivilegeBits {
         return bits;
     }
 
-    /** It and all below it. */
+    /** The bits of the privilege and of all below it. */
     static BitSet of(Privilege privilege) {
         return Objects.requireNonNull(OF.get(privilege));
     }

@@ -42,14 +42,14 @@ public abstract class Accumulator {
 
     /** {@link #mergeAll}, with the groups reserved. An override takes no lock, and must leave {@code other} as it is. */
     protected void mergeGroups(Accumulator other, int[] otherGroups, int[] groups, int count, int groupCount) {
-        synchronized (other.isUnchangedByMergingFrom() ? this : other) { // nobody else wants this one
+        synchronized (other.isUnchangedByMergingFrom() ? this : other) { // no other thread takes this lock
             for (int i = 0; i < count; i++) {
                 merge(groups[i], other, otherGroups[i]);
             }
         }
     }
 
-    /** Some arrange their states, or use a scratch array, when they are merged from. Threads then take turns. */
+    /** Some accumulators rearrange their states or use a scratch array when they are merged from. Threads then take turns. */
     protected boolean isUnchangedByMergingFrom() {
         return false;
     }

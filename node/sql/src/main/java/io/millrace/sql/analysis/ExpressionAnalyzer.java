@@ -101,7 +101,7 @@ public final class ExpressionAnalyzer {
         return analyzer.cast(value, type);
     }
 
-    /** Whether what was bound holds only for now: the clock was looked at. */
+    /** Whether a bound expression has read the clock, and so is valid for this query only. */
     public boolean isPerQuery() {
         return analyzer.isPerQuery();
     }

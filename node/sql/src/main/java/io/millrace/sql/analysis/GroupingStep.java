@@ -53,7 +53,7 @@ final class GroupingStep {
         return keys;
     }
 
-    /** Where the aggregation by all keys puts them. */
+    /** The slots in which the aggregation by all keys puts the keys. */
     List<Bound.Slot> keySlots() {
         return keySlots;
     }
@@ -85,7 +85,7 @@ final class GroupingStep {
         if (members != null && clause.kind() == Query.GroupBy.Kind.GROUPING_SETS) {
             return members.stream().map(this::key).toList();
         }
-        // A tuple is also split behind its alias, so that its members are known beside it; a number in it is no place there.
+        // A tuple is also split behind its alias, so that its members can be used; a number in it is no positional argument.
         return members == null || members.isEmpty() ? List.of(key(element))
                 : members.stream().map(e -> e instanceof Literal ? binder.bind(e) : key(e)).toList();
     }

@@ -30,7 +30,7 @@ final class Projection {
         return at >= 0 ? slots.get(at) : add(expression, analyzer.newSlot(expression.type(), "order"));
     }
 
-    /** The first of some slots that has the same expression as this one, or else this one. */
+    /** The first of the given slots that has the same expression as this slot, or else this slot. */
     Bound.Slot twinOf(Bound.Slot slot, List<Bound.Slot> others) {
         Bound expression = expressions.get(slots.indexOf(slot));
         return others.stream()

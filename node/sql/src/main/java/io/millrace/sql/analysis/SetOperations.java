@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Plans UNION, INTERSECT and EXCEPT. INTERSECT binds tighter; the other two go from left to right. */
 record SetOperations(Analyzer analyzer, Query.Union union) {
-    /** Each one makes the plan deeper, and running it takes stack. */
+    /** Each INTERSECT or EXCEPT makes the plan deeper, and running it takes stack. */
     private static final int MAX_FILTERS = 200;
 
     PlannedQuery plan(@Nullable SelectScope outer) {

@@ -21,7 +21,7 @@ public final class DenseCodes {
     private static final int MIN_ROWS = 64;
     /** A wide range shows in the first rows. */
     private static final int SAMPLE_ROWS = 16;
-    /** Codes per row, where a lookup is dear, as that of a string is. Else there are fewer codes than rows. */
+    /** Codes per row, where a lookup is expensive, as that of a string is. Else there are fewer codes than rows. */
     private static final int CODES_PER_DEAR_ROW = 8;
     private static final int MAX_CODES = 1 << 18;
     private static final int RUN_ROWS = 256;

@@ -70,7 +70,7 @@ final class WideKeyTable extends KeyTable {
         }
     }
 
-    /** What it reads goes to {@code out}, lest the compiler drop the reads. */
+    /** Prefetches the slots. What it reads goes to {@code out}, so that the compiler does not drop the reads. */
     private void touch(long[] rowHashes, int from, int end, int[] out) {
         int mask = slots.length - 1;
         for (int i = from; i < end; i++) {

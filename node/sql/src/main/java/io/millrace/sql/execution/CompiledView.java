@@ -123,7 +123,7 @@ public final class CompiledView {
         return new Block(new Schema(fields), columns, 1);
     }
 
-    /** A plan does not tell them from the results of subqueries, so they are taken from the text. */
+    /** The literal columns. A plan cannot tell them from the results of subqueries, so they are taken from the query text. */
     private Block literals() {
         Map<String, Expression> written = new LinkedHashMap<>();
         if (query instanceof Query.Select select) {
@@ -139,7 +139,7 @@ public final class CompiledView {
                 fields.stream().map(Field::type).toList(), oneRow.schema(), contexts).apply(oneRow), 1);
     }
 
-    /** Does work in which each view tells, as it goes, how many bytes its result takes. {@code growth} may throw to stop it. */
+    /** Runs work during which each view reports how many bytes its result takes. {@code growth} may throw to stop it. */
     public static <T> T watching(LongConsumer growth, Supplier<T> work) {
         return ScopedValue.where(GROWTH, growth).call(work::get);
     }
@@ -156,7 +156,7 @@ public final class CompiledView {
         QueryContext context = contexts.get();
         Analyzer analyzer = analyzer(context, new BlockInFlight(source, block), _ -> {});
         PlannedQuery planned = analyzer.planMaterializedView(query);
-        // Rules pay where tables are read. A view of its block alone is planned too often for them.
+        // Optimizer rules pay off where tables are read. A view that reads only its block is planned too often for them.
         PlanNode node = looksAside ? analyzer.optimize(planned.node()).plan() : planned.node();
         ResultColumns result = ResultColumns.ofTable(planned);
         List<Block> blocks = new ArrayList<>();

@@ -48,7 +48,7 @@ public final class Fragments {
     /**
      * Runs a fragment on a shard. Its scan is open when this returns.
      *
-     * @param context with the asker's principal, settings, parameters, zone, time and current database
+     * @param context with the initiator's principal, settings, parameters, zone, time and current database
      * @throws io.millrace.values.error.UserException what the shard cannot read; also while batches are pulled
      */
     public static Batches run(byte[] fragment, int shardNumber, QueryContext context, TableResolver resolver) {

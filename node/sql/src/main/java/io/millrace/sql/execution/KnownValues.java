@@ -75,7 +75,7 @@ final class KnownValues {
         return next;
     }
 
-    /** A condition on a known value may be there to keep just that value out. */
+    /** A condition on a known value may exist to filter out just that value, so nothing is known after it. */
     private KnownValues behind(Bound condition) {
         var _ = valueOf(condition);
         return Parts.any(condition, part -> part instanceof Bound.Slot slot && slots.containsKey(slot.id()))

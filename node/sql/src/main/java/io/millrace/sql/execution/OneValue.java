@@ -26,7 +26,7 @@ final class OneValue {
     /** Of Date and DateTime; others may wrap around at the ends of their range. */
     private static final Set<String> DATES = Set.of("toDate", "toYear", "toYYYYMM", "toYYYYMMDD",
             "toStartOfMonth", "toStartOfQuarter", "toStartOfYear");
-    /** Below, two evaluations are not worth one. */
+    /** With fewer rows, the extra evaluation is not worth it. */
     private static final int MIN_ROWS = 1024;
 
     private OneValue() {}
@@ -51,7 +51,7 @@ final class OneValue {
                 : Optional.empty();
     }
 
-    /** Two times between which all dates are one if theirs are. */
+    /** Two times such that, if their dates are equal, all dates between them are equal too. */
     private static Optional<Column> ends(Bound.Slot time, Column column) {
         if (time.type() instanceof DateTimeType && column instanceof IntColumn c) {
             return Optional.of(ends(c));

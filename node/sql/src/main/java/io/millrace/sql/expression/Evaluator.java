@@ -395,7 +395,7 @@ public final class Evaluator {
                     nulls = nulls == null ? mask : or(nulls, mask);
                 }
             }
-            // Beyond LowCardinality, the types differ only for NULL and [], and in fragments of the last release.
+            // Beyond LowCardinality, the types differ only for NULL and [], and in fragments of the previous release.
             columns[i] = wanted.equals(value.type()) ? column
                     : Casts.of(value.type(), wanted, java.time.ZoneOffset.UTC).apply(column);
         }

@@ -2,7 +2,7 @@ package io.millrace.sql.fragment;
 
 /** The numbers in a fragment that say what follows. The position of a constant is what is written. */
 final class FragmentCodes {
-    /** Raise it with any change of these, of the fields, of {@code JoinNode.Kind}, or of the bytes of an aggregate's own states. */
+    /** Raise it with any change of these codes, of the fields, of {@code JoinNode.Kind}, or of the bytes of an aggregate's own states. */
     static final int VERSION = 1;
     /** In place of a reference: the thing itself follows. */
     static final int FIRST_USE = -1;

@@ -86,7 +86,7 @@ public final class FragmentReader {
     private final QueryContext context;
     private final Binding binding;
     private final List<Object> known = new ArrayList<>();
-    /** The asker's numbers of slots would meet those that the shard gives to its own. */
+    /** The initiator's numbers of slots would meet those that the shard gives to its own. */
     private final Map<Long, Integer> slotIds = new HashMap<>();
     private int nextNumber;
     private int nextText;
@@ -103,7 +103,7 @@ public final class FragmentReader {
         this.binding = binding;
     }
 
-    /** @throws UserException INCORRECT_DATA (117) if this node would not compute what the asker means; what the binding throws */
+    /** @throws UserException INCORRECT_DATA (117) if this node would not compute what the initiator means; what the binding throws */
     public static Fragment read(byte[] bytes, QueryContext context, Binding binding) {
         FragmentReader in = new FragmentReader(ColumnBytes.decode(bytes), context, binding);
         long version = in.number();

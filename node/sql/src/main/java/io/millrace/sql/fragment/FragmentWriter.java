@@ -154,7 +154,7 @@ public final class FragmentWriter {
                 ? ExchangeNode.ON_SHARD + ExchangeNode.SHARD_NUMBER
                 : name));
         layout(node);
-        // The filter may be one that stays with the asker, such as that above a join. The shard's indexes can use it all the same.
+        // The filter may be one that stays on the initiator, such as that above a join. The shard's indexes can use it all the same.
         expressions(node.request()
                 .filter()
                 .stream()

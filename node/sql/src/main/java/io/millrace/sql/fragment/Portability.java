@@ -45,7 +45,7 @@ import java.util.stream.Stream;
 
 /** Which steps and expressions may be in a fragment. Owned by one thread. */
 public final class Portability {
-    /** Of a constant or a set. A larger one stays with the asker, so that a fragment fits into a message. */
+    /** The limit for a constant or a set. A larger one stays on the initiator, so that a fragment fits into a message. */
     private static final long MAX_VALUE_BYTES = 32 << 20;
     /** Volatile functions that do not look at other rows, or at how these are cut into batches. */
     private static final Pattern OF_ONE_ROW = Pattern
@@ -61,7 +61,7 @@ public final class Portability {
         return allows(call.function()) && call.arguments().stream().allMatch(this::allows);
     }
 
-    /** Says nothing of the step's inputs. */
+    /** Does not check the step's inputs. */
     public boolean allows(PlanNode step) {
         return obstacleIn(step).isEmpty();
     }

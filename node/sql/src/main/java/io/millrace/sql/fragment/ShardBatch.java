@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record ShardBatch(Batch rows, long rowsBeforeLimit) {
     /** A single row may be larger than a message: the state of an exact quantile has all values. */
     private static final int MAX_MESSAGE_BYTES = 16 << 20;
-    /** The asker has a few messages of each shard at a time, so wide batches are cut to about this part of the largest. */
+    /** The initiator buffers a few messages per shard, so wide batches are cut to about this fraction of the maximum. */
     private static final int SLICES_PER_MAXIMUM = 8;
     private static final int ROW_COUNT = 0;
     private static final int ROWS_BEFORE_LIMIT = 1;

@@ -1,10 +1,9 @@
 /**
- * The piece of a plan that shards run, and their answers, as messages.
+ * The part of a plan that shards run, and their answers, as messages.
  *
  * <h2>Terms</h2>
- * The <i>asker</i> is the node that has the query. A <i>fragment</i> is the part of its plan below an
- * {@link io.millrace.sql.plan.ExchangeNode}. A step or an expression is <i>portable</i> if a shard can make the very same of what is
- * written of it.
+ * A <i>fragment</i> is the part of the initiator's plan below an {@link io.millrace.sql.plan.ExchangeNode}. A step or an expression is
+ * <i>portable</i> if a shard can make the very same of what is written of it.
  *
  * <h2>Layout</h2>
  * <pre>
@@ -20,15 +19,15 @@
  *
  * <h2>Steps</h2>
  * <ol>
- * <li>The asker plans the query as over one table, and applies its rules. Subqueries after IN and scalar subqueries are values by then.
+ * <li>The initiator plans the query as over one table, and applies its rules. Subqueries after IN and scalar subqueries are values by then.
  * <li>It cuts the plan above each scan of a spread table, as high as steps are portable and can be divided.
  * <li>Each shard binds the fragment over its own table, applies the rules again, and runs it.
- * <li>The asker takes batches as they come, in turn if they have groups, or merges them if they are sorted.
+ * <li>The initiator takes batches as they come, in turn if they have groups, or merges them if they are sorted.
  * </ol>
  *
  * <h2>Guarantees</h2>
  * A call travels as its {@link io.millrace.sql.expression.CallOrigin}. One without an origin, such as {@code dictGet} or a correlated
- * subquery, stays with the asker. So does a function that looks at other rows. The place of the cut never changes the answer.
+ * subquery, stays on the initiator. So does a function that looks at other rows. The place of the cut never changes the answer.
  *
  * <h2>After a crash</h2>
  * Nothing is stored.

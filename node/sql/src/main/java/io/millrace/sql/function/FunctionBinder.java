@@ -172,7 +172,7 @@ public final class FunctionBinder {
             try {
                 return mask(inner.kernel().apply(values, rowCount), mask.clone());
             } catch (UserException e) {
-                // Perhaps of a value at a NULL: below it speaks only of the others.
+                // The failure may come from a value under a NULL. The retry below sees only the other rows.
             }
         }
         // The values at NULLs mean nothing, and the kernel might refuse them: it does not get to see them.

@@ -44,7 +44,7 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         this.exchange = new Exchange(groupBy, thresholds, new RoomShare(room, 1), context);
     }
 
-    /** To be said before the input is read, by one who will call {@link #finishAsStates}. */
+    /** A caller that will use {@link #finishAsStates} must call this before the input is read. */
     void keepStates() {
         keepsStates = true;
     }
@@ -177,7 +177,7 @@ public final class Aggregator implements Workers.Results<GroupRows> {
         return bundle.stream().mapToLong(RowRange::inputBytes).sum();
     }
 
-    /** The ranges of each task. The first are alone, to keep many threads busy. Later ones go together, since more rows shrink better. */
+    /** The ranges of each task. The first go singly, to keep many threads busy; later ones together, as more rows shrink better. */
     private static final class Bundles {
         private static final int GROWS_EVERY = 4;
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class DistinctRows implements AutoCloseable {
     private static final int PARTITION_BITS = 6;
     private static final int MAX_ROUND_RANGES = 32;
-    /** The room that a round asks for each range: this much, or so many times what those of the last round have taken. */
+    /** The memory that a round requests per range: this much, or a multiple of what the last round's ranges took. */
     private static final long RANGE_BYTES = 12 << 20;
     private static final int ROUND_PART = 4;
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Steps 2 to 4: takes what the ranges gave, in their order, and then gives tables of whole groups. Owned by the query's thread. */
 final class Exchange implements AutoCloseable {
-    /** Tables cannot be spilled. So those of all partitions, and that of one being finished, each get only this part of the room. */
+    /** Tables cannot be spilled. So all partitions' tables, and a table being finished, each get only this fraction of the room. */
     private static final int TABLE_PART = 4;
     /** Less than this part of the room is not worth spilling. */
     private static final int SPILL_PART = 16;
@@ -57,7 +57,7 @@ final class Exchange implements AutoCloseable {
         if (waitingBytes >= absorbAtBytes && !tryAbsorb()) {
             absorbAfter(waitingBytes);
         }
-        context.allowance().nextBatch(); // what the front table asked for is held from here on
+        context.allowance().nextBatch(); // from here on, the room counts the memory that the front table has requested
         if (!room.tryHold(sizeBytes())) {
             if (waitingBytes > room.fairBytes() / SPILL_PART && !tryAbsorb()) {
                 spill();
@@ -85,7 +85,7 @@ final class Exchange implements AutoCloseable {
         return front.size();
     }
 
-    /** A room that cannot spill fails instead of saying no, so the next attempt has to come before that. */
+    /** A room that cannot spill throws instead of refusing, so the next attempt must come before it is full. */
     private void absorbAfter(long moreBytes) {
         absorbAtBytes = waitingBytes
                 + (room.canSpill() ? moreBytes : Math.min(moreBytes, (room.fairBytes() - sizeBytes()) / TABLE_PART));

@@ -20,7 +20,7 @@ final class FinalStep<T> implements Workers.Results<T> {
     private final Workers workers;
     private final Function<GroupTable, T> ending;
     private final ToLongFunction<T> sizeBytes;
-    /** Split off from the partitions under way. They follow when all of those have ended. */
+    /** Partitions split off from the running ones. They start when all of those have ended. */
     private List<Partition> rest = new ArrayList<>();
     private Workers.Results<Outcome<T>> outcomes;
     /** Partitions are alike, so the last one tells how large the table of the next will be. */

@@ -23,7 +23,7 @@ public final class FinestGroups implements AutoCloseable {
     private final QueryContext context;
     private final Room room;
     private final List<Supplier<GroupPiece.States>> pieces = new ArrayList<>();
-    /** Of a piece that is the only one. It is not spilled, and the aggregator counts it until it is closed. */
+    /** The size of the partial result if there is only one. It is not spilled, and the aggregator counts it until it is closed. */
     private long onlyBytes;
     private @Nullable SpillFile file;
 

@@ -51,7 +51,7 @@ public final class GroupBy {
         }
     }
 
-    /** Between the steps values have no dictionary, which every slice of them would pay for. */
+    /** Between the steps values have no dictionary, because every slice would have to carry it. */
     private static DataType flatType(Bound.Slot slot) {
         return slot.type() instanceof LowCardinalityType coded ? coded.inner() : slot.type();
     }

@@ -149,7 +149,7 @@ final class GroupTable {
         return accumulator;
     }
 
-    /** The table is spent. */
+    /** The table cannot be used afterwards. */
     GroupPiece.States toPiece() {
         for (Accumulator accumulator : states) {
             if (accumulator != null) {
@@ -161,12 +161,12 @@ final class GroupTable {
                 stateBytes() / Math.max(1, size));
     }
 
-    /** The table is spent. */
+    /** The table cannot be used afterwards. */
     List<Column> keys() {
         return Stream.of(index.keys()).map(key -> key.slice(0, size)).toList();
     }
 
-    /** A row for each group. The table is spent. */
+    /** A row for each group. The table cannot be used afterwards. */
     GroupRows result() {
         return groupBy.result(keys(), states, size);
     }

@@ -19,7 +19,7 @@ final class PartialStep {
     private static final int ROWS_PER_GROUP = 4;
     /** One thread merges into the front table. So that is for pieces that are this much smaller than their input. */
     private static final int ROWS_PER_FRONT_GROUP = 16;
-    /** Larger states are dear to merge. */
+    /** Larger states are expensive to merge. */
     private static final int LIGHT_STATE_BYTES = 128;
 
     private final GroupBy groupBy;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Partition {
     private static final int EXTENT_BYTES = 1 << 20;
     private static final int SPLIT_BITS = 4;
-    /** The other bits of a hash belong to the tables. */
+    /** The remaining bits of a hash are left for the hash tables. */
     private static final int MAX_USED_BITS = 32;
 
     /** @param rest partitions with the groups for which the table had no room */
@@ -127,7 +127,7 @@ final class Partition {
         return new Finished(groups, overflow.parts);
     }
 
-    /** Splits rows into smaller partitions on disk. It collects some first, lest the extents get shorter with every split. */
+    /** Splits rows into smaller partitions on disk. It collects some first, so that the extents do not get shorter with every split. */
     private final class Overflow {
         private final Supplier<SpillFile> file;
         private final List<Partition> parts = new ArrayList<>();

@@ -4,7 +4,7 @@ import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 
 /**
- * The sizes at which an aggregation changes its ways. They never depend on threads, because the order of a result depends on them.
+ * The sizes at which an aggregation changes its strategy. They never depend on threads, because the order of a result depends on them.
  *
  * @param partitionBits of a hash, which choose a partition
  * @param smallRows a piece of at most this many rows goes to the front table

@@ -2,9 +2,9 @@
  * GROUP BY and DISTINCT, on all threads and in any memory. Start reading at {@link io.millrace.sql.group.Aggregator}.
  *
  * <h2>Terms</h2>
- * A <i>range</i> is a run of input rows, cut by the data alone. A <i>piece</i> is what becomes of a range: keys, each with the arguments of
- * a row or with the states of a group. States are the accumulators' own, so plain {@code uniq} and {@code quantile} stay exact. Any piece
- * can be written as columns, and merged from them elsewhere. A <i>partition</i> has the keys whose hashes start with the same 7 bits.
+ * A <i>range</i> is a run of input rows, cut by the data alone. Its partial result is a {@code GroupPiece}: keys, each with the arguments
+ * of a row or with the states of a group. States are the accumulators' own, so plain {@code uniq} and {@code quantile} stay exact. Any
+ * piece can be written as columns, and merged from them elsewhere. A <i>partition</i> has the keys whose hashes start with the same 7 bits.
  *
  * <h2>Steps</h2>
  * An input of one range goes straight into one table. Otherwise:
@@ -22,7 +22,7 @@
  * always keeps rows, and with keys the front table is not used.
  *
  * <p>A count of distinct values takes two levels, so that one large group is spread over threads and files like many small ones. The lower
- * level groups by the keys and the values. Its groups are a further input of the upper level, which counts them. ROLLUP and its kin keep
+ * level groups by the keys and the values. Its groups are a further input of the upper level, which counts them. ROLLUP and the like keep
  * the states of the finest groups, and aggregate those again for each set; their counts of distinct values stay sets in memory.
  *
  * <p>{@link io.millrace.sql.group.DistinctRows} has its own way, because it gives rows early and in the order of the input.

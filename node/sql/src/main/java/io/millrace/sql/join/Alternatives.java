@@ -104,9 +104,9 @@ final class Alternatives {
         return candidates;
     }
 
-    /** For each row of a batch, the held rows that its alternatives have found, ascending. One that several have found counts for each. */
+    /** For each row of a batch, the build rows that its alternatives have found, ascending. One that several have found counts for each. */
     final class Candidates {
-        /** By alternative and row, the number of the key; -1 if no held row has it. */
+        /** By alternative and row, the number of the key; -1 if no build row has it. */
         private final int[][] numbers;
         private final BitSet narrowed = new BitSet();
 
@@ -122,7 +122,7 @@ final class Alternatives {
             return 4L * numbers.length * numbers[0].length;
         }
 
-        /** The held rows that first appear in this range of the row's candidates, each once and ascending. */
+        /** The build rows that first appear in this range of the row's candidates, each once and ascending. */
         int[] copyRows(int row, int from, int endExclusive, int count) {
             int least = from == 0 ? 0 : firstRowAfter(row, from);
             int end = endExclusive == count ? rowCount : firstRowAfter(row, endExclusive);
@@ -144,7 +144,7 @@ final class Alternatives {
             return Arrays.copyOf(rows, distinct);
         }
 
-        /** The least held row that has at least so many candidates before it. */
+        /** The least build row that has at least so many candidates before it. */
         private int firstRowAfter(int row, int candidateCount) {
             int low = 0;
             int high = rowCount;
@@ -159,7 +159,7 @@ final class Alternatives {
             return low;
         }
 
-        /** Where the row's candidates from this held row on begin in the buckets of an alternative. */
+        /** Where the row's candidates from this build row on begin in the buckets of an alternative. */
         private int place(int alternative, int row, int heldRow) {
             int key = numbers[alternative][row];
             if (key < 0) {

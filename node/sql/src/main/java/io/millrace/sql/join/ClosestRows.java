@@ -8,7 +8,7 @@ import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.RowSort;
 import java.util.Arrays;
 
-/** The order and the search of an ASOF JOIN. Held rows that match a row of the stream come first, and the closest is the last of them. */
+/** The order and the search of an ASOF JOIN. Build rows that match a row of the stream come first, and the closest is the last of them. */
 final class ClosestRows {
     private static final int TASK_ROWS = 1 << 15;
 

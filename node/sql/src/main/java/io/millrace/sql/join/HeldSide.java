@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Step 1, and the way into this package: the held side of one join. Owned by the thread that runs the query. */
+/** Step 1, and this package's entry point: the build side of one join. Owned by the thread that runs the query. */
 public final class HeldSide implements AutoCloseable {
     /** How much a batch may grow inside a task of the stream. */
     private static final int MAX_MATCHES_IN_TASK = 4;
@@ -64,7 +64,7 @@ public final class HeldSide implements AutoCloseable {
                 return;
             }
         }
-        room.hold(loadedBytes); // building asks for the rest by itself
+        room.hold(loadedBytes); // building the table requests the rest of its memory itself
         table = Allowance.leaving(_ -> 0, () -> new JoinTable(shape, loaded, context.workers()));
         room.hold(table.sizeBytes());
     }

@@ -54,7 +54,7 @@ final class JoinKeys {
             int count = Math.min(STEP_ROWS, rowCount - step * STEP_ROWS);
             steps[step] = byIndex(slice(keys, step * STEP_ROWS, count), count);
         });
-        // Threads that wrote into one array would fight for its cache lines.
+        // Threads that wrote into one array would contend for its cache lines.
         int[][][] own = new int[steps.length][indexes.length][];
         workers.forEach(indexes.length, index -> {
             for (int step = 0; step < steps.length; step++) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Rows of the held side, by key. Each row has a <i>place</i>, and those of one key have places in a run. Any thread may probe it. */
+/** Rows of the build side, by key. Each row has a <i>place</i>, and those of one key have places in a run. Any thread may probe it. */
 final class JoinTable {
     /** An entry of an index that is half full, and the numbers and places of a row. */
     private static final int BYTES_PER_ROW = 40;

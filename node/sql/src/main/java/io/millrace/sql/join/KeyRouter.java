@@ -20,7 +20,7 @@ final class KeyRouter implements Router {
     private final boolean isFrequentNull;
 
     /**
-     * @param sample at least one row of the held side
+     * @param sample at least one row of the build side
      * @param depth how often the rows were split before; each depth hashes in another way
      */
     KeyRouter(JoinShape shape, Batch sample, int partitionCount, int depth) {

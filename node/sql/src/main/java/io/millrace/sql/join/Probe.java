@@ -128,7 +128,7 @@ final class Probe {
         nextRow += isLast ? 1 : 0;
         return () -> {
             Pairs passed = passing(candidates(row, from, end));
-            // A piece knows nothing of the others, so the last one tries their pairs again.
+            // Pieces are independent, so the last one tests the earlier pairs again.
             boolean isUnmatched = isLast && emitsUnmatched && passed.count == 0 && firstMatch(row, from).count == 0;
             return output(decided(passed, row, isUnmatched || passed.count > 0 ? row + 1 : row));
         };

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Steps 2 to 5: a join whose held side does not fit into memory. Owned by the thread that runs the query. */
+/** Steps 2 to 5: a join whose build side does not fit into memory. Owned by the thread that runs the query. */
 final class SpilledJoin implements Workers.Results<Batch> {
     private static final int MAX_PARTITIONS = 128;
-    /** Only keys that were chosen for their equal hashes get this deep. */
+    /** Only keys that were crafted to have equal hashes get this deep. */
     private static final int MAX_DEPTH = 8;
     /** The room is for the present table, those that are built ahead, and a margin. */
     private static final int TABLES_IN_ROOM = 3;
@@ -100,7 +100,7 @@ final class SpilledJoin implements Workers.Results<Batch> {
         }
     }
 
-    /** Without a condition on pairs, each row of the stream matches each held row. */
+    /** Without a condition on pairs, each row of the stream matches each build row. */
     private void planOneKey(SpilledRows held, SpilledRows stream) {
         boolean hasCondition = shape.pairCondition() != null;
         List<StreamRun> runs = runsOf(stream, hasCondition);

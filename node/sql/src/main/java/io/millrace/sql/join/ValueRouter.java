@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 
 /**
  * For one key of an ASOF JOIN: by the compared value. Odd partitions have the value of a pivot, and even ones what lies between. The match
- * of a row may lie in an earlier partition, so each also gets the last held row of each batch that comes before it.
+ * of a row may lie in an earlier partition, so each also gets the last build row of each batch that comes before it.
  */
 final class ValueRouter implements Router {
     private final JoinShape shape;

@@ -2,13 +2,13 @@
  * The hash join, in memory and on disk.
  *
  * <h2>Terms</h2>
- * <i>held side</i>: the one that is read first and looked up by key. <i>stream</i>: the other. <i>table</i>: rows of the held side by key.
- * <i>probe</i>: one batch of the stream with the rows that it matches. <i>piece</i>: a bounded part of a probe's output. <i>pass</i>: a
- * table that fits into memory, and the rows of the stream that may match it.
+ * The build side ({@code HeldSide}) is read first, into a hash table; the probe side streams by. A {@code Probe} is one batch of that
+ * stream with the rows that it matches; a {@code Piece} makes a bounded part of its output. A <i>pass</i> is a table that fits into memory,
+ * and the rows of the stream that may match it.
  *
  * <h2>Steps</h2>
  * <pre>
- * 1 load    the held side is read while the room allows it. If all fits, it becomes one table, and the stream is probed as it comes
+ * 1 load    the build side is read while the room allows it. If all fits, it becomes one table, and the stream is probed as it comes
  * 2 spill   otherwise both sides are written to a temporary file, in partitions by the hash of the key
  * 3 split   a partition that is still too large is split again, and its most frequent key gets a partition of its own
  * 4 one key a partition of one key is cut into several passes, each over all of its stream; an ASOF JOIN splits it by value instead

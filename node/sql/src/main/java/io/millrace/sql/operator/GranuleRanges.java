@@ -37,7 +37,7 @@ final class GranuleRanges implements RowRanges {
     public @Nullable RowRange next() {
         Granules granules = steps.granules();
         boolean isTimeUp = context.allowance().isTimeUp();
-        context.allowance().nextBatch(); // after that, so that a timeout cannot pass for the end
+        context.allowance().nextBatch(); // checked afterwards, so that a timeout is not mistaken for the end of the input
         int from = nextGranule;
         if (isTimeUp || from == granules.count() || (from > 0 && !limits.allowMore())) {
             return null;

@@ -65,7 +65,7 @@ final class GranuleReader implements AutoCloseable {
     @Nullable
     Read next() {
         isEnough |= context.allowance().isTimeUp();
-        context.allowance().nextBatch(); // after that, so that a timeout cannot pass for the end
+        context.allowance().nextBatch(); // checked afterwards, so that a timeout is not mistaken for the end of the input
         Read read = isEnough ? null : results.next();
         if (read != null) {
             context.addRead(steps.granules().rowCount(read.granule()), read.readBytes());

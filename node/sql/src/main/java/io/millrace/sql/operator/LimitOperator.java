@@ -23,7 +23,7 @@ final class LimitOperator implements Operator {
     public @Nullable Batch next() {
         long end = node.reach();
         if (node.limit() == 0) {
-            // Nobody looks at what is below, which may be endless.
+            // The input is not read at all: it may be endless.
             run.countBeforeLimit(seen);
             return null;
         }

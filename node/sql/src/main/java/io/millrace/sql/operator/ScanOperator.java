@@ -31,7 +31,7 @@ final class ScanOperator implements Operator {
     @Override
     public @Nullable Batch next() {
         boolean isTimeUp = run.allowance().isTimeUp();
-        run.allowance().nextBatch(); // after that, so that a timeout cannot pass for the end
+        run.allowance().nextBatch(); // checked afterwards, so that a timeout is not mistaken for the end of the input
         Block block = isEnough || isTimeUp ? null : stream.next();
         if (block == null) {
             return null;

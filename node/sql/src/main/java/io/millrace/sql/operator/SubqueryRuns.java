@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * runs the query.
  */
 public final class SubqueryRuns implements Kernel {
-    /** At more, the answers are forgotten: values that seldom repeat must not fill the memory. */
+    /** Above this size the cached answers are dropped: values that seldom repeat must not fill the memory. */
     private static final long MAX_ANSWER_BYTES = 32 << 20;
     private static final int BYTES_PER_ANSWER = 32;
 
@@ -80,7 +80,7 @@ public final class SubqueryRuns implements Kernel {
         try {
             answerNew(arguments, numbers);
         } catch (RuntimeException e) {
-            // A skip index goes on after an error, and must not leave half of the work behind.
+            // A skip index goes on after an error, so no half-finished state may stay behind.
             forgetAnswers();
             keptJoins.values().forEach(HashJoin::release);
             keptJoins.clear();

@@ -109,7 +109,7 @@ final class TopOperator implements Operator {
         return winners.sorted();
     }
 
-    /** If all keys have bounds, so has the place: then granules that could only equal the cutoff are skipped too. */
+    /** If all keys have bounds, the row position has one too: then granules that could only equal the cutoff are skipped too. */
     private GranuleBounds bounds() {
         GranuleBounds bounds = GranuleBounds.of(steps, node.keys());
         if (!bounds.hasAll(node.keys())) {
@@ -141,7 +141,7 @@ final class TopOperator implements Operator {
         return new Batch(placed, with(rows.columns(), new LongColumn(places, 0, places.length)), places.length);
     }
 
-    /** Of granules that cannot win. A filter has to see them only for a client that may page by the number of rows before the limit. */
+    /** Counts the rows of granules that cannot win. They are filtered only if the client may page by the rows before the limit. */
     private void countRows(int[] skipped) {
         if (!steps.hasFilter()) {
             passedCount += IntStream.of(skipped).mapToLong(steps.granules()::rowCount).sum();

@@ -80,7 +80,7 @@ public final class RowWeight {
             slices.add(batch);
             return;
         }
-        // Some more than would just do, so that few slices need to be cut again.
+        // Slightly more slices than the minimum, so that few need to be cut again.
         long count = Math.min(rowCount, weight / most * 9 / 8 + 1);
         for (long i = 0; i < count; i++) {
             addSlices(batch.slice((int) (rowCount * i / count), (int) (rowCount * (i + 1) / count)), most, slices);

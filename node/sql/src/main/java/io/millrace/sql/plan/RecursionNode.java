@@ -14,7 +14,7 @@ import java.util.function.Function;
  */
 public record RecursionNode(String name, PlanNode first, PlanNode emptyStep,
         Function<List<Batch>, Step> planner) implements PlanNode {
-    /** @param heldBytes memory that the plan holds; whoever runs it gives that back */
+    /** @param heldBytes memory that the plan holds; the caller that runs it releases that */
     public record Step(PlanNode plan, long heldBytes) {}
 
     @Override

@@ -15,7 +15,7 @@ public record SettingsNode(PlanNode input, SettingValues settings, Optional<Defi
         this(input, settings, Optional.empty());
     }
 
-    /** The surroundings of what is below. */
+    /** The context of the steps below. */
     public QueryContext below(QueryContext context) {
         return definer.map(context::inside).orElseGet(() -> context.withSettings(settings));
     }

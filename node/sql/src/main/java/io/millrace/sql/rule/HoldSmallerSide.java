@@ -36,7 +36,7 @@ final class HoldSmallerSide implements Rule {
         if (!pays(held, streamed, rewrite.context())) {
             return node;
         }
-        // Only FULL gives the held rows without a match. A mark on them tells the streamed rows without one, which must go.
+        // Only FULL gives the unmatched build rows. A mark on the build rows identifies the unmatched probe rows, which are dropped.
         boolean isOneSided = isRight || join.kind() == JoinNode.Kind.LEFT;
         Bound.Slot mark = rewrite.expressions().newSlot(Slots.ONE.type(), "present");
         PlanNode small = isOneSided ? Slots.adding(streamed, Map.of(mark, Slots.ONE)) : streamed;
@@ -56,7 +56,7 @@ final class HoldSmallerSide implements Rule {
 
     private static boolean canTurn(JoinNode join, SettingValues settings) {
         return switch (join.kind()) {
-            // The limits are those of the side that the query names.
+            // The join limits apply to the side that the query names, so a join with limits is not swapped.
             case INNER, LEFT, RIGHT, FULL, CROSS -> settings.get(QuerySettings.MAX_ROWS_IN_JOIN) == 0
                     && settings.get(QuerySettings.MAX_BYTES_IN_JOIN) == 0 && !Effects.isVolatile(join)
                     && join.leftKeys().stream().allMatch(key -> Keys.isExact(key.type()));

@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Cuts an aggregation in two: each shard groups its rows, and the asker merges the groups. Both halves are plain aggregations, so both use
- * all threads and spill. Used once.
+ * Cuts an aggregation in two: each shard groups its rows, and the initiator merges the groups. Both halves are plain aggregations, so both
+ * use all threads and spill. Used once.
  */
 final class PartialGroups {
     private final AggregateNode whole;
@@ -35,7 +35,7 @@ final class PartialGroups {
     private final Rewrite rewrite;
     private final Map<Bound, Bound.Slot> shardKeys = new LinkedHashMap<>();
     private final List<AggregateCall> shardCalls = new ArrayList<>();
-    /** Whether the result for no rows would be taken for a value. */
+    /** Whether a shard's result for no rows would be mistaken for a value. */
     private boolean hasExtreme;
 
     PartialGroups(AggregateNode whole, Portability portability, Rewrite rewrite) {
@@ -44,7 +44,7 @@ final class PartialGroups {
         this.rewrite = rewrite;
     }
 
-    /** Empty if the asker needs the rows. */
+    /** Empty if the initiator needs the rows. */
     Optional<PlanNode> over(ExchangeNode rows) {
         if (!whole.keys().stream().allMatch(this::canGroupBy) || !whole.calls()
                 .stream()
@@ -75,7 +75,7 @@ final class PartialGroups {
         return hasRows == null ? groups : new FilterNode(groups, hasRows);
     }
 
-    /** For a key that only the asker can compute, as with {@code dictGet}, the shards group by the columns that it reads. */
+    /** For a key that only the initiator can compute, as with {@code dictGet}, the shards group by the columns that it reads. */
     private boolean canGroupBy(Bound key) {
         return portability.allows(key) || (mayGroupFiner() && !key.isVolatile()
                 && Slots.readsOnly(key, slot -> Keys.isExact(slot.type()) && portability.allows(slot)));

@@ -331,7 +331,7 @@ public final class RangePredicate implements ScanPredicate {
             try {
                 left.set(granule, ends(slot, value, range.build()).map(mayMatch::test).orElse(true));
             } catch (UserException _) {
-                // An end may be no row's value, or that of a row which a guard or a policy drops. Otherwise the filter fails as well.
+                // An end of the range may be no row's value, or that of a row that a guard or policy drops. Otherwise the filter fails too.
                 left.set(granule);
             }
         }

@@ -15,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the shards compute and send for a step that stays with the asker: the portable parts of its expressions. So a path of a JSON
+ * What the shards compute and send for a step that stays on the initiator: the portable parts of its expressions. So a path of a JSON
  * column travels without the column, and a column that only a filter has needed does not travel. Used once.
  */
 final class SentValues {

@@ -28,8 +28,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Moves steps from above the scan of a spread table to its shards, from the bottom up. A step that needs the rows of all shards leaves
- * a second half with the asker, and nothing passes that. Used once, after the rules.
+ * Moves steps from above the scan of a spread table to its shards, from the bottom up. A step that needs the rows of all shards leaves a
+ * second half with the initiator, and nothing passes that. Used once, after the rules.
  */
 final class ShardCut {
     private final Portability portability = new Portability();
@@ -43,7 +43,7 @@ final class ShardCut {
         }
         Rewrite inner = node instanceof SettingsNode clause ? rewrite.below(clause) : rewrite;
         if (node instanceof GroupingNode sets) {
-            // It merges the states of its aggregation, which must therefore end here.
+            // Grouping sets merge the states of their aggregation, so that aggregation must end on this node.
             AggregateNode groups = sets.input();
             PlanNode rows = apply(groups.input(), rewrite);
             return sets
@@ -105,7 +105,7 @@ final class ShardCut {
                                 List.of()));
     }
 
-    /** A condition that may fail does not pass one that stays. */
+    /** A condition that may fail is not moved ahead of one that stays on the initiator. */
     private PlanNode filtered(FilterNode filter, ExchangeNode below, ExpressionFactory expressions) {
         if (portability.allows(filter.condition())) {
             return moved(filter, below);

@@ -43,7 +43,7 @@ final class UseProjections implements Rule {
             case AggregateNode groups -> scanBelow(groups.input())
                     .flatMap(scan -> best(scan, match -> match.pregrouped(groups), 1, rewrite))
                     .orElse(node);
-            // The table has its order and its skip indexes, which a small gain is not worth.
+            // The table has its order and its skip indexes; a small gain is not worth losing them.
             case ScanNode scan when scan.request().filter().isPresent() || isForced(rewrite.context()) ->
                 best(scan, ProjectionMatch::resorted, 2, rewrite).orElse(node);
             default -> node;

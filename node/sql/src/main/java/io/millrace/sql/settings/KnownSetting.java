@@ -8,7 +8,7 @@ package io.millrace.sql.settings;
  */
 public record KnownSetting(String name, SettingType type, String defaultText, Effect effect, String description) {
 
-    /** What setting it does. */
+    /** The effect of setting it. */
     public enum Effect {
         /** The value is obeyed. */
         HONOURED,

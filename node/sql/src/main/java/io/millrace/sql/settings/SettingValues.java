@@ -11,9 +11,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value for every setting: what somebody has set, or else the default. Only the former are held, so one of these costs as little
- * to make and to merge as a statement has settings. Methods that take a text throw as {@link KnownSettings#check} does, unless they
- * say otherwise. Immutable.
+ * A value for every setting: the one that was set, or else the default. Only the former are held, so one of these costs as little to make
+ * and to merge as a statement has settings. Methods that take a text throw as {@link KnownSettings#check} does, unless they say otherwise.
+ * Immutable.
  */
 public final class SettingValues {
     public static final SettingValues DEFAULTS = new SettingValues(Map.of());
@@ -51,7 +51,7 @@ public final class SettingValues {
         return text == null ? key.defaultValue() : key.read(text);
     }
 
-    /** Whether somebody has set it, even if to its default. */
+    /** Whether it was set explicitly, even if to its default. */
     public boolean isSet(SettingKey<?> key) {
         return texts.containsKey(key.name());
     }
@@ -78,12 +78,12 @@ public final class SettingValues {
         return texts.getOrDefault(setting.name(), setting.defaultText());
     }
 
-    /** What somebody has set, by name, for logs, system tables and durable formats. It may hold secrets. */
+    /** The values that were set, by name, for logs, system tables and durable formats. It may hold secrets. */
     public Map<String, String> texts() {
         return texts;
     }
 
-    /** {@code base} with the format settings that somebody has set. */
+    /** {@code base} with the format settings that were set. */
     public FormatSettings formats(FormatSettings base) {
         return base.with(texts);
     }
@@ -117,14 +117,14 @@ public final class SettingValues {
         return new SettingValues(merged);
     }
 
-    /** As if nobody had set the settings with these names. */
+    /** A copy in which the settings with these names are not set. */
     public SettingValues without(Predicate<String> names) {
         Map<String, String> kept = new HashMap<>(texts);
         kept.keySet().removeIf(names);
         return new SettingValues(kept);
     }
 
-    /** As anybody may see them. */
+    /** A copy without secrets, which any user may see. */
     public SettingValues withoutSecrets() {
         return new SettingValues(SecretText.shown(texts));
     }

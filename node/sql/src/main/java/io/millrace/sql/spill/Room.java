@@ -13,7 +13,7 @@ import io.millrace.values.error.UserException;
  * small queries, and {@code n} large operators settle at one part in {@code n + 1} each.
  */
 public final class Room implements AutoCloseable {
-    /** However short memory is, a room may try for this part of what it would get alone. Smaller runs would cost more than they save. */
+    /** However short memory is, a room may request this fraction of what it would get alone. Smaller runs would not pay off. */
     private static final int LEAST_PART = 8;
 
     /** Decides which settings count. */

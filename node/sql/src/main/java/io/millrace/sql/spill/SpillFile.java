@@ -32,7 +32,7 @@ public final class SpillFile implements AutoCloseable {
         this.file = file;
     }
 
-    /** Only after a {@link Room} has said no, or if it {@link Room#canSpill}. */
+    /** Only after a {@link Room} has refused memory, or if it {@link Room#canSpill}. */
     public static SpillFile open(QueryContext context) {
         context.usage().addSpilled(1, 0);
         return new SpillFile(context.temporaryFiles().orElseThrow().create(), context.usage());
@@ -52,7 +52,7 @@ public final class SpillFile implements AutoCloseable {
         });
     }
 
-    /** The columns in the shapes that they had. They count as nobody's memory until the caller reports them. */
+    /** The columns in the shapes that they had. Their memory is not counted until the caller reports them. */
     public List<Column> read(Extent extent) {
         return Allowance.leaving(_ -> 0, () -> {
             byte[] bytes = new byte[Allowance.arrayLength(extent.lengthBytes(), 1)];

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param principal whose grants and row policies hold
  * @param user what {@code currentUser()} gives
- * @param stored the surroundings of the view with a definer, or of the row policy; null outside of those
+ * @param stored the context of the view with a definer, or of the row policy; null outside of those
  * @param limited whom the row policy limits; null outside of its condition
  */
 record Acting(Principal principal, String user, @Nullable Definer stored, @Nullable Principal limited) {
@@ -28,12 +28,12 @@ record Acting(Principal principal, String user, @Nullable Definer stored, @Nulla
         return new Acting(lentBy(policy), principal.user(), policy, principal);
     }
 
-    /** Who may only read changes nothing through a definer either. */
+    /** A read-only user stays read-only when running as a definer. */
     private Principal lentBy(Definer definer) {
         return principal.readOnlyReason().map(definer.principal()::readOnly).orElse(definer.principal());
     }
 
-    /** Whose roles and profile functions tell of. */
+    /** The principal whose roles and profile SQL functions report. */
     Principal described() {
         return limited == null ? principal : limited;
     }

@@ -10,8 +10,8 @@ import java.time.ZoneId;
 import java.util.List;
 
 /**
- * As whom, and in which surroundings, a row policy or the query of a view with SQL SECURITY DEFINER or NONE runs. Nothing in it comes
- * from the reader, who could otherwise change which rows are left out.
+ * As whom, and in which context, a row policy or the query of a view with SQL SECURITY DEFINER or NONE runs. Nothing in it comes from the
+ * reader, who could otherwise change which rows are left out.
  *
  * @param settings the server's
  * @param database the view's

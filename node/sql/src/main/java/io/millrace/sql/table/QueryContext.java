@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One query's surroundings. Built by the face or the consumer that runs the query; read by its thread. {@link #cancel} and
- * the counters may be used from any thread.
+ * One query's context. Built by the port or the consumer that runs the query; read by its thread. {@link #cancel} and the counters may be
+ * used from any thread.
  */
 public final class QueryContext implements FunctionContext {
     private final Builder made;
@@ -52,7 +52,7 @@ public final class QueryContext implements FunctionContext {
         this.whole = whole;
     }
 
-    /** The surroundings of a subquery with a SETTINGS clause. What it reads counts here too. */
+    /** The context of a subquery with a SETTINGS clause. What it reads counts here too. */
     public QueryContext withSettings(SettingValues changed) {
         // A definer's constraints must not stop ingestion, and a reader's must not change what a definer's view shows.
         boolean isOwn = !isOfPolicy() && principal().identity().equals(made.principal.identity());
@@ -68,7 +68,7 @@ public final class QueryContext implements FunctionContext {
     public FunctionContext forBinding(SettingValues theirs) {
         if (made.nodeZone != null && !settings.text(FormatSetting.SESSION_TIMEZONE).isEmpty()
                 && theirs.text(FormatSetting.SESSION_TIMEZONE).isEmpty()) {
-            // It was bound apart from the session, and must not get its zone here.
+            // The function was bound apart from the session, and must not get the session's zone here.
             return forPolicy(principal(), currentDatabase(), theirs);
         }
         return new QueryContext(made, theirs, this, now, hasGuards, acting);
@@ -88,7 +88,7 @@ public final class QueryContext implements FunctionContext {
         return new QueryContext(made, settings, this, now, false, acting);
     }
 
-    /** The surroundings of the whole statement. */
+    /** The context of the whole statement. */
     QueryContext outermost() {
         return whole == null ? this : whole.outermost();
     }
@@ -107,12 +107,12 @@ public final class QueryContext implements FunctionContext {
         return new QueryContext(made, settings, this, time, hasGuards, acting);
     }
 
-    /** The same with the rights and the name of another. The node's own work stays without guards. */
+    /** A copy with the rights and the name of another principal. The node's own work stays without guards. */
     public QueryContext as(Principal other) {
         return new QueryContext(made, settings, this, now, hasGuards, acting.as(other));
     }
 
-    /** The surroundings of a view's query. As in ClickHouse, {@code currentUser()} is still the reader. */
+    /** The context of a view's query. As in ClickHouse, {@code currentUser()} is still the reader. */
     public QueryContext inside(Definer view) {
         return new QueryContext(made, view.settingsFor(settings), this, now, hasGuards, acting.inView(view));
     }
@@ -123,8 +123,8 @@ public final class QueryContext implements FunctionContext {
     }
 
     /**
-     * The surroundings of a condition of the principal's row policies. They have nothing of the session or the statement but these
-     * settings. Tables are read as the definer, while functions still tell the name, roles and profile of whom the policy limits.
+     * The context of a condition of the principal's row policies. It has nothing of the session or the statement but these settings. Tables
+     * are read as the definer, while functions still tell the name, roles and profile of whom the policy limits.
      *
      * @param database of the policy's table
      */
@@ -138,7 +138,7 @@ public final class QueryContext implements FunctionContext {
         return acting.limited() != null;
     }
 
-    /** These surroundings for work that another statement pays for. */
+    /** This context for work that another statement pays for. */
     public QueryContext forTask(String database, Allowance allowance) {
         return builder(made.principal).now(made.now)
                 .serverZone(made.serverZone)
@@ -190,12 +190,12 @@ public final class QueryContext implements FunctionContext {
         return new Workers(made.taskGroup, most <= 0 ? cores : (int) Math.min(most, cores), made.allowance);
     }
 
-    /** For a query with a function that only the query's own thread may call. Say so while it is planned. */
+    /** For a query with a function that only the query's own thread may call. Call it during planning. */
     public void stayOnOneThread() {
         made.isOnOneThread = true;
     }
 
-    /** For a table whose reading has an effect, so that no step reads further than a LIMIT needs. Say so when the scan is opened. */
+    /** For a table whose reading has an effect, so that no step reads further than a LIMIT needs. Call it when the scan opens. */
     public void forbidReadingAhead() {
         stayOnOneThread();
         made.mayReadAhead = false;
@@ -337,8 +337,8 @@ public final class QueryContext implements FunctionContext {
     }
 
     /**
-     * Tells the client something beside the answer. Call it before the first block is handed on: over HTTP it is a header. Any thread.
-     * A repeated text is told once.
+     * Sends the client a notice beside the answer. Call it before the first block is handed on: over HTTP it is a header. Any thread. A
+     * repeated text is sent once.
      */
     public void notice(String text) {
         made.usage.addNotice(text);
@@ -370,7 +370,7 @@ public final class QueryContext implements FunctionContext {
         made.allowance.checkRunning();
     }
 
-    /** Collects; spent after {@link #build}. */
+    /** Cannot be used after {@link #build}. */
     public static final class Builder {
         private final Principal principal;
         private final QueryUsage usage = new QueryUsage();
@@ -486,7 +486,7 @@ public final class QueryContext implements FunctionContext {
             return this;
         }
 
-        /** What the query may use; whoever made it closes it. */
+        /** What the query may use; its creator closes it. */
         public Builder allowance(Allowance value) {
             this.allowance = value;
             return this;

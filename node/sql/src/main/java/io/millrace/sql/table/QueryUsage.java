@@ -63,7 +63,7 @@ public final class QueryUsage {
         afterSnapshot = check;
     }
 
-    /** It is settled now which rows of this table a scan reads. */
+    /** Records that the rows that a scan reads of this table are now fixed. */
     public void snapshotTaken(UUID table) {
         afterSnapshot.accept(table);
     }

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The one place where tables and dictionaries are opened for reading, and so where a principal's right to a table is asked. Its columns
+ * The one place where tables and dictionaries are opened for reading, and so where a principal's right to a table is checked. Its columns
  * and rows are guarded where analysis binds them. {@code ArchitectureTest} checks that nobody else asks a {@link TableResolver} for a
  * table. Any thread.
  */
@@ -26,7 +26,7 @@ public record TableOpener(TableResolver resolver, Principal principal) {
         return find(name);
     }
 
-    /** As {@link #open}, for a caller that has asked for another privilege, or that shows nothing of what it finds. */
+    /** As {@link #open}, for a caller that has checked another privilege, or that shows nothing of what it finds. */
     public Optional<TableSource> find(QualifiedName name) {
         return resolver.table(Objects.requireNonNull(name.database()), name.name())
                 .map(table -> table.openedFor(principal));
@@ -42,7 +42,7 @@ public record TableOpener(TableResolver resolver, Principal principal) {
         return principal.seesWhole(Objects.requireNonNull(name.database()), name.name());
     }
 
-    /** Looks only into the built-in databases, since the error of a broken table would tell that it exists. */
+    /** Looks only into the built-in databases, since the error of a broken table would reveal that it exists. */
     public boolean isOpenToAll(QualifiedName name) {
         String database = Objects.requireNonNull(name.database());
         return (database.equals("system") || database.equalsIgnoreCase("information_schema"))

@@ -41,7 +41,7 @@ public interface TableSource {
         return Optional.empty();
     }
 
-    /** Those whose expressions have the same values in this query as when they were computed. */
+    /** The projections whose expressions have the same values in this query as when they were computed. */
     default List<TableProjection> projections(QueryContext context) {
         return List.of();
     }

@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that have the rows of a table: one for each shard. They run a <i>fragment</i>, the lower piece of a plan, with
- * {@code Fragments.run}. Whoever implements this carries fragments and batches, and looks into neither. Thread-safe.
+ * The nodes that have the rows of a table: one for each shard. They run a <i>fragment</i>, the lower part of a plan, with
+ * {@code Fragments.run}. An implementation carries fragments and batches, and looks into neither. Thread-safe.
  */
 public interface TableSpread {
     /** The virtual column with the number of a row's shard. */
@@ -32,7 +32,7 @@ public interface TableSpread {
      * Starts a fragment on all shards at once. It may read other tables of a shard besides the {@link #source}, or instead of it.
      *
      * @param scan what the fragment wants of the source, for skipping shards; empty if none may be skipped
-     * @throws io.millrace.values.error.UserException what a shard says against the fragment, or that a shard is away
+     * @throws io.millrace.values.error.UserException a shard rejects the fragment or is unreachable
      */
     Answers open(byte[] fragment, Optional<ScanRequest> scan, QueryContext context);
 

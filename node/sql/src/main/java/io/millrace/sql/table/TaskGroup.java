@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 final class TaskGroup {
     /** What a task is taken to need until one of its job has ended. */
     private static final long FIRST_GUESS_BYTES = 8 << 20;
-    /** A task that is awaited for its memory may itself wait for a lock of the thread that needs it. */
+    /** The wait for a task's memory is bounded, because the task may itself wait for a lock that the waiting thread holds. */
     private static final long RELIEF_WAIT_NS = Duration.ofSeconds(5).toNanos();
 
     private final WorkerPool pool;
-    /** Those that have helpers and have not ended. */
+    /** The jobs that have helpers and have not ended. */
     private final Set<Job> jobs = new LinkedHashSet<>();
-    /** Those with tasks that have not started, the oldest first. */
+    /** The jobs with tasks that have not started, the oldest first. */
     private final Set<Job> openJobs = new LinkedHashSet<>();
     /** Threads that were asked for and have not left. */
     private int helperCount;
@@ -60,7 +60,7 @@ final class TaskGroup {
         jobs.forEach(Job::putBackPureTasks);
     }
 
-    /** One turn of a pool's thread. False if there is nothing to do. */
+    /** Does one unit of work on a pool thread. False if there is nothing to do. */
     private boolean help() {
         Job job;
         Task<?> task;
@@ -113,14 +113,14 @@ final class TaskGroup {
     final class Job {
         private final int maxHelperCount;
         private final Allowance caller;
-        /** In order; they include the unstarted. */
+        /** The tasks whose results were not taken yet, in order; unstarted ones included. */
         private final Deque<Task<?>> untaken = new ArrayDeque<>();
         private final Deque<Task<?>> unstarted = new ArrayDeque<>();
-        /** On helpers. */
+        /** Tasks that run on helpers. */
         private int runningCount;
-        /** The most that a task has needed of late. */
+        /** The most memory that a recent task has needed. */
         private long taskBytes = FIRST_GUESS_BYTES;
-        /** After a failure, later tasks are likely to be in vain. */
+        /** After a failure, later tasks are likely to be wasted. */
         private int failedCount;
 
         private Job(int maxHelperCount, Allowance caller) {
@@ -202,7 +202,7 @@ final class TaskGroup {
             return next;
         }
 
-        /** Together the helpers leave half of the free memory alone. */
+        /** Together the helpers use at most half of the free memory. */
         private int usefulHelperCount() {
             return failedCount > 0 ? 0 : (int) Math.min(maxHelperCount, caller.freeBytes() / 2 / taskBytes);
         }
@@ -238,7 +238,7 @@ final class TaskGroup {
         }
     }
 
-    /** Belongs to the thread that starts it until it has ended, and then to the job's. */
+    /** Owned by the thread that starts it until it has ended, and then by the job's thread. */
     static final class Task<T> {
         private final Supplier<T> work;
         private final ToLongFunction<T> sizeBytes;
@@ -263,7 +263,7 @@ final class TaskGroup {
             return resultBytes;
         }
 
-        /** @param isAhead its input and result are in memory beside those of the task that is due, and so are counted */
+        /** @param isAhead its input and result are in memory beside those of the awaited task, and so are counted */
         private void run(boolean isAhead) {
             failure = null;
             try {

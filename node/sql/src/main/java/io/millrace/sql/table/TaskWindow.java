@@ -22,7 +22,7 @@ final class TaskWindow<T> implements Workers.Results<T> {
     private final ToLongFunction<T> sizeBytes;
     private final Deque<TaskGroup.Task<T>> window = new ArrayDeque<>();
     private long inputBytes;
-    /** Of the largest result of late. */
+    /** The size of the largest recent result. */
     private long resultBytes;
     private long answeredCount;
     private boolean isSourceOver;

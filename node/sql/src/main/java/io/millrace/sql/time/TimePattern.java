@@ -43,7 +43,7 @@ public final class TimePattern {
         this.function = function;
     }
 
-    /** @throws UserException BAD_ARGUMENTS (36) or NOT_IMPLEMENTED (48) of a pattern that cannot be */
+    /** @throws UserException BAD_ARGUMENTS (36) or NOT_IMPLEMENTED (48) for an invalid pattern */
     public static TimePattern ofMySql(String function, String pattern) {
         TimePattern made = new TimePattern(function);
         made.addMySql(pattern);

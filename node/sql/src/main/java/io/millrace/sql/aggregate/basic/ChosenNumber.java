@@ -17,7 +17,7 @@ final class ChosenNumber extends Accumulator {
     private final OrderedLongs numbers;
     private final ValueChoice choice;
     private final boolean isInteger;
-    /** Without a value, the key that every other replaces. */
+    /** For a group without a value, the key that every other key replaces. */
     private long[] keys = new long[0];
     private boolean[] hasValue = new boolean[0];
 

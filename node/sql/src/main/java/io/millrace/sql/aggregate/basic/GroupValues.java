@@ -96,7 +96,7 @@ final class GroupValues {
         }
         int order = codec.compare(atCandidate(), right.over(values[group]));
         if (choice == ValueChoice.LEAST) {
-            return -order; // nan is the greatest
+            return -order; // NaN compares as the greatest value
         }
         boolean hasNan = type.shape() instanceof Shape.OfFloat f
                 && (Double.isNaN(atCandidate().floating(f.widthBytes()))

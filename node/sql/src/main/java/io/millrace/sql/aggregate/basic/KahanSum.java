@@ -15,7 +15,7 @@ import java.util.Arrays;
 final class KahanSum extends Accumulator {
     private final DataType type;
     private double[] sums = new double[0];
-    private double[] excesses = new double[0]; // what each sum has too much
+    private double[] excesses = new double[0]; // the rounding error of each sum
 
     KahanSum(DataType type) {
         this.type = type;

@@ -20,7 +20,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** groupArray, groupUniqArray, uniq and its kin, topK. */
+/** groupArray, groupUniqArray, uniq and related functions, topK. */
 public final class CollectingAggregates {
     private static final int MAX_KEPT = 0xFFFFFF;
 

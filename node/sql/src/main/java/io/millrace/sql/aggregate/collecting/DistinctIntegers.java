@@ -58,7 +58,7 @@ final class DistinctIntegers extends DistinctCount implements SlidingState.Sourc
         }
     }
 
-    /** What it reads goes to {@code out}, lest the compiler drop the reads. */
+    /** Prefetches the slots. What it reads goes to {@code out}, so that the compiler does not drop the reads. */
     private void touch(LongInput values, int[] groups, int from, int end, int[] out) {
         for (int row = from; row < end; row++) {
             IntegerSet set = sets[groups[row]];

@@ -4,7 +4,7 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.hash.IntHash;
 import java.util.function.LongConsumer;
 
-/** Unsigned integers, by open addressing. What adds returns the bytes by which the set grew. Owned by one thread. */
+/** Unsigned integers, by open addressing. A method that adds returns the bytes by which the set grew. Owned by one thread. */
 final class IntegerSet {
     private static final int[] NO_TABLE = {};
     private static final int MIN_SLOTS = 2;

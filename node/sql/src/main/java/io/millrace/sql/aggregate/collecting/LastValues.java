@@ -52,7 +52,7 @@ final class LastValues extends Accumulator {
         }
     }
 
-    /** Takes another ring's values, oldest first, to the places that its rows would have reached. */
+    /** Copies another ring's values, oldest first, to the positions that its rows would have reached. */
     private void takeRing(int group, List<byte[]> ring, long total) {
         if (total > ring.size()) {
             long before = totals[group];

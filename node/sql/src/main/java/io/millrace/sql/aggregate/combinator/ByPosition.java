@@ -78,7 +78,7 @@ final class ByPosition extends Accumulator {
         int length = in.count(in.signed(8), 1);
         int[] to = extend(group, length);
         for (int i = 0; i < length; i++) {
-            inner.reserve(to[i] + 1); // one by one: the length may be wrong
+            inner.reserve(to[i] + 1); // one by one: the length from the input may be wrong
             inner.read(to[i], in);
         }
     }

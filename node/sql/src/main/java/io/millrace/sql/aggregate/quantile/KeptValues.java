@@ -75,14 +75,14 @@ sealed class KeptValues permits Reservoir {
             return;
         }
         int pageWords = Math.max(PAGE_WORDS, more);
-        Allowance.arrayLength((long) totalCount() + pageWords, 0); // ranks are ints
+        Allowance.arrayLength((long) totalCount() + pageWords, 0); // the size is checked because ranks are ints
         long[] next = new long[Allowance.arrayLength(pageWords, Long.BYTES)];
         endPage();
         words = next;
     }
 
     private void addPage(Page page) {
-        Allowance.arrayLength((long) totalCount() + page.count(), 0); // ranks are ints
+        Allowance.arrayLength((long) totalCount() + page.count(), 0); // the size is checked because ranks are ints
         endPage();
         append(page);
     }

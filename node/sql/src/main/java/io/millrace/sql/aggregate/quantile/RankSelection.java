@@ -37,7 +37,7 @@ final class RankSelection {
         }
         long pivot = pivotNear(ranks[(first + last) >>> 1], from, end);
         int lessEnd = moveToFront(from, end, pivot);
-        // A pivot that is the least value splits nothing off, so its equals go instead.
+        // A pivot that is the least value splits nothing off, so the values equal to it are split off instead.
         int restFrom = lessEnd > from ? lessEnd : pivot == Long.MAX_VALUE ? end : moveToFront(from, end, pivot + 1);
         place(from, lessEnd, first, firstRankFrom(lessEnd, first, last), depth + 1);
         place(restFrom, end, firstRankFrom(restFrom, first, last), last, depth + 1);

@@ -24,7 +24,7 @@ final class TDigest implements QuantileSketch {
         this.isWeighted = isWeighted;
     }
 
-    /** Its own reverse. */
+    /** Maps a float's bits to an int in the same order, and back: it is its own inverse. */
     private static int ordered(int bits) {
         return bits ^ ((bits >> 31) >>> 1);
     }

@@ -42,7 +42,7 @@ record ValuePages(List<Page> pages, int count, int margin) {
             Window window = window(low < 0 ? Long.MIN_VALUE : sample[low],
                     high >= SAMPLE ? Long.MAX_VALUE : sample[high]);
             if (!window.has(some)) {
-                window = window(Long.MIN_VALUE, Long.MAX_VALUE); // the sample misled
+                window = window(Long.MIN_VALUE, Long.MAX_VALUE); // the sample gave wrong bounds
             }
             System.arraycopy(window.valuesAt(some), 0, found, first, some.length);
             first = end;

@@ -52,7 +52,7 @@ public final class AggregateRegistry {
     private final Map<String, AggregateDefinition> byName = new HashMap<>();
     private final Map<String, AggregateDefinition> byAnyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final StateFunctions states = new BuiltInStateFunctions();
-    /** Whether this one binds {@link PlainCalls}. */
+    /** Whether this registry binds {@link PlainCalls}. */
     private final boolean isPlain;
 
     private AggregateRegistry(boolean isPlain) {

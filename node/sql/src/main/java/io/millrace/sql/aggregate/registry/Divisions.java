@@ -21,7 +21,7 @@ final class Divisions {
     private static final Set<String> MERGES = Set.of("count", "min", "max", "any", "anyLast", "any_respect_nulls",
             "anyLast_respect_nulls", "argMin", "argMax", "groupBitAnd", "groupBitOr", "groupBitXor", "groupArray",
             "groupUniqArray", "groupBitmap", "groupBitmapOr", "avgWeighted", "retention");
-    /** In memory they have spare digits for the widest numbers, and a written state has none. */
+    /** In memory these sums have spare digits for the widest numbers; a written state has none. */
     private static final Set<String> SUMS = Set.of("sum", "sumCount", "avg");
     private static final Pattern KEEPS_VALUES = Pattern
             .compile("(quantiles?|median)(Exact(Inclusive|Exclusive|Low|High)?|Timing)");

@@ -66,7 +66,7 @@ public final class OrderedLongs {
         return integer ^ flip;
     }
 
-    /** Its own reverse. */
+    /** The mapping is its own inverse. */
     private static long ordered(long bits) {
         return bits ^ ((bits >> 63) >>> 1);
     }

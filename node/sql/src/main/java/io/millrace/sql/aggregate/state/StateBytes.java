@@ -2,7 +2,7 @@ package io.millrace.sql.aggregate.state;
 
 import io.millrace.values.text.ByteSink;
 
-/** Pieces that many layouts have. */
+/** Byte sequences that many state layouts share. */
 public final class StateBytes {
     private static final byte[] OWN_MARK = {-1, -1, -1, -1, 'M', 1, -1, -1};
 

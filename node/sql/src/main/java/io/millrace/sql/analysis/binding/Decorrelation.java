@@ -62,7 +62,7 @@ final class Decorrelation {
     private final PlanNode original;
     private final Predicate<Bound> isOuterValue;
     private final Function<String, UserException> refusal;
-    /** The steps that read an outer value, and those above them. */
+    /** The steps that read an outer value, and the steps above them. */
     private final Set<PlanNode> dependent = Collections.newSetFromMap(new IdentityHashMap<>());
     /** The parts of their expressions. */
     private final Set<Bound> read = new HashSet<>();
@@ -118,7 +118,7 @@ final class Decorrelation {
         }
     }
 
-    /** With {@code k = id % 10}, ten answers serve all rows. It may fail, so it is computed outside only if nothing guards it. */
+    /** With {@code k = id % 10}, ten answers serve all rows. A key may fail, so it moves out only if nothing guards it. */
     private void addKeyArguments(List<Bound> conditions) {
         if (conditions.stream().noneMatch(this::isOnlyOuter)) {
             conditions.stream()

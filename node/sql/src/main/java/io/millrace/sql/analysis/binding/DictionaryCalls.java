@@ -39,7 +39,7 @@ public final class DictionaryCalls {
     private final Lookups lookups;
     private final DictionaryTable table;
     private final TableDefinition definition;
-    /** Of the argument. The point of a range follows it, and then a default. */
+    /** The position of the key argument. The point of a range follows it, and then a default. */
     private final int keyPosition;
 
     DictionaryCalls(Expression.FunctionCall call, ExpressionBinder binder) {

@@ -224,7 +224,7 @@ public final class Matchers {
         return match.expression();
     }
 
-    /** The denial does not name the column: the reader has not written its name, and may not know it. */
+    /** The denial does not name the column: the user has not written its name, and may not know it. */
     private void requireGranted(Match match) {
         GrantTarget table = match.table() == null || match.value() != null ? null
                 : match.table().column(match.column()).map(NamedColumn::hiddenIn).orElse(null);

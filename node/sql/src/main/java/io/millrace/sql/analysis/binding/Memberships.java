@@ -213,7 +213,7 @@ final class Memberships {
     }
 
     private static DataType resultType(List<Bound> values) {
-        // A tuple is no NULL, also if a member is: such a one is in no set.
+        // A tuple is not NULL even if a member is; such a tuple is in no set.
         boolean nullable = values.size() == 1 && values.getFirst().type().isNullable();
         DataType plain = nullable ? new NullableType(NumberType.UINT8) : NumberType.UINT8;
         boolean low = values.size() == 1 && values.getFirst().type() instanceof LowCardinalityType;
@@ -303,12 +303,12 @@ final class Memberships {
         for (int i = 0; i < members.length; i++) {
             DataType from = TypeTraits.plain(TypeTraits.withoutLowCardinality(given.get(i)));
             DataType own = TypeTraits.withoutLowCardinality(sought.get(i));
-            // NULL and [] say nothing of what they are compared with.
+            // The types of NULL and [] say nothing about the values that they are compared with.
             DataType type = TypeTraits.contains(own, NothingType::isNothing) ? Supertype.toCompare(own, from) : own;
             DataType to = TypeTraits.plain(type);
             SetMembers conversion = new SetMembers(from, to, analyzer.context());
             if (!conversion.isComparable() && !StringType.isStringLike(from)) {
-                DataType _ = Supertype.toCompare(to, from); // throws if there is none
+                DataType _ = Supertype.toCompare(to, from); // throws if there is no common type
             }
             BitSet leftOut = new BitSet();
             IntStream.range(0, members[i].rowCount()).filter(members[i]::isNull).forEach(leftOut::set);

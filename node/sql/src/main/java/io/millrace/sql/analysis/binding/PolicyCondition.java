@@ -28,7 +28,7 @@ import java.util.function.BiFunction;
  * Stateless.
  */
 public final class PolicyCondition {
-    /** Their messages quote only the policy, or a grant. Others may quote values that its subqueries have read. */
+    /** Errors whose messages quote only the policy or a grant. Other errors may quote values that its subqueries have read. */
     private static final Set<ErrorCode> OF_TEXT = Set.of(ErrorCode.UNKNOWN_IDENTIFIER, ErrorCode.UNKNOWN_FUNCTION,
             ErrorCode.UNKNOWN_TABLE, ErrorCode.UNKNOWN_DATABASE, ErrorCode.UNKNOWN_SETTING,
             ErrorCode.ILLEGAL_AGGREGATION, ErrorCode.ILLEGAL_TYPE_OF_COLUMN_FOR_FILTER, ErrorCode.NOT_IMPLEMENTED,
@@ -52,7 +52,7 @@ public final class PolicyCondition {
                         () -> calls.call(function, terms)));
     }
 
-    /** @throws UserException ACCESS_DENIED (497) for stored work, which would else lose all rows unnoticed */
+    /** @throws UserException ACCESS_DENIED (497) for stored work, which would otherwise lose all rows unnoticed */
     public static void requireNamedDefiner(QueryContext user, QualifiedName table, RowFilter filter) {
         if (!filter.isNamed() && user.isWorkOfDefiner()) {
             throw new UserException(ErrorCode.ACCESS_DENIED,
@@ -64,13 +64,13 @@ public final class PolicyCondition {
         return "Table " + table + " has row policies, and none of them names " + user.principal().user();
     }
 
-    /** What all conditions of a table share. */
+    /** The context that all conditions of a table share. */
     public static QueryContext surroundings(QueryContext user, QualifiedName table) {
         return user.forPolicy(user.principal(), Objects.requireNonNull(table.database()), SettingValues.DEFAULTS);
     }
 
     /**
-     * Does something with each condition in its own surroundings, and keeps what it has read out of errors.
+     * Processes each condition in its own context, and keeps the values that it has read out of error messages.
      *
      * @param call see {@link RowFilter#joined}
      */

@@ -108,7 +108,7 @@ public final class ResultNames {
         return i;
     }
 
-    /** Whether the name alone means something else, too. The first of two joined tables need not say its name, as in ClickHouse. */
+    /** Whether the unqualified name is ambiguous. The first of two joined tables needs no qualifier, as in ClickHouse. */
     private boolean isTaken(ScopeTable table, String name) {
         List<ScopeTable> tables = scope.from().tables();
         boolean goesFirst = tables.size() == 2 && tables.getFirst().equals(table);

@@ -109,7 +109,7 @@ final class SetMembers {
         return plain;
     }
 
-    /** Finds the members that the conversion refuses by halving. */
+    /** Finds the members that the conversion refuses, by bisection. */
     private Column cast(Column members, int firstRow, Conversion conversion, BitSet leftOut) {
         int count = members.rowCount();
         try {

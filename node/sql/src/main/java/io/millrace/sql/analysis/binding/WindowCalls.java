@@ -60,7 +60,7 @@ public final class WindowCalls {
         this.binder = binder;
     }
 
-    /** Such calls are refused until this is called. */
+    /** Window calls are refused until this is called. */
     public void allow(List<Window.Definition> named) {
         clauses = new WindowClauses(named, binder);
     }

@@ -122,7 +122,7 @@ final class ClusterFunction {
                 null);
     }
 
-    /** Nodes trust each other's logins, so a password has nothing to prove, and another user would need one to be checked. */
+    /** Nodes trust each other's logins, so the password is not needed. Another user would need a password check. */
     private void readLogin() {
         if (!(unread.peek() instanceof Literal.StringLiteral user)) {
             return;

@@ -71,15 +71,15 @@ public final class FromAnalyzer {
     }
 
     /**
-    * On a shard, for the source of a fragment. The asker has asked the grants of a table that it names, since only the asker knows which
-    * of the columns the user reads, and which a policy or an ALIAS. Row policies, and the grants of tables behind it, are asked here.
+     * On a shard, for the source of a fragment. The initiator has checked the grants of a table that it names, since only it knows which of
+     * the columns the user reads, and which a policy or an ALIAS. Row policies, and the grants of tables behind it, are checked here.
     */
     public FromClause analyzeForAsker(@Nullable FromItem from) {
         if (!(from instanceof FromItem.Table t)) {
             return analyze(from);
         }
         if (analyzer.tables().find(t.name()).filter(table -> !table.destinations().isEmpty()).isEmpty()) {
-            // The grant may have been revoked since, and then the policy dropped. Destinations are opened anyway.
+            // The grant may have been revoked since the initiator's check, and the policy then dropped. Destinations are opened anyway.
             analyzer.tables().open(t.name());
         }
         return table(t, true);
@@ -184,7 +184,7 @@ public final class FromAnalyzer {
                 here.once(stored.definition().fullName(),
                         () -> here.analyze(FromItem.Table.of(destinations.getLast())));
             }
-            // The shards ask this too, but only when the query runs.
+            // The shards check this too, but only when the query runs.
             destinations.forEach(table -> analyzer.context()
                     .principal()
                     .rowFilter(Objects.requireNonNull(table.database()), table.name())

@@ -38,7 +38,7 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
         if (condition.leftKeys().isEmpty() && testsPairs) {
             condition.addKeys(JoinCondition.TRUE, JoinCondition.TRUE);
         }
-        // The right side comes first, since it tells whether the left one must have the numbers of its shards.
+        // The right side is planned first, since it decides whether the left side needs the shard numbers.
         PlanNode rightNode = right.build().apply(JoinCondition.all(condition.onRight(), binder), Long.MAX_VALUE);
         SpreadSelect.Paired paired = shards.of(rightNode).orElse(null);
         if (paired != null) {

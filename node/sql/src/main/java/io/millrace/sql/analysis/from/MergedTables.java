@@ -64,7 +64,7 @@ final class MergedTables {
     private final Map<String, NamedColumn> columns = new LinkedHashMap<>();
     private final Map<String, Bound.Slot> used = new LinkedHashMap<>();
 
-    /** The surroundings of the policy that reads a column, unless the query itself reads it too. */
+    /** The context of the policy that reads a column, unless the query itself reads it too. */
     private final Map<String, QueryContext> onlyOfPolicy = new HashMap<>();
 
     MergedTables(ExpressionBinder binder, FromAnalyzer sources) {
@@ -214,7 +214,7 @@ final class MergedTables {
 
     private Bound use(String column, DataType type) {
         if (analyzer.context().isOfPolicy()) {
-            // Asks the grants now, since each policy that uses the column has a definer of its own.
+            // Checks the grants now, since each policy that uses the column has a definer of its own.
             for (FromClause member : members.values()) {
                 var _ = member.tables().getFirst().column(column).map(own -> own.value().get());
             }

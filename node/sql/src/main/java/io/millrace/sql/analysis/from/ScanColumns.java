@@ -57,7 +57,7 @@ final class ScanColumns {
     private final boolean isFinal;
     private final Map<String, Bound.Slot> used = new LinkedHashMap<>();
     private final List<NamedColumn> columns = new ArrayList<>();
-    /** Of the tables behind a spread table. Their shards cannot tell which columns only a policy reads, so the grants are asked here. */
+    /** Of the tables behind a spread table. Their shards cannot tell which columns only a policy reads, so the grants are checked here. */
     private final List<TableGuard> onShards;
     /** The columns, before those guards. */
     private final List<NamedColumn> unguarded = new ArrayList<>();

@@ -152,7 +152,7 @@ final class TableFunctionCalls {
     private FromClause view(FromItem.Function f) {
         String database = Objects.requireNonNullElse(f.database(), analyzer.context().currentDatabase());
         QualifiedName name = QualifiedName.of(database, f.call().name());
-        // A mistyped table function is no view that the reader lacks a grant for.
+        // A mistyped table function must not be reported as a missing grant on a view.
         boolean meansView = f.database() != null || f.hasNamedArguments() || analyzer.tables().mayOpen(name);
         PlannedQuery planned = (meansView ? new ViewCalls(binder).plan(database, f.call())
                 : Optional.<PlannedQuery> empty()).orElseThrow(

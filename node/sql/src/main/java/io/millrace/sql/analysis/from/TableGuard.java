@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * @param name has its database
  */
 record TableGuard(Analyzer analyzer, QualifiedName name) {
-    /** Virtual columns that tell nothing of a row's values. Others do: the name of a part has its partition, for example. */
+    /** Virtual columns that reveal nothing of a row's values. Others do: a part name contains its partition, for example. */
     private static final Set<String> OF_PLACE = Set.of("_database", "_table", TableSpread.SHARD_NUMBER,
             "_sample_factor");
 
@@ -59,14 +59,14 @@ record TableGuard(Analyzer analyzer, QualifiedName name) {
             return rows;
         }
         if (analyzer.context().isOfPolicy()) {
-            // With a part of the rows, a condition would silently mean something else. So policies never nest either.
+            // Over filtered rows, a policy's condition would silently mean something else. So policies never nest either.
             reader().requireUnfiltered(database(), name.name());
         }
         ScopeTable table = rows.tables().getFirst();
         Bound visible = PolicyCondition.bind(analyzer, name, policies, table.columns());
         ExpressionBinder binder = new ExpressionBinder(new SelectScope(analyzer, null, null));
         return FromClause.of(table, (filter, _) -> {
-            // Indexes evaluate what they get on the values of hidden rows too.
+            // Indexes evaluate the conditions that they get on the values of hidden rows too.
             List<Bound> hints = Stream.concat(Stream.of(visible),
                     Stream.ofNullable(filter).flatMap(all -> Parts.conjuncts(all).stream()).filter(Effects::isHarmless))
                     .toList();
@@ -75,7 +75,7 @@ record TableGuard(Analyzer analyzer, QualifiedName name) {
         }, rows.owns(), rows.only());
     }
 
-    /** The same rows, of which asking for a column without its grant is denied. */
+    /** The same rows, but using a column without its grant is denied. */
     FromClause granted(FromClause rows, Predicate<NamedColumn> isVirtual) {
         if (reader().may(wholeTable())) {
             return rows;
@@ -98,7 +98,7 @@ record TableGuard(Analyzer analyzer, QualifiedName name) {
             if (isOfSubquery || !analyzer.context().isOfPolicy()) {
                 throw reader.denial(needOf(column.name(), isVirtual).text());
             }
-            // The policy of a table before this one asks, as its definer.
+            // The column is read by the policy of a table in front of this one, as that policy's definer.
             if (!mayWritePolicies()) {
                 require(column.name(), isVirtual);
                 reader().requireUnfiltered(database(), name.name());
@@ -107,7 +107,7 @@ record TableGuard(Analyzer analyzer, QualifiedName name) {
         });
     }
 
-    /** Who may, could use each column in a policy of this table itself. */
+    /** A user who may create policies on this table could use any of its columns in one anyway. */
     private boolean mayWritePolicies() {
         return reader().may(new Need(Privilege.CREATE_ROW_POLICY, GrantTarget.table(name)));
     }

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Computes the arguments of {@code kafkaTopics} and its kin. Its errors quote no value, since that may be a password. */
+/** Computes the arguments of {@code kafkaTopics} and related functions. Its errors quote no value, since that may be a password. */
 record TopicArguments(ExpressionBinder binder, TopicCall.Kind kind) {
     TopicCall read(List<Expression> arguments) {
         int positional = kind == TopicCall.Kind.TOPICS ? 1 : 2;

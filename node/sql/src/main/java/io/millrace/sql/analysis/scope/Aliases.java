@@ -37,7 +37,7 @@ public final class Aliases {
     private final Deque<Frame> frames = new ArrayDeque<>(List.of(new Frame(Map.of())));
     /** Those being bound, outermost first. Within itself an alias's name means something else: a column. */
     private final List<String> inProgress = new ArrayList<>();
-    /** The place of the outermost alias that was passed over for being in progress. */
+    /** The position of the outermost alias that was skipped because it is being bound. */
     private int passedOver = Integer.MAX_VALUE;
     /** Aliases used by the innermost one in progress. */
     private Set<String> used = new HashSet<>();
@@ -90,7 +90,7 @@ public final class Aliases {
             values.put(name, new Value(value, used));
             passedOver = passedOverBefore;
         } else {
-            // It holds only within the alias that was passed over.
+            // The value is valid only within the alias that was skipped.
             passedOver = Math.min(passedOverBefore, passedOver);
         }
         usedBefore.addAll(used);

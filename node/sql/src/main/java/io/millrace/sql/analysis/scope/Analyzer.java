@@ -49,7 +49,7 @@ public final class Analyzer {
     private static final int SUBQUERY_BYTES = 4096;
     private static final int OUTPUT_BYTES = 256;
 
-    /** Another one while the query of a view with a definer is planned. */
+    /** Replaced while the query of a view with a definer is planned. */
     private QueryContext context;
     private final TableResolver resolver;
     private final Planner planner;
@@ -133,7 +133,7 @@ public final class Analyzer {
         return heldBytes;
     }
 
-    /** Leaves it to the caller to give back what was held since {@link #heldBytes} had this value, and returns that amount. */
+    /** Makes the caller responsible for the memory held since {@link #heldBytes} had this value, and returns that amount. */
     public long handOverSince(long heldBefore) {
         long bytes = heldBytes - heldBefore;
         heldBytes = heldBefore;
@@ -149,7 +149,7 @@ public final class Analyzer {
         perQuery = true;
     }
 
-    /** Of a table that FROM names. */
+    /** Records a table that FROM names. */
     public void noteNamed(TableSource table) {
         if (!(table instanceof DictionaryTable) && !table.isInFlight()
                 && !context.temporaryTables().containsValue(table)) {
@@ -162,7 +162,7 @@ public final class Analyzer {
         return storedTables.contains(table);
     }
 
-    /** A constant or a set was made that another shard would make differently. */
+    /** Records that a constant or a set was made that another shard would compute differently. */
     public void noteOwnValue() {
         ownValueCount++;
     }
@@ -175,13 +175,13 @@ public final class Analyzer {
         return context;
     }
 
-    /** The same rows for all of the query. */
+    /** Returns the same rows throughout the query. */
     public KeyedRows lookup(LookupTable table) {
         perQuery = true;
         return lookups.computeIfAbsent(table, _ -> table.lookup(context));
     }
 
-    /** The same for all of the query. */
+    /** Returns the same search throughout the query. */
     public KeySearch search(DictionaryTable dictionary) {
         return searches.computeIfAbsent(dictionary, _ -> dictionary.search(context));
     }
@@ -210,7 +210,7 @@ public final class Analyzer {
         return new Bound.Parameter(nextParameter++, type);
     }
 
-    /** Numbers go to the next lambda, so that two that read alike are equal; only nested ones have to differ. */
+    /** The next lambda reuses the numbers, so that two lambdas with the same text are equal; only nested ones must differ. */
     public void freeParameters(int count) {
         nextParameter -= count;
     }

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What names mean inside one SELECT, and what binding its expressions brought to light. Used by one thread. */
+/** What names mean inside one SELECT, and what was found while its expressions were bound. Used by one thread. */
 public final class SelectScope {
 
     /** arrayJoin(array) somewhere in an expression: one more slot, and the rows multiply. */
@@ -326,7 +326,7 @@ public final class SelectScope {
         return new ArrayList<>(unfoldings.values());
     }
 
-    /** Takes those away that came to light since there were {@code count} of them: somebody else multiplies the rows. */
+    /** Removes and returns the unfoldings after the first {@code count}: another step multiplies the rows for them. */
     public List<Unfolding> takeUnfoldingsFrom(int count) {
         List<Unfolding> taken = unfoldings().subList(count, unfoldings.size());
         taken.forEach(u -> unfoldings.remove(u.array()));

@@ -56,7 +56,7 @@ public final class SpreadSelect {
         Pairing NONE = _ -> Optional.empty();
 
         /**
-         * Empty if all rows meet the same rows, which the asker reads.
+         * Empty if all rows meet the same rows, which the initiator reads.
          *
          * @throws UserException NOT_IMPLEMENTED (48) if each shard should use its own, but cannot
          */
@@ -86,7 +86,7 @@ public final class SpreadSelect {
     /**
      * The value that a constant has on the shard of each row.
      *
-     * @param here its value on the asker
+     * @param here its value on the initiator
      */
     public Bound ownValue(String sql, Bound here) {
         return orAfterMerge(ofRow(sql, here.type()), () -> here);
@@ -126,7 +126,7 @@ public final class SpreadSelect {
 
     /**
      * @param operator JOIN or IN, written without GLOBAL
-     * @param usesOwnValues whether constants of the right side were made of what only the asker's shard has
+     * @param usesOwnValues whether constants of the right side were made of what only the initiator's shard has
      */
     public Pairing pairing(String operator, boolean usesOwnValues) {
         if (analyzer.setting(QuerySettings.PREFER_GLOBAL_IN_AND_JOIN)) {

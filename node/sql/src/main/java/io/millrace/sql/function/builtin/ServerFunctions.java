@@ -49,7 +49,7 @@ import java.util.function.Function;
 final class ServerFunctions implements FunctionFamily {
     private static final long REVISION = 54_485;
     private static final long MAX_SLEEP_SECONDS = 3;
-    /** After so long sleepers ask whether anybody still waits. */
+    /** After this long, a sleeping function checks whether the statement was cancelled. */
     private static final long SLICE_MS = 100;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 

@@ -45,7 +45,7 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** accurateCast and its kin: CAST that does not wrap, round or cut numbers. */
+/** accurateCast and related functions: CAST that does not wrap, round or cut numbers. */
 public final class AccurateCastFunctions implements FunctionFamily {
 
     /** Whose rules say what fits. */
@@ -127,7 +127,7 @@ public final class AccurateCastFunctions implements FunctionFamily {
                 if (e.code() == ErrorCode.UNKNOWN_ELEMENT_OF_ENUM) {
                     throw e;
                 }
-                out.appendDefault(); // it does not fit: that is what NULL tells
+                out.appendDefault(); // the value does not fit, which the NULL reports
             }
         }
         return out.build();
@@ -214,7 +214,7 @@ public final class AccurateCastFunctions implements FunctionFamily {
             Column tried = Columns.full(attempt.apply(values));
             for (int row = 0; row < tried.rowCount(); row++) {
                 if (tried.isNull(row) && (nulls == null || nulls[row] == 0)) {
-                    // CAST says best what is wrong with a text; a number only does not fit.
+                    // For a text, CAST gives the best error message; a number can only be out of range.
                     explain.apply(values.slice(row, row + 1));
                     throw new UserException(
                             StringType.isStringLike(TypeTraits.plain(from)) ? ErrorCode.CANNOT_PARSE_TEXT

@@ -44,7 +44,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** toUInt8 and its kin with OrZero, OrNull and OrDefault; CAST; what only changes a column's shape. */
+/** toUInt8 and related functions with OrZero, OrNull and OrDefault; CAST; what only changes a column's shape. */
 public final class ConversionFunctions implements FunctionFamily {
     private static final int MAX_FIXED_STRING = 0xFFFFFF;
 

@@ -45,7 +45,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
-/** JSONExtract and its kin over strings. */
+/** JSONExtract and related functions over strings. */
 public final class JsonFunctions implements FunctionFamily {
     private static final EnumType KINDS = new EnumType(1,
             List.of(new EnumType.Entry("Null", 0), new EnumType.Entry("String", 34),

@@ -118,7 +118,7 @@ public final class ConditionalFunctions implements FunctionFamily {
             }
             int[] choice = new int[n];
             java.util.Arrays.fill(choice, count);
-            // From the last condition to the first, which has the last word.
+            // From the last condition to the first, so that the first true one wins.
             for (int k = count - 1; k >= 0; k--) {
                 take(k, LogicFunctions.truths(columns[2 * k], a.get(2 * k).type(), n), choice);
             }
@@ -126,7 +126,7 @@ public final class ConditionalFunctions implements FunctionFamily {
         });
     }
 
-    /** Without a branch, as conditions are often hard to guess. */
+    /** Branch-free, as conditions are often hard to predict. */
     private static void take(int branch, byte[] truths, int[] choice) {
         for (int i = 0; i < choice.length; i++) {
             choice[i] += (branch - choice[i]) & -(truths[i] & 1);

@@ -127,7 +127,7 @@ final class ByteSearch implements RegularExpression.Search {
             if (tried != null && !isFirstTry(tried, number, at)) {
                 return NONE;
             }
-            // Not a switch: its jump through a table is guessed worse than these tests.
+            // Not a switch: its jump table is predicted worse than these tests.
             Kind kind = step.kind();
             if (kind == Kind.TEXT) {
                 at = afterText(step.bytes(), at);
@@ -190,7 +190,7 @@ final class ByteSearch implements RegularExpression.Search {
         if (pairs == null) {
             at = step.number() == 1 ? end : afterAll(set, start);
         } else {
-            // From a place where this step has been, all that follows was tried.
+            // Stops at a position that this step has visited: all that follows from there was tried.
             while (at < end && set[text[at] & 0xFF] != 0 && isFirstTry(pairs, number, at + characterLength(at))) {
                 at += characterLength(at);
             }

@@ -154,7 +154,7 @@ public final class EncodingFunctions implements FunctionFamily {
             out.put(decoded, 0, decoded.length);
             return true;
         } catch (IllegalArgumentException e) {
-            return false; // the caller says what that means
+            return false; // the caller decides what invalid input means
         }
     }
 }

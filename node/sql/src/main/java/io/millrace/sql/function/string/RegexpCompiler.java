@@ -43,7 +43,7 @@ final class RegexpCompiler {
     private int at;
     private int groupCount;
     private boolean needsAscii;
-    /** From then on nothing more is read, and what was made is thrown away. */
+    /** Once this is set, nothing more is parsed, and the result is discarded. */
     private boolean hasGivenUp;
 
     private RegexpCompiler(String regexp) {

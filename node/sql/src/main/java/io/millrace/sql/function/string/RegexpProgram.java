@@ -96,7 +96,7 @@ final class RegexpProgram {
                 }
                 case MATCH -> Arrays.fill(firstBytes, (byte) 1);
                 case JUMP -> {
-                    // It leads nowhere else.
+                    // This step has no other successor.
                 }
                 case TRY_NEXT, TRY_OTHER, MARK, START, END, WORD_EDGE, NO_WORD_EDGE -> reached.push(at + 1);
             }

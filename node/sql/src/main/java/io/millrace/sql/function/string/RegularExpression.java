@@ -120,7 +120,7 @@ final class RegularExpression {
     private final class CharSearch implements Search {
         private final String text;
         private final Matcher java;
-        /** Once it is there, it stands in for {@link #java}. */
+        /** Once it is set, it replaces {@link #java}. */
         private com.google.re2j.@Nullable Matcher re2;
         private int nextStart;
         /** Where the match ends that {@link #takeBefore} saw last. */

@@ -62,7 +62,7 @@ public final class ReplaceFunctions implements FunctionFamily {
             put(search.rest(), out);
         }
 
-        /** Most are empty, and even a copy of nothing takes a call. */
+        /** Most texts are empty, and even an empty copy costs a call. */
         private static void put(byte[] bytes, ByteSink out) {
             if (bytes.length > 0) {
                 out.put(bytes);

@@ -116,7 +116,7 @@ public final class StringFunctions implements FunctionFamily {
                 StandardCharsets.UTF_8.newDecoder().decode(java.nio.ByteBuffer.wrap(b, from, end - from));
                 return 1;
             } catch (java.nio.charset.CharacterCodingException e) {
-                return 0; // the answer, not a failure
+                return 0; // this is the result, not a failure
             }
         }));
         r.add("toValidUTF8",

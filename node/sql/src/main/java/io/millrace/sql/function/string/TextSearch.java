@@ -13,7 +13,7 @@ import java.util.function.IntConsumer;
  * whole JVM may wait for it.
  */
 public final class TextSearch {
-    /** The plain search is faster for parts up to here, and bad by this factor at most. */
+    /** The plain search is faster for needles up to this length, and at worst slower by this factor. */
     private static final int SHORT_PART = 256;
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long ONES = 0x0101010101010101L;
@@ -104,7 +104,7 @@ public final class TextSearch {
         if (length > end - from) {
             return -1;
         }
-        // Of each beginning of the part: how much of its end is a beginning, too.
+        // For each prefix of the needle: the length of its longest proper suffix that is also a prefix.
         int[] borders = new int[Allowance.arrayLength(length, Integer.BYTES)];
         for (int i = 1, same = 0; i < length; i++) {
             while (same > 0 && part.at(i) != part.at(same)) {

@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A text for regular expressions, which may try more ways to match than a life is long: now and then it asks whether the
- * statement goes on. Not thread-safe.
+ * A text for regular expressions, whose backtracking may take practically forever: it checks periodically whether the statement must stop.
+ * Not thread-safe.
  */
 final class WatchedText implements CharSequence {
     private static final int CHARS_BETWEEN_CHECKS = 1 << 20;

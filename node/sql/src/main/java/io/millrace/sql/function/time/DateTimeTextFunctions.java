@@ -73,7 +73,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
 
     private static Resolved bestEffort(String name, List<Argument> a, FunctionContext c, boolean us, OnFailure failure,
             boolean is64) {
-        // The others, too, give a DateTime64 if they are asked for digits.
+        // The other functions also give a DateTime64 if a precision is passed.
         boolean hasDigits = is64 || (a.size() > 1 && NumberRules.isInteger(a.get(1).type()));
         Signatures.count(name, a, 1, hasDigits ? 3 : 2);
         Signatures.string(name, a, 0);

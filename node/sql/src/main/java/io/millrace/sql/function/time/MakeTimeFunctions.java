@@ -25,7 +25,7 @@ import io.millrace.values.type.time.DateType;
 import java.time.ZoneId;
 import java.util.List;
 
-/** Dates and times from their parts. A part that cannot be makes the type's zero. */
+/** Dates and times from their parts. An invalid part gives the type's zero. */
 public final class MakeTimeFunctions implements FunctionFamily {
     private static final long MAX_SECONDS = 0xFFFFFFFFL;
 
@@ -45,7 +45,7 @@ public final class MakeTimeFunctions implements FunctionFamily {
         }
     }
 
-    /** Fractions are cut; what is far from any calendar is cut to a number that no calendar has. */
+    /** Fractions are cut; a value far outside any calendar is clamped to one that is still invalid. */
     private static int[] parts(Column[] columns, List<Argument> a, int index, int rowCount) {
         DoubleInput in = DoubleInput.of(columns[index], a.get(index).type());
         int[] out = new int[rowCount];
@@ -82,7 +82,7 @@ public final class MakeTimeFunctions implements FunctionFamily {
         });
     }
 
-    /** Seconds since the epoch, or null where hours, minutes and seconds cannot be. */
+    /** Seconds since the epoch, or null if the hours, minutes or seconds are invalid. */
     private static @org.jspecify.annotations.Nullable Long second(long day, int hour, int minute, int second,
             ZoneClock clock) {
         return day == Long.MIN_VALUE || hour < 0 || minute < 0 || second < 0 ? null

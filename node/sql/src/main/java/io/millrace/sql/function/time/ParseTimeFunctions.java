@@ -24,7 +24,7 @@ import java.time.ZoneId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** parseDateTime and its kin: times from texts by a pattern. */
+/** parseDateTime and related functions: times from texts by a pattern. */
 public final class ParseTimeFunctions implements FunctionFamily {
     private static final long MAX_SECONDS = 0xFFFFFFFFL;
     private static final String USUAL_JODA = "yyyy-MM-dd HH:mm:ss";

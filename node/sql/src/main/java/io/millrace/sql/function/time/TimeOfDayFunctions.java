@@ -49,7 +49,7 @@ public final class TimeOfDayFunctions implements FunctionFamily {
         for (String name : List.of(ToTimeCalls.CONVERSION, "toTime")) {
             r.overload(name, TimeOfDayFunctions::isNullableText, (a, c) -> orNull("toTime", a, time("toTime", a), c));
         }
-        // The old meaning is only for dates and times.
+        // The old meaning of toTime applies only to dates and times.
         r.overload("toTime", a -> a.size() == 1 && !TimeType.isTime(plain(a, 0)), (a, c) -> toTime(a, c),
                 Trait.MAY_THROW);
         r.add("toTime64", (a, c) -> {

@@ -32,7 +32,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongBinaryOperator;
 
-/** addDays, subtractHours and their kin; dateDiff. */
+/** addDays, subtractHours and related functions; dateDiff. */
 public final class TimeShiftFunctions implements FunctionFamily {
     private static final long DAY = 86_400L;
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -191,7 +191,7 @@ public final class TimeShiftFunctions implements FunctionFamily {
         long second = time.getEpochSecond();
         int nanos = time.getNano();
         if (unit == TimeUnit.HOUR) {
-            // Hours go by whatever the clock shows; only their starts are those of the zone.
+            // Hours count elapsed time, whatever the clock shows; only their boundaries follow the zone.
             return Math.floorDiv(second + Math.floorMod(clock.offsetAt(second), 3600), 3600L);
         }
         if (!unit.isDayOrLonger()) {
@@ -216,7 +216,7 @@ public final class TimeShiftFunctions implements FunctionFamily {
             Duration between = x.until(y);
             return wholeUnits(unit, between.toSeconds(), between.toNanosPart());
         }
-        // Days go by the clock on the wall: one that it is put back in has 25 hours.
+        // Days follow the wall clock: a day on which it is put back has 25 hours.
         long from = leftClock.toWall(x.getEpochSecond());
         // A second is not complete until its fraction is reached again.
         long to = rightClock.toWall(y.getEpochSecond()) - (y.getNano() < x.getNano() ? 1 : 0);
