@@ -7,20 +7,20 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one statement or one of its tasks may use: memory, time, and whether anybody still waits for it. Owned by the thread that runs it,
- * for which it is the {@linkplain #during current} one; {@link #cancel} may be called by any.
+ * What one statement or one of its tasks may use: memory, time, and whether it was cancelled. Owned by the thread that runs it, for which
+ * it is the {@linkplain #during current} one; {@link #cancel} may be called by any.
  *
- * <p>Memory is counted roughly and before it is allocated, in two heaps. What operators hold until they end (groups, sorts, join
- * sides) they {@link #hold}. What functions make of the present batch is counted by {@link #ask} and the evaluator, and is
- * garbage when the {@linkplain #nextBatch next batch} begins.
+ * <p>Memory is counted roughly and before it is allocated, in two categories. What operators hold until they end (groups, sorts, join
+ * sides) they {@link #hold}. What functions make of the present batch is counted by {@link #ask} and the evaluator, and is garbage when the
+ * {@linkplain #nextBatch next batch} begins.
  */
 public final class Allowance implements AutoCloseable {
     private static final ScopedValue<Allowance> CURRENT = ScopedValue.newInstance();
-    /** Smaller arrays are not worth the question; they are counted when they are results. */
+    /** Smaller arrays are not worth a request; they are counted when they are results. */
     private static final int LARGE_BYTES = 1 << 20;
-    /** From here on the heap itself is looked at. */
+    /** From this size on, the free heap itself is checked. */
     private static final int HUGE_BYTES = 8 << 20;
-    /** A task takes so much more than it needs, so that threads seldom meet at the statement's account. */
+    /** A task takes this much more than it needs, so that threads seldom contend for the statement's account. */
     private static final int TASK_STEP_BYTES = 256 << 10;
     private static final int MAX_ARRAY_LENGTH = Integer.MAX_VALUE - 16;
 
@@ -29,9 +29,9 @@ public final class Allowance implements AutoCloseable {
     private final long limitNs;
     private final boolean breaksAtLimit;
     private final long startedNs = System.nanoTime();
-    /** The statement or task that this is a task of. */
+    /** The parent statement or task of this task. */
     private final @Nullable Allowance statement;
-    /** Whether its work is done again if memory is refused, so that it should give way at once. */
+    /** Whether its work is done again if memory is refused, so that it should fail at once. */
     private final boolean isRepeatable;
     private long heldBytes;
     private long passingBytes;
@@ -70,7 +70,7 @@ public final class Allowance implements AutoCloseable {
         return new Allowance(account, 0, false, this, true);
     }
 
-    /** What frees some memory of the statement before it or a task is refused any. It runs on the thread that asks. Any thread. */
+    /** Sets a callback that frees memory before the statement or a task is refused any. It runs on the requesting thread. Any thread. */
     public void onShortage(Runnable relief) {
         account.onShortage(relief);
     }
@@ -103,7 +103,7 @@ public final class Allowance implements AutoCloseable {
         try {
             return ScopedValue.where(CURRENT, this).call(work);
         } catch (OutOfMemoryError e) {
-            // What the statement has made is garbage from here on, and the others never noticed.
+            // What the statement has allocated is garbage from here on, so other statements are not affected.
             throw new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED,
                     "(total) memory limit exceeded: the heap has no room: " + e.getMessage(), e);
         }
@@ -141,7 +141,7 @@ public final class Allowance implements AutoCloseable {
         int grown = arrayLength(Math.max(least, Math.min(length * 2L, MAX_ARRAY_LENGTH)), bytesEach);
         long oldBytes = (long) length * bytesEach;
         if (oldBytes >= LARGE_BYTES && CURRENT.isBound()) {
-            // Both were there for the time of copying.
+            // The old and the new array were both counted only for the time of copying.
             Allowance current = CURRENT.get();
             current.passingBytes = Math.max(0, current.passingBytes - oldBytes);
         }
@@ -208,7 +208,7 @@ public final class Allowance implements AutoCloseable {
         }
     }
 
-    /** Whatever was made of the last batch is held by somebody who has said so, or garbage. @throws UserException see {@link #checkRunning} */
+    /** The last batch's memory is garbage now, unless an operator reported holding it. @throws UserException see {@link #checkRunning} */
     public void nextBatch() {
         checkRunning();
         passingBytes = 0;
@@ -224,7 +224,7 @@ public final class Allowance implements AutoCloseable {
         giveBackSpare();
     }
 
-    /** As {@link #hold}, but says no instead of failing. */
+    /** As {@link #hold}, but returns false instead of throwing. */
     public boolean tryHold(long bytes) {
         if (tryReserve(bytes) != null) {
             return false;
@@ -272,7 +272,7 @@ public final class Allowance implements AutoCloseable {
         }
     }
 
-    /** Asks the statement to stop where it next looks. */
+    /** Asks the statement to stop at its next check. */
     public void cancel() {
         cancelled = true;
     }

@@ -7,8 +7,8 @@ import java.lang.management.MemoryUsage;
 import java.util.List;
 
 /**
- * Whether the heap can take one large array now. An array that it cannot take would end the process, even when the statement's
- * budget is right and somebody else has used more than his. Thread-safe.
+ * Whether the heap can take one large array now. An array that it cannot take would end the process, even when the statement's budget is
+ * right and other work has exceeded its own. Thread-safe.
  */
 final class HeapRoom {
     private static final List<MemoryPoolMXBean> POOLS = ManagementFactory.getMemoryPoolMXBeans()

@@ -50,7 +50,7 @@ public final class MemoryBudget {
         return whole == null ? free : Math.min(free, whole.freeBytes());
     }
 
-    /** @return null if it is taken; otherwise nothing is */
+    /** @return null if the memory was taken; otherwise the reason, and nothing is taken */
     @Nullable
     Shortage take(long bytes) {
         long taken = takenBytes.addAndGet(bytes);

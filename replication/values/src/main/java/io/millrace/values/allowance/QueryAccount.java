@@ -33,7 +33,7 @@ final class QueryAccount {
         relief.run();
     }
 
-    /** @return null if it is taken; otherwise nothing is */
+    /** @return null if the memory was taken; otherwise the reason, and nothing is taken */
     synchronized @Nullable Shortage take(long bytes) {
         long used = usedBytes + bytes;
         if (used > limitBytes) {

@@ -1,4 +1,4 @@
-/** Days, months and zones: what a calendar and a clock on the wall say of an instant. */
+/** Days, months and zones: the calendar date and wall-clock time of an instant. */
 @NullMarked
 package io.millrace.values.calendar;
 

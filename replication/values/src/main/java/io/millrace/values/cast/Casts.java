@@ -263,8 +263,8 @@ public final class Casts {
     }
 
     /**
-    * Computes for the entries of a dictionary, and if that fails for the rows. A dictionary keeps the entries of rows that a filter or a
-    * row policy has dropped, and no error may tell of those.
+     * Computes for the entries of a dictionary, and if that fails for the rows. A dictionary keeps the entries of rows that a filter or a
+     * row policy has dropped, and no error may reveal those.
     */
     public static Column byEntriesOrRows(Supplier<Column> byEntries, Supplier<Column> byRows) {
         try {

@@ -31,7 +31,7 @@ final class CheckedTimeCasts {
             LongInput values = LongInput.of(column, from);
             for (int row = 0; row < column.rowCount(); row++) {
                 long value = values.at(row);
-                // Zero is what a NULL hides. West of Greenwich its day is the one before 1970.
+                // The value under a NULL is zero. West of Greenwich its day is the one before 1970.
                 if (!fitting.holds(value) && value != 0) {
                     try {
                         guard.outOfRange(() -> TimeGuard.shown((TimeType) from, value), 0);

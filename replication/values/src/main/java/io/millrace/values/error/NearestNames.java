@@ -12,7 +12,7 @@ public final class NearestNames {
 
     public static List<String> of(String name, Collection<String> known) {
         record Near(String name, int distance) {}
-        int most = (name.length() + 2) / 3; // as many mistakes as ClickHouse forgives
+        int most = (name.length() + 2) / 3; // as many typos as ClickHouse tolerates
         String folded = name.toLowerCase(Locale.ROOT);
         return known.stream()
                 .filter(each -> Math.abs(each.length() - name.length()) <= most)

@@ -220,7 +220,7 @@ public final class TypedInput {
 
     private UserException badText(UserException e, byte[] bytes, int from, int length) {
         if (e.code() == ErrorCode.VALUE_IS_OUT_OF_RANGE_OF_DATA_TYPE) {
-            return located(e); // it names the value
+            return located(e); // the message already names the value
         }
         String value = TextEscapes.quote(ParseFailure.shown(bytes, from, from + length, SHOWN_BYTES));
         return failure(e.code(), "Value " + value + ": " + e.getMessage());

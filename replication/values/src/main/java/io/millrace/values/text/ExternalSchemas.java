@@ -22,7 +22,7 @@ public interface ExternalSchemas {
     /** One schema registry. Answers are cached, but a call is too slow for each message. */
     interface Registry {
         /**
-         * Throws {@code DecoderUnavailableException} if the registry is away, slow or refuses the node. A format lets that pass.
+         * Throws {@code DecoderUnavailableException} if the registry is unreachable, slow or refuses the node. A format lets that pass.
          *
          * @throws UserException INCORRECT_DATA (117) if the registry says that it has no such schema, with an
          *         {@link UnknownSchemaException} as its cause
@@ -61,7 +61,7 @@ public interface ExternalSchemas {
      */
     String readFile(String path);
 
-    /** Grows with each SYSTEM DROP FORMAT SCHEMA CACHE. Who keeps a schema then loads it again. Fast enough for each message. */
+    /** Grows with each SYSTEM DROP FORMAT SCHEMA CACHE. A caller that caches a schema then reloads it. Fast enough for each message. */
     default long generation() {
         return 0;
     }

@@ -47,7 +47,7 @@ public final class JsonScan {
             long w = (long) LONGS.get(b, q);
             long x = w ^ QUOTES;
             long y = w ^ BACKSLASHES;
-            // The lowest set high bit marks the first hit exactly; bits above it may lie.
+            // The lowest set high bit marks the first hit exactly; bits above it may be wrong.
             long hits = (x - ONES & ~x | y - ONES & ~y) & HIGHS;
             if (hits != 0) {
                 return q + (Long.numberOfTrailingZeros(hits) >>> 3);
@@ -170,7 +170,7 @@ public final class JsonScan {
         }
     }
 
-    /** High bits mark the bytes that are no digits. Those behind a byte that is not ASCII may lie. */
+    /** High bits mark the bytes that are no digits. Those behind a byte that is not ASCII may be wrong. */
     private static long nonDigits(long word) {
         long values = word ^ ONES * '0';
         return (values + ONES * (0x80 - 10) | values) & HIGHS;

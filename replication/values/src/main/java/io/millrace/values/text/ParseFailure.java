@@ -42,7 +42,7 @@ public final class ParseFailure extends RuntimeException {
         return position;
     }
 
-    /** Whether ClickHouse counts this among the errors of a row, which have the row's number and can be forgiven. */
+    /** Whether ClickHouse counts this among the errors of a row, which have the row's number and can be skipped. */
     public boolean isOfRow() {
         return ofRow;
     }
@@ -74,14 +74,14 @@ public final class ParseFailure extends RuntimeException {
                 message + " before: '" + escaped(shown(b, p, end, SHOWN_BYTES)) + "'", p);
     }
 
-    /** Its position is that of the quote, so that the lines after it are still read if the row is forgiven. */
+    /** Its position is that of the quote, so that the lines after it are still read if the row is skipped. */
     static ParseFailure openQuote(byte[] b, int p, int end) {
         return new ParseFailure(ErrorCode.CANNOT_PARSE_QUOTED_STRING,
                 "The quote of a CSV field is never closed: '" + escaped(shown(b, p, end, SHOWN_BYTES)) + "'", p, true,
                 true);
     }
 
-    /** Where {@link ReadContext#tellsWhy} is off. */
+    /** The failure without a message, for when {@link ReadContext#tellsWhy} is off. */
     public static ParseFailure untold(int p) {
         return new ParseFailure(ErrorCode.CANNOT_PARSE_TEXT, "no value", p);
     }

@@ -13,7 +13,7 @@ public final class ReadContext {
     public final FieldText field;
     /** Whether readers make the checks of {@link ExactValues}. */
     public final boolean isExact;
-    /** Whether somebody reads why a text is no value; else no message is made of it. */
+    /** Whether the caller uses the reason why a text is no value; otherwise no message is built. */
     public boolean tellsWhy = true;
     private final Map<ZoneId, ZoneClock> clocks = new HashMap<>();
 

@@ -1,6 +1,6 @@
 package io.millrace.values.text;
 
-/** Hears of the keys of a JSON object that its named tuple has no element for. Owned by the thread of its decoder. */
+/** Is notified of the keys of a JSON object that its named tuple has no element for. Owned by the thread of its decoder. */
 public interface SkippedKeys {
     /** @param b has the key's value, which is well formed */
     void skipped(JsonText key, byte[] b, int from, int endExclusive);

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cause of an error 117: a registry has said that it has no such schema. That may be wrong for a while, because each instance of a
- * registry answers from its own copy. Who would skip the message asks again later.
+ * registry answers from its own copy. A caller asks again later before it skips the message.
  */
 public final class UnknownSchemaException extends Exception {
     private static final long serialVersionUID = 1L;

@@ -12,8 +12,8 @@ public abstract class ValueReader {
     public final ReadContext context;
     public ColumnBuilder to;
     /**
-     * Set by reading MySQL's zero date, which says that there is no date: the value is the type's zero then, or NULL where that may
-     * be. Who looks at it clears it.
+     * Set by reading MySQL's zero date, which says that there is no date: the value is the type's zero then, or NULL where that may be. The
+     * caller that reads it clears it.
      */
     public boolean isAbsent;
 
@@ -27,7 +27,7 @@ public abstract class ValueReader {
         to = target;
     }
 
-    /** From now on a named tuple tells of the keys that {@link #json} skips, and so do the tuples that are its elements. */
+    /** From now on a named tuple reports the keys that {@link #json} skips, and so do the tuples that are its elements. */
     public void tellSkippedKeys(SkippedKeys listener) {}
 
     /** What JSON's {@code null} becomes where a column cannot hold NULL, and what an omitted field becomes. */

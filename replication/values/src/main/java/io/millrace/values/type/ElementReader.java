@@ -25,7 +25,7 @@ public final class ElementReader {
         this.reader = type.newReader(context, to);
         this.nullAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT) && !type.isNullable();
         this.emptyAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_JSON_EMPTY_AS_DEFAULT);
-        // The first field of a tuple is for its first element to judge.
+        // In CSV a tuple has a field for each element, so its first element decides what the first field means.
         boolean isOneField = !(type.shape() instanceof Shape.OfTuple);
         this.nullCsvAsDefault = isOneField && nullAsDefault;
         this.emptyCsvAsDefault = isOneField && settings.isOn(FormatSetting.INPUT_FORMAT_CSV_EMPTY_AS_DEFAULT)

@@ -5,7 +5,7 @@ import io.millrace.values.allowance.Allowance;
 /** A stable sort of row numbers: merge sort over ints, insertion sort for short runs. */
 public final class RowSort {
     private static final int SHORT = 12;
-    /** Sorting so many takes long enough to ask whether anybody still waits. */
+    /** Sorting this many rows takes long enough to check for cancellation. */
     private static final int LONG = 1 << 16;
 
     private RowSort() {}

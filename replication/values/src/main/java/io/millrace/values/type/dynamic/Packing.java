@@ -15,7 +15,7 @@ import java.util.function.ObjIntConsumer;
 final class Packing {
     /** Of types and values inside each other. It bounds every recursion over packed bytes. */
     static final int MAX_DEPTH = 300;
-    /** Packed bytes depend on nobody's settings. */
+    /** Packed bytes do not depend on any query's settings. */
     static final FormatSettings SETTINGS = FormatSettings.defaults(ZoneOffset.UTC);
 
     private Packing() {}

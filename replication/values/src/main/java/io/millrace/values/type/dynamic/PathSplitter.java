@@ -62,7 +62,7 @@ public final class PathSplitter {
             known.put(path, path);
         }
         for (int row = 0; row < objects.rowCount(); row++) {
-            // Steps of the golden ratio: every n-th row would miss what comes in turns.
+            // Steps of the golden ratio: every n-th row would miss periodic patterns.
             if (Integer.toUnsignedLong(row * 0x9E3779B1) * objects.rowCount() >>> 32 < SAMPLE_ROWS) {
                 count(Cells.plainRow(objects, row));
                 sampledRows++;
@@ -116,7 +116,7 @@ public final class PathSplitter {
         StringColumn rest = Packing.column(objects.rowCount(), this::splitRow);
         List<Path> fitting = chosen.stream().filter(path -> path.isOpen).toList();
         if (fitting.size() < chosen.size()) {
-            return takeOut(fitting); // only once: the others have as many types as before
+            return takeOut(fitting); // at most once: the other paths have as many types as before
         }
         return Optional.of(new SplitObjects(type, chosen.stream().map(Path::build).toList(), rest));
     }

@@ -143,7 +143,7 @@ final class FloatReader extends ValueReader {
         }
         int point = text.indexOf('.');
         String whole = point < 0 ? text : text.substring(0, point);
-        // Whoever writes an exponent has a float.
+        // A text with an exponent is meant as a float.
         return Double.isInfinite(nearest) || !text.contains("e") && !text.contains("E")
                 && new BigDecimal(whole).compareTo(BigDecimal.valueOf(nearest)) != 0;
     }

@@ -41,7 +41,7 @@ public final class BestEffort {
         try {
             return read(bytes, from, endExclusive) == endExclusive;
         } catch (ParseFailure e) {
-            return false; // no time: what the caller asks
+            return false; // the text is no time, which is the result
         }
     }
 

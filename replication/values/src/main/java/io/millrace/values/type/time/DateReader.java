@@ -19,7 +19,7 @@ final class DateReader extends ValueReader {
     private final boolean wide;
     private final TimeGuard guard;
     private int days;
-    /** Whether the last text is one for the guard. It is not remembered, so that each repetition is reported too. */
+    /** Whether the last text must be reported to the guard. It is not cached, so that each repetition is reported too. */
     private boolean isChanged;
     private long lastText;
     private short lastTail;
@@ -99,7 +99,7 @@ final class DateReader extends ValueReader {
         boolean exists = CivilDate.exists(year, month, day);
         if (!exists || !guard.range().holds(days)) {
             isChanged = !exists || context.isExact || !TimeGuard.isPlaceholder(year);
-            // With more digits behind it, it is no date at all: the caller says so.
+            // With more digits behind it, it is no date at all: the caller reports that.
             if (isChanged && !digits(b, q, end, 1)) {
                 report(b, start, q, exists);
             }
@@ -168,7 +168,7 @@ final class DateReader extends ValueReader {
         return JsonScan.expect('\'', b, bare(b, JsonScan.expect('\'', b, p, end), end), end);
     }
 
-    /** A time of day behind the date is let pass. */
+    /** A time of day after the date is accepted. */
     @Override
     public void whole(byte[] b, int from, int endExclusive) {
         int time = endOfDate(b, from, endExclusive);

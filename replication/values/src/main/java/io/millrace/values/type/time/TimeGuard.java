@@ -90,7 +90,7 @@ public final class TimeGuard {
         count(why);
     }
 
-    /** Programs write dates of these years for "none" and "for ever". In text they go to the edge of the range, and nobody is told. */
+    /** Programs write dates of these years for "none" and "for ever". In text they go to the edge of the range, without a report. */
     static boolean isPlaceholder(int year) {
         return year == 0 || year == 1 || year == 9999;
     }
