@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The columns that all compiled schemas of one decoder fill. Owned by one thread. */
 public final class AvroColumns {
-    /** A few compressed bytes can stand for any number of values. */
+    /** Limits the growth of the columns, because a few compressed bytes can expand to any number of values. */
     private static final long MAX_GROWTH_BYTES = Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 6);
     private static final int VALUES_PER_CHECK = 1024;
 
@@ -31,11 +31,11 @@ public final class AvroColumns {
     final FormatSettings settings;
     private final List<AvroSlot> slots = new ArrayList<>();
     private final ColumnBuilder[] builders;
-    /** Of the Variant values that are being read. They have not reached their columns yet. */
+    /** The builders of the Variant values that are being read, which have not reached their columns yet. */
     final List<ColumnBuilder> pending = new ArrayList<>();
     private @Nullable UnknownFields unknown;
     private int valueCount;
-    /** At the first check of this message and block, or -1. Small messages are never measured. */
+    /** The size of the columns at the first check of this message and block, or -1. Small messages are never measured. */
     private long firstSizeBytes = -1;
 
     /** @param omit appends the default to the column at a position */
@@ -95,7 +95,7 @@ public final class AvroColumns {
         return AvroUnknowns.around(compiler.byName(record, filled, ""), record, filled, "", told);
     }
 
-    /** The step that fills the elements of a named Tuple, which also tells of the record's other fields. */
+    /** The step that fills the elements of a named Tuple, and also reports the record's other fields. */
     AvroStep watching(AvroStep step, AvroType record, List<AvroSlot> elements, AvroSlot tuple) {
         UnknownFields told = unknown;
         return told == null || tuple.path().isEmpty() ? step

@@ -114,7 +114,7 @@ final class AvroCursor {
         return (int) count;
     }
 
-    /** Passes bytes, and returns where they begin. */
+    /** Skips bytes, and returns where they begin. */
     int take(int length) {
         if (length > remaining()) {
             throw cutOff();

@@ -23,7 +23,7 @@ import io.millrace.values.type.time.TimeType;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles the steps for numbers, bytes and enums. Values that are stored as they come take a short way. */
+/** Compiles the steps for numbers, bytes and enums. Values that are stored as they come take a fast path. */
 final class AvroScalars {
     private AvroScalars() {}
 
@@ -104,7 +104,7 @@ final class AvroScalars {
             if (range.holds(day)) {
                 to.putStored(day);
             } else {
-                to.putDay(day); // its error shows the date
+                to.putDay(day); // out of range: putDay's error shows the date
             }
         };
     }

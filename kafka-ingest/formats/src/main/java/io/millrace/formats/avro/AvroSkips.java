@@ -5,7 +5,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles the steps that pass values which no column wants. For one schema, owned by one thread. */
+/** Compiles the steps that skip values which no column takes. For one schema, owned by one thread. */
 final class AvroSkips {
     private final IdentityHashMap<AvroType, AvroStep> known = new IdentityHashMap<>();
 

@@ -37,7 +37,7 @@ interface AvroStep {
         return in -> all[in.readIndex(all.length, "union")].read(in);
     }
 
-    /** For what is an error only if the data has it. */
+    /** A step that fails when it runs, for a mismatch that is an error only if such a value occurs. */
     static AvroStep failing(ErrorCode code, @Nullable String message) {
         return in -> {
             throw new ParseFailure(code, String.valueOf(message), in.position);

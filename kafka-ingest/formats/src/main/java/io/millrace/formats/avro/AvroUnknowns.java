@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a row or a Tuple, and tells of the fields of its record that nothing takes. All records of a schema have the same fields, so only
+ * Reads a row or a Tuple, and reports the fields of its record that nothing takes. All records of a schema have the same fields, so only
  * the first one of a block is read a second time for them, unless they are kept. Owned by one thread.
  */
 final class AvroUnknowns implements AvroStep {

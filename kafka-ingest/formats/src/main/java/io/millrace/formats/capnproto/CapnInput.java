@@ -12,7 +12,7 @@ final class CapnInput {
 
     byte[] bytes = {};
     private final long maxMessageBytes;
-    /** And the end of the last one. */
+    /** Where each segment starts, and where the last one ends. */
     private final long[] segmentStarts = new long[MAX_SEGMENTS + 1];
     private int segmentCount;
     private int start;

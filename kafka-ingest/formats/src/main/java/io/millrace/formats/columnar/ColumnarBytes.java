@@ -5,7 +5,7 @@ import io.millrace.values.error.UserException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Checked access to input. All buffers are little-endian views of arrays. */
+/** Bounds-checked access to input. All buffers are little-endian views of arrays. */
 public final class ColumnarBytes {
     /** Of nested fields and of metadata. */
     public static final int MAX_DEPTH = 100;

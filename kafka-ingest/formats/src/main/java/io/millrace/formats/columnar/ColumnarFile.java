@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The batches of one input. Owned by one thread. */
 public interface ColumnarFile {
-    /** Reads only the schema. In place of all other calls. */
+    /** Reads only the schema. Call it instead of all other methods. */
     List<? extends FieldOutline> readOutline();
 
     /** Moves to the next batch and returns its number of rows, or -1 at the end. */

@@ -27,7 +27,7 @@ final class ColumnarMatcher {
     private final IntConsumer countValue;
     private final List<SchemalessValue> unfinished = new ArrayList<>();
 
-    /** @param countValue is told the length of each value */
+    /** @param countValue gets the length of each value */
     ColumnarMatcher(ColumnarRows.Matching rules, FormatSettings settings, IntConsumer countValue) {
         this.settings = settings;
         this.rules = rules;
@@ -44,7 +44,7 @@ final class ColumnarMatcher {
         return unfinished.stream().mapToLong(SchemalessValue::sizeBytes).sum();
     }
 
-    /** Null if the column is missing, and may be. */
+    /** Null if the file lacks the column and that is allowed. */
     @Nullable
     IntConsumer match(List<? extends ColumnarField> fields, String name, TypedInput to, Runnable onNull) {
         List<ColumnarField> path = find(fields, name);
@@ -131,7 +131,7 @@ final class ColumnarMatcher {
         return new Step(field.open(List.of(member.cursor())), member.copy());
     }
 
-    /** GeoParquet begins a shape with its byte order, 0 or 1, and no text of an array or a tuple begins so. */
+    /** A GeoParquet shape begins with its byte order, 0 or 1, which the text of an array or a tuple never does. */
     private static IntConsumer refusingShapes(ColumnarField field, FieldCursor in, TypedInput to, Runnable put) {
         DataType type = TypeTraits.plain(to.type());
         if (field.kind() != ColumnarKind.BYTES

@@ -17,7 +17,7 @@ import java.util.function.IntFunction;
 
 /** Copies the rows of one file after another into columns. Owned by one thread. */
 public final class ColumnarRows {
-    /** A few compressed bytes can stand for any number of values. */
+    /** Limits the growth of the columns, because a few compressed bytes can expand to any number of values. */
     private static final long MAX_GROWTH_BYTES = Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 6);
     private static final int CHECK_EVERY_BYTES = 1 << 20;
     private static final int MIN_COUNTED_BYTES = 1024;

@@ -79,7 +79,7 @@ final class SchemalessValue {
         return own;
     }
 
-    /** The member that is the type, or else the only one of its sort. */
+    /** The Variant's member that equals the type, or else its only member of the same sort. */
     private static @Nullable DataType member(DataType own, VariantType variant) {
         for (BiPredicate<DataType, DataType> fits : List.<BiPredicate<DataType, DataType>> of(DataType::equals,
                 SchemalessValue::isOfOneSort)) {

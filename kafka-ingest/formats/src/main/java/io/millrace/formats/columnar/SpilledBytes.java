@@ -1,7 +1,7 @@
 package io.millrace.formats.columnar;
 
 /**
- * Keeps an input that is too large for the heap. Whoever lends it to a decoder removes it afterwards. Both methods report a failure
+ * Keeps an input that is too large for the heap. The caller that lends it to a decoder deletes it afterwards. Both methods report a failure
  * as a {@link io.millrace.values.error.UserException}.
  */
 public interface SpilledBytes extends PlacedBytes {

@@ -41,7 +41,7 @@ public enum FileCompression {
     /** Of xz and Brotli, whose defaults are slow and need much memory. */
     private static final int LEVEL = 3;
 
-    /** A pattern of the first bytes in hexadecimal digits; empty if they do not tell. */
+    /** A pattern of the first bytes in hexadecimal digits; empty if the format has no magic bytes. */
     private final String magic;
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     private final List<String> names;
@@ -96,7 +96,7 @@ public enum FileCompression {
         return this != BROTLI && this != DEFLATE;
     }
 
-    /** Data that are cut off, or that other bytes follow, fail with an IOException: a part never passes for the whole. */
+    /** Data that are cut off, or that other bytes follow, fail with an IOException: partial data never count as complete. */
     public InputStream reader(InputStream in) throws IOException {
         return switch (this) {
             case NONE -> in;

@@ -30,7 +30,7 @@ public final class Lz4Frames extends UnpackedBlocks {
     private static final int WINDOW = 0xFFFF;
     /** Where the content of a block that refers back begins in {@link #plain}; before it is the window. */
     private static final int START = REPEATED + WINDOW;
-    /** A token for 15 literals and more, and for 4 repeated bytes; how many more literals; they; how far back the repetition is. */
+    /** The prefix: a token for 15 or more literals and a match of 4 bytes; the extra literal length; the literals; the match offset. */
     private static final int MORE_LITERALS = WINDOW - 15;
     private static final int LITERALS = 1 + MORE_LITERALS / 255 + 1;
     private static final int PREFIX = LITERALS + WINDOW + 2;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A block in the making: one builder per field. Owned by one thread; after {@link #build()} only {@link #clear()}. */
+/** Builds a block: one builder per field. Owned by one thread; after {@link #build()} only {@link #clear()}. */
 public final class BlockBuilder {
     private final Schema schema;
     private final ColumnBuilder[] columns;

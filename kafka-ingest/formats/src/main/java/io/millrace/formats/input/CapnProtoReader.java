@@ -35,7 +35,7 @@ final class CapnProtoReader extends BinaryRowReader {
             try {
                 rows = new CapnRowInput(schema, settings, fields::appendOmitted);
             } catch (UserException e) {
-                throw DecoderUnavailableException.misconfigured(e); // not the fault of a message
+                throw DecoderUnavailableException.misconfigured(e); // a missing or wrong schema is not the fault of a message
             }
             rows.bind(fields.target()::column);
             generation = current;

@@ -267,7 +267,7 @@ final class CsvReader extends HeaderedReader {
                 return q;
             }
         } catch (ParseFailure e) {
-            // The setting asks for silence here: whoever wants to know of bad fields leaves it off.
+            // The setting asks that bad fields be replaced silently; with it off, they are reported.
         }
         to.truncate(before);
         fields.appendOmitted(column);
@@ -287,7 +287,7 @@ final class CsvReader extends HeaderedReader {
     @Override
     int rowEnd(byte[] b, int p, int end, long rowNumber) {
         int q = blanks(b, p, end);
-        // One delimiter more than there are fields is let pass.
+        // One trailing delimiter is allowed.
         if (q < end && b[q] == delimiter) {
             q = blanks(b, q + 1, end);
         }
@@ -298,7 +298,7 @@ final class CsvReader extends HeaderedReader {
         return lineEnd(b, q, end);
     }
 
-    /** Quoted fields may hold line feeds, but after an error nobody knows which quotes are which: the next line it is. */
+    /** Quoted fields may hold line feeds, but after an error opening and closing quotes look alike, so this skips to the next line. */
     @Override
     int resync(byte[] b, int rowStart, int p, int end) {
         return nextLine(b, Math.min(p, end), end);

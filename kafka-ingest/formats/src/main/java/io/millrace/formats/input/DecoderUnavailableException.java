@@ -5,8 +5,8 @@ import io.millrace.values.error.UserException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * "Not now": something that a format needs, such as a schema registry, cannot be reached. This says nothing about the message, so it is
- * no {@link UserException} and no error mode applies to it. The same bytes are decoded again later.
+ * A retriable failure: something that a format needs, such as a schema registry, cannot be reached. This says nothing about the message, so
+ * it is no {@link UserException} and no error mode applies to it. The same bytes are decoded again later.
  *
  * <p>A format throws it instead of waiting, because its thread also reads other topic partitions.
  */

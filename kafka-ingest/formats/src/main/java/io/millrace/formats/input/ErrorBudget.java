@@ -4,7 +4,7 @@ import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
 
-/** Counts the bad rows that {@code input_format_allow_errors_num} and {@code _ratio} forgive. Owned by a decoder's thread. */
+/** Counts the bad rows that {@code input_format_allow_errors_num} and {@code _ratio} allow. Owned by a decoder's thread. */
 final class ErrorBudget {
     private final double allowedNumber;
     private final double allowedRatio;
@@ -26,7 +26,7 @@ final class ErrorBudget {
         rows++;
     }
 
-    /** Takes note of a bad row, or throws what the user is to see. */
+    /** Counts a bad row, or throws the user's error if no more are allowed. */
     void spend(RowReader reader, ParseFailure e, long rowNumber) {
         if (!isForgiving() || !reader.canResync() || !e.isOfRow()) {
             throw reader.atRow(e, rowNumber).toUser();

@@ -24,7 +24,7 @@ final class FieldReaders {
     final Schema schema;
     final ReadContext context;
     final RuleScanner rules;
-    /** Not the context's, which a value's reader may need for the content. */
+    /** Separate from the context's JsonText, which a value's reader may need for the string's content. */
     private final JsonText string;
     private final ValueReader[] readers;
     private final boolean[] nullAsDefault;
@@ -118,7 +118,7 @@ final class FieldReaders {
     int byRule(int column, EscapingRule rule, RuleScanner.Stop stop, byte[] b, int p, int end) {
         DataType type = schema.field(column).type();
         if (rule == EscapingRule.CSV && type instanceof TupleType) {
-            return readers[column].csv(b, p, end); // has several fields
+            return readers[column].csv(b, p, end); // a tuple has several fields
         }
         int q = nullAsDefault[column] || type.isNullable() ? rules.afterNull(rule, stop, b, p, end) : -1;
         if (q < 0) {
@@ -146,7 +146,7 @@ final class FieldReaders {
         } catch (ParseFailure e) {
             throw new ParseFailure(
                     e.code() == ErrorCode.CANNOT_PARSE_TEXT ? ErrorCode.UNEXPECTED_DATA_AFTER_PARSED_VALUE : e.code(),
-                    String.valueOf(e.getMessage()), q); // its position may be in a copy
+                    String.valueOf(e.getMessage()), q); // the position in e may refer to a copy of the text
         }
         return q;
     }

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Formats with the fields of a row in a fixed order, which a header of names, and one of types, may tell. */
+/** Formats with the fields of a row in a fixed order, which a header of names, and one of types, may give. */
 abstract class HeaderedReader extends RowReader {
     private final FormatSettings settings;
     private final boolean names;
@@ -81,7 +81,7 @@ abstract class HeaderedReader extends RowReader {
         return false;
     }
 
-    /** Whether the byte is left out if only its like follow it, up to the end of the input. */
+    /** Whether a run of this byte is ignored at the end of the input. */
     boolean isSkippedAtEnd(byte c) {
         return false;
     }
@@ -97,7 +97,7 @@ abstract class HeaderedReader extends RowReader {
     }
 
     /**
-     * Called when the header or the first row, which begins at {@code p}, has failed. So data with the usual line ends pay nothing.
+     * Called when the header or the first row, which begins at {@code p}, has failed. Usual line ends thus cost no check.
      *
      * @return whether its line ends explain that, and are read as such from now on
      */
@@ -163,7 +163,7 @@ abstract class HeaderedReader extends RowReader {
     final void inOrderOf(List<String> found, int p) {
         order = new int[found.size()];
         Arrays.fill(present, false);
-        // What is spelt like the column goes before another letter case of it.
+        // A name spelt exactly like the column wins over one in another letter case.
         boolean[] exact = new boolean[present.length];
         for (String name : found) {
             if (columnNames.isExact(name)) {
@@ -198,7 +198,7 @@ abstract class HeaderedReader extends RowReader {
             anyPresent |= one;
         }
         if (!anyPresent) {
-            // Every row would be nothing but defaults: the header is none, or has another delimiter.
+            // Every row would be nothing but defaults: the line is no header, or has another delimiter.
             throw inHeader("No name in the header is a column of the table: '" + String.join("', '", found) + "'"
                     + otherDelimiter(found), p);
         }
@@ -261,7 +261,7 @@ abstract class HeaderedReader extends RowReader {
         try {
             r = q < end ? headerLine(b, q, end, second) : q;
         } catch (ParseFailure e) {
-            return q; // no line of types: it is read as a row, which tells what is wrong with it
+            return q; // not a line of types: it is read as a row, whose error says what is wrong
         }
         joinTypes(second);
         boolean isTypes = second.size() == found.size();
@@ -286,7 +286,7 @@ abstract class HeaderedReader extends RowReader {
         return !line.isEmpty() && (isExact || !canBeData);
     }
 
-    /** Whether the column can hold any text, so that none can be told to be a mistake. */
+    /** Whether the column accepts any text, so that a name in it cannot be told from a value. */
     final boolean holdsText(int column) {
         return holdsText(fields.schema.field(column).type());
     }

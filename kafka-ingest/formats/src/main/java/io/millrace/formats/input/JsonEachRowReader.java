@@ -92,7 +92,7 @@ final class JsonEachRowReader extends RowReader {
     @Override
     int prefix(byte[] b, int p, int end) {
         ended = false;
-        // Alone it is an error, as in ClickHouse.
+        // A byte order mark with nothing after it is an error, as in ClickHouse.
         int afterMark = ByteOrderMark.skip(b, p, end);
         int q = JsonScan.skipSpace(b, afterMark == end ? p : afterMark, end);
         inBrackets = q < end && b[q] == '[';
@@ -173,7 +173,7 @@ final class JsonEachRowReader extends RowReader {
         }
     }
 
-    /** Short, so that it is compiled into its caller: what is rare stands elsewhere. */
+    /** Kept short so that the JIT inlines it; rare cases are in other methods. */
     private int ofColumn(byte[] b, int p, int end, JsonKeys.Key key) {
         int column = key.column;
         if (seenInRow[column] == rowSerial && !replaces(b, end, key)) {
@@ -257,7 +257,7 @@ final class JsonEachRowReader extends RowReader {
         try {
             var _ = skipAndTell(b, p, end, key);
         } catch (ParseFailure _) {
-            // Columns read some values that are not JSON, such as nan. Counting must not break such a message.
+            // Columns accept some values that are not JSON, such as nan. Counting unknown fields must not fail such a message.
         }
     }
 

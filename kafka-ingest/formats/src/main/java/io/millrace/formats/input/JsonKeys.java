@@ -42,7 +42,7 @@ final class JsonKeys {
         /** Counts it, if no column takes it. */
         @Nullable
         FieldTally tally;
-        /** The number of the row that last told of it. */
+        /** The number of the row that last reported this key as unknown. */
         long notedInRow;
 
         Key(byte[] name, int column, boolean isExact) {

@@ -12,7 +12,7 @@ import io.millrace.values.type.Schema;
 final class JsonObjectsReader extends RowReader {
     private final JsonEachRowReader rows;
     private final JsonEnvelope envelope;
-    /** Gets the members' names; -1 for none. */
+    /** The column that gets the members' names; -1 for none. */
     private final int nameColumn;
     private boolean isEmpty;
 

@@ -48,7 +48,7 @@ public final class OmittedMask {
         return rows != null && rows.get(row);
     }
 
-    /** Whether any row left the field out: false spares computing the DEFAULT expression. */
+    /** Whether any row left the field out: false avoids computing the DEFAULT expression. */
     public boolean hasOmitted(int position) {
         BitSet rows = byColumn[position];
         return rows != null && !rows.isEmpty();

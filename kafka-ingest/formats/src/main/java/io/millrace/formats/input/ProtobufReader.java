@@ -61,7 +61,7 @@ final class ProtobufReader extends BinaryRowReader {
             case SINGLE, CONFLUENT -> end;
         };
         if (rowEnd == NO_ROW || rowEnd == end && mayContinue) {
-            return rowEnd; // a stream asks again for a row that ends with its bytes
+            return rowEnd; // the stream decoder retries a row that ends exactly where its buffer ends
         }
         ProtobufRowInput input = framing == ProtobufFraming.CONFLUENT ? registered(b, p, end)
                 : inputs.configured();
@@ -72,7 +72,7 @@ final class ProtobufReader extends BinaryRowReader {
         return rowEnd;
     }
 
-    /** No field starts with a magic byte, so an id in the value is never mistaken, and outranks a header that was passed on. */
+    /** No field starts with a magic byte, so an id in the value is unambiguous. It wins over a Kafka header, which may be forwarded. */
     private ProtobufRowInput registered(byte[] b, int p, int end) {
         byte[] id = idInHeader;
         if (id == null || p < end && SchemaId.sizeBytes(b[p]) > 0) {

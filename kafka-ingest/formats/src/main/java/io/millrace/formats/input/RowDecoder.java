@@ -33,7 +33,7 @@ public interface RowDecoder {
     default void nextIsFrom(String topic, byte @Nullable [] schemaId) {}
 
     /**
-     * From now on it tells of the fields that no column takes. Call it before the first message.
+     * From now on the decoder reports the fields that no column takes. Call it before the first message.
      *
      * @return false if the format does not, and nothing has changed
      */
@@ -41,9 +41,9 @@ public interface RowDecoder {
         return false;
     }
 
-    /** Starts the count of rows that {@code input_format_allow_errors_num} and {@code _ratio} forgive anew. */
+    /** Resets the count of bad rows that {@code input_format_allow_errors_num} and {@code _ratio} allow. */
     void resetErrors();
 
-    /** Bad rows skipped since the decoder was made: what those settings forgave. */
+    /** The bad rows that were skipped under those settings since the decoder was made. */
     long skippedRowCount();
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamDecoder {
     private static final int MIN_START_BYTES = 64 * 1024;
-    /** More than any value whose failure may name its beginning instead of where it stopped. */
+    /** Longer than any value whose failure may report where the value begins instead of where parsing stopped. */
     private static final int MIN_MORE_BYTES = 4096;
     private static final int ROWS_PER_SIZE_CHECK = 256;
 
@@ -146,7 +146,7 @@ public final class StreamDecoder {
         finished = true;
     }
 
-    /** Rows forgiven so far. */
+    /** The bad rows skipped so far. */
     public long skippedRowCount() {
         return budget.skipped();
     }

@@ -57,7 +57,7 @@ final class TsvReader extends HeaderedReader {
         return Lines.skip(b, super.start(b, p, end), end, skipLines);
     }
 
-    /** A first line that ends with CRLF is never right as it stands: a value would have to escape its carriage return. */
+    /** Detects CRLF in the first line. That is unambiguous, because a value would have to escape its carriage return. */
     @Override
     boolean learnLineEnd(byte[] b, int p, int end) {
         if (crlf || endsAtCr) {

@@ -26,7 +26,7 @@ final class ValuesReader extends RowReader {
 
     @Override
     int prefix(byte[] b, int p, int end) {
-        // A file's first byte stands behind VALUES and a line end.
+        // The data of a file, and so its byte order mark, follow VALUES and a line end.
         return ByteOrderMark.skip(b, JsonScan.skipSpace(b, p, end), end);
     }
 
@@ -107,7 +107,7 @@ final class ValuesReader extends RowReader {
         }
         int endOfExpression = fallback.end(b, p, end);
         if (endOfExpression >= end) {
-            // Without what must follow it, nobody knows whether it is complete.
+            // Without the delimiter after it, the expression may be cut off.
             throw notAnExpression(column, b, p, end, end);
         }
         try {
@@ -184,7 +184,7 @@ final class ValuesReader extends RowReader {
             if (doesNotFit(e)) {
                 throw fields.ofColumn(e, column);
             }
-            // No literal either; the caller reports what it found first.
+            // Not a literal of the other kind either; the caller reports its first failure.
             return -1;
         }
     }

@@ -24,7 +24,7 @@ public final class Lines {
         return hasReturn;
     }
 
-    /** The end of the line that {@code p} is in, without its carriage return, which a text would take for its own. */
+    /** The end of the line that {@code p} is in, before its carriage return, which would otherwise become part of a string. */
     public static int beforeCrLf(byte[] b, int p, int end, boolean hasEscapes) {
         int q = p;
         while (q < end && b[q] != '\n') {

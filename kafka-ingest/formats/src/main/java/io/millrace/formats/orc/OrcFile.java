@@ -117,7 +117,7 @@ public final class OrcFile implements ColumnarFile {
         footerHeldBytes = budget.heldBytes();
     }
 
-    /** Hive 0.11 wrote no mark into the postscript. So that the end of a cut file is not taken for one, all of it must make sense. */
+    /** Hive 0.11 wrote no magic into the postscript. All of it is validated, so that the end of a truncated file is not taken for one. */
     private boolean isEarlyPostScript(long from, long end) {
         if (from < MAGIC.length()) {
             return false;

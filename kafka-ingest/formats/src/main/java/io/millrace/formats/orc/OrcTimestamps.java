@@ -13,7 +13,7 @@ import java.time.zone.ZoneRules;
 
 /**
  * A timestamp is two numbers: seconds since 2015 began in the writer's zone, and nanoseconds with their trailing zeros counted in 3 bits.
- * It means a time on the clock, so a reader in another zone gets another instant.
+ * It means a wall-clock time, so a reader in another zone gets another instant.
  */
 public final class OrcTimestamps {
     private static final long NANOS_PER_SECOND = 1_000_000_000;

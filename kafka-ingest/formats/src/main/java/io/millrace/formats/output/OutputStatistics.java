@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record OutputStatistics(long elapsedNs, long rowsRead, long bytesRead, long rowsBeforeLimit,
         Optional<Block> totals, Optional<Block> extremes) {
-    /** For formats and places where nobody asks. */
+    /** For formats and callers that need no statistics. */
     public static final OutputStatistics NONE = new OutputStatistics(0, 0, 0, -1);
 
     public OutputStatistics(long elapsedNs, long rowsRead, long bytesRead, long rowsBeforeLimit) {

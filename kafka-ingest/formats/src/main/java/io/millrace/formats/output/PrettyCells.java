@@ -14,7 +14,7 @@ import io.millrace.values.type.number.NumberRules;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** What the formats for people know of a value: which side it leans to, and how to say a large number in words. */
+/** What human-readable formats need of a value: its alignment, and a large number in words. */
 final class PrettyCells {
     private static final String[] UNITS = {"", " thousand", " million", " billion", " trillion", " quadrillion",
         " quintillion",
@@ -77,7 +77,7 @@ final class PrettyCells {
         writers[field].text(c, row, scratch);
         double value = Double.parseDouble(javaNumber(scratch.copyString()));
         double size = Math.abs(value);
-        // What has that many digits is more often a limit or an identifier than a quantity.
+        // A number with that many digits is more often a limit or an identifier than a quantity.
         if (!Double.isFinite(value) || size <= threshold || size >= 1e18 && size <= 0x1p64) {
             return "";
         }

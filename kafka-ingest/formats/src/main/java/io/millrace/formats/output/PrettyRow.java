@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param number its number in the result, from 1
  * @param cells  the text of each field
- * @param tip    what stands behind the row
+ * @param tip    the text printed after the row
  */
 record PrettyRow(long number, List<byte[]> cells, String tip) {
     PrettyRow {

@@ -27,7 +27,7 @@ final class XmlEncoder implements BlockEncoder {
         }
     }
 
-    /** Column names that are no names in XML are called field. */
+    /** A column whose name is not a valid XML name gets the tag "field". */
     private static boolean isTag(String name) {
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);

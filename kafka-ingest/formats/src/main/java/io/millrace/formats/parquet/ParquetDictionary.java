@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The distinct byte arrays of a chunk, and the codes of its open page. */
 final class ParquetDictionary {
-    /** A chunk goes on without its dictionary when that is larger. */
+    /** A chunk stops using its dictionary when that grows larger than this. */
     private static final int MAX_BYTES = 1 << 20;
-    /** Or when more than a quarter of its plain values are distinct, once it has had so many values or bytes. */
+    /** It also stops if more than a quarter of its plain values are distinct, once it has had this many values or bytes. */
     private static final int TRIAL_VALUES = 2048;
     private static final int TRIAL_BYTES = 32 << 10;
     /** A few rows may bring the dictionary of a whole batch. Remembering its entries would cost more than it saves. */
@@ -59,7 +59,7 @@ final class ParquetDictionary {
      * @param rows    in the column, or absent
      * @param isCoded whether the column is the dictionary of the rows
      */
-    @SuppressWarnings("ReferenceEquality") // only the same column has its entries in the same places
+    @SuppressWarnings("ReferenceEquality") // the cached codes are valid only for the very same column object
     void put(Column column, int[] rows, boolean isCoded) {
         if (page.length - pageCount < rows.length) {
             page = Arrays.copyOf(page,
@@ -103,7 +103,7 @@ final class ParquetDictionary {
         int count = 0;
         for (int i = from; i < pageCount; i++) {
             int row = page[i];
-            int isNew = known[row] == 0 ? 1 : 0; // without a branch, which could seldom be guessed
+            int isNew = known[row] == 0 ? 1 : 0; // branchless, since the branch would often be mispredicted
             unknown[count] = row;
             count += isNew;
             known[row] += isNew;

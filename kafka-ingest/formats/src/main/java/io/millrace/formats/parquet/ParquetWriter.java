@@ -142,7 +142,7 @@ public final class ParquetWriter implements ColumnarWriter {
         }
     }
 
-    /** Pages and row groups end only between runs, so a run must be small beside them. */
+    /** Pages and row groups end only between runs, so a run must be much smaller than they are. */
     private boolean fits(List<Column> columns, int fromRow, int endRow) {
         long total = 0;
         for (Column column : columns) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How one field lies in the columns. */
+/** How one field maps to the columns. */
 sealed interface FieldMatch {
     ProtoField field();
 

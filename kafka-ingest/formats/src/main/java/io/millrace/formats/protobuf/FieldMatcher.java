@@ -178,7 +178,7 @@ final class FieldMatcher {
         }
     }
 
-    /** A wrapper that is there holds a value, also for a column that names the field inside it. */
+    /** A wrapper message that is present holds a value, even for a column that names the field inside it. */
     private FieldMatch nested(ProtoField field, @Nullable ColumnSlot tuple, List<Wanted> columns) {
         FieldMatch.Members members = members(field.message(), columns);
         return unwraps && isWrapper(field.message()) && columns.size() == 1 && members.fields().size() == 1
@@ -231,7 +231,7 @@ final class FieldMatcher {
                 IntStream.range(0, size).mapToObj(i -> value(field, slot.inner(i), false)).toList());
     }
 
-    /** For as many elements as the message has fields: those in their order, unless the names tell another. */
+    /** The field for each element of a tuple as long as the message: by position, unless the names give another order. */
     private static List<String> fieldsFor(List<String> elements, boolean isEntry, ProtoMessage message) {
         List<String> fields = message.fields().stream().map(ProtoField::name).toList();
         if (elements.isEmpty() || FieldOrder.isByPosition(elements, fields)) {

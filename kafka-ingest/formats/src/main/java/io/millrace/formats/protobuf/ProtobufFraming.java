@@ -1,6 +1,6 @@
 package io.millrace.formats.protobuf;
 
-/** What stands around the messages. Lengths are varints. */
+/** How messages are framed. Lengths are varints. */
 public enum ProtobufFraming {
     /** Protobuf: each row has its length before it. */
     DELIMITED,

@@ -50,7 +50,7 @@ public abstract class TaggedRows {
     /** Appends the row's values and returns where it ends. Throws {@link ParseFailure} or {@link UserException}. */
     public abstract int read();
 
-    /** If not, the caller appends the column's default. */
+    /** Whether the row had a value for the column. If not, the caller appends the default. */
     public final boolean isGiven(int column) {
         return isGiven[column];
     }

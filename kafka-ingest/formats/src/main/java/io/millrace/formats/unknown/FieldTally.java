@@ -19,7 +19,7 @@ public final class FieldTally {
     }
 
     final String name;
-    /** Those that this one counts for. */
+    /** The tallies of the fields that this one counts as a group. */
     final List<FieldTally> members;
     /** Messages are named by their serial numbers. */
     final long firstMessage;
@@ -53,7 +53,7 @@ public final class FieldTally {
         }
     }
 
-    /** Nobody reads it any more, so the field must be told again. */
+    /** Whether this tally is no longer read, so that the field must be reported again. */
     public boolean isRetired() {
         return isRetired;
     }

@@ -26,7 +26,7 @@ public record UnknownField(String name, long messages, Origin first, String exam
         return PLAIN_NAME.matcher(name).matches();
     }
 
-    /** With the messages of a later sighting. */
+    /** Adds the messages of a later report of the same field. */
     public UnknownField plus(UnknownField later) {
         UnknownField typed = type.isEmpty() ? later : this;
         return new UnknownField(name, messages + later.messages, first, typed.example, typed.type);

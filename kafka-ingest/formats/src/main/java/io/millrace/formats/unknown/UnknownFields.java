@@ -125,7 +125,7 @@ public final class UnknownFields {
     }
 
     /**
-     * For a field whose type a schema tells. It is counted by its {@link #group}.
+     * For a field whose type a schema declares. It is counted by its {@link #group}.
      *
      * @param example JSON, which may be cut off
      */
@@ -212,18 +212,18 @@ public final class UnknownFields {
         }
     }
 
-    /** Whether the present message is the first with some field. */
+    /** Whether the present message is the first with some field, so that {@link #place} must be called. */
     public boolean needsPlace() {
         return !unplaced.isEmpty();
     }
 
-    /** Says which message the present one is. */
+    /** Records the origin of the present message. */
     public void place(UnknownField.Origin origin) {
         unplaced.forEach(tally -> tally.origin = origin);
         unplaced.clear();
     }
 
-    /** The present message is broken, or will be read again. It counts for nothing, and has no say in types. */
+    /** The present message is broken, or will be read again. It is not counted, and does not affect the inferred types. */
     public void forgetMessage() {
         for (Collection<FieldTally> tallies : List.of(byName.values(), groups)) {
             for (FieldTally tally : tallies) {

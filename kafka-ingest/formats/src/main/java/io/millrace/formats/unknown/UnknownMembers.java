@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells of the keys that one named Tuple skips in JSON, under their paths. Expects them in the order of the object before, which spares
- * the lookup. Owned by the decoder's thread.
+ * Reports the keys that one named Tuple skips in JSON, under their paths. Expects them in the order of the object before, which avoids the
+ * lookup. Owned by the decoder's thread.
  */
 public final class UnknownMembers implements SkippedKeys {
     private static final class Member {
@@ -73,7 +73,7 @@ public final class UnknownMembers implements SkippedKeys {
         if (member == null) {
             member = new Member(key, path + "." + name);
             if (known.size() == UnknownFields.MAX_NAMES || key.length > UnknownField.MAX_NAME_BYTES) {
-                return member; // nothing points to it, so memory stays bounded
+                return member; // not cached, so memory stays bounded
             }
             known.put(name, member);
         }

@@ -1,4 +1,4 @@
-/** The fields of messages that no column takes. Readers tell {@link io.millrace.formats.unknown.UnknownFields} of those that they skip. */
+/** The fields of messages that no column takes. Readers report those they skip to {@link io.millrace.formats.unknown.UnknownFields}. */
 @NullMarked
 package io.millrace.formats.unknown;
 
