@@ -13,12 +13,12 @@ import java.util.function.Function;
 /**
  * What attributes do to an element of one file, in XML and YAML alike: {@code from_env} takes the text from the environment,
  * {@code from_file} from another file, as secrets are mounted, {@code incl} the content from the file of {@code include_from};
- * {@code replace} and {@code remove} say how the element is laid over those of earlier files.
+ * {@code replace} and {@code remove} say how the element overrides those in earlier files.
  *
  * @param included what {@code incl="NAME"} stands for
  */
 record Attributes(Path file, Function<String, Optional<ConfigNode>> included) {
-    /** Of one element among others of its name, and of ClickHouse's copy of the configuration. */
+    /** Ignored attributes: they tell elements of one name apart, or concern ClickHouse's preprocessed copy of the configuration. */
     private static final Set<String> MEANINGLESS = Set.of("index", "id", "optional", "hide_in_preprocessed");
 
     /** @param text the element's own, for attributes that do not replace it */
@@ -60,13 +60,13 @@ record Attributes(Path file, Function<String, Optional<ConfigNode>> included) {
         return new ConfigNode(element, children.isEmpty() ? own : "", children, laying, isOverridable);
     }
 
-    /** An element that is nothing but a substitute which nobody defines: ClickHouse's own files have several. */
+    /** Whether the element is dropped because its {@code incl} is undefined. ClickHouse's own files have several such elements. */
     boolean isLeftOut(String element, Map<String, String> attributes) {
         String name = attributes.get("incl");
         return name != null && !isProtecting(element) && included.apply(name).isEmpty();
     }
 
-    /** Whether somebody could come in who should not if there was nothing in it. */
+    /** Whether the element restricts access, so that leaving it empty could let the wrong people in. */
     private static boolean isProtecting(String element) {
         return element.startsWith("password") || element.equals("networks");
     }

@@ -20,7 +20,7 @@ import org.yaml.snakeyaml.error.YAMLException;
 
 /**
  * Reads the main file, then every {@code .xml .yaml .yml} file of {@code conf.d/} and {@code config.d/} beside it in order of
- * name, each laid over the ones before. Below all lies the file of users that the main one names, as ClickHouse's does, with
+ * name, each overriding the earlier ones. The lowest priority has the users file that the main one names, as ClickHouse's does, with
  * those of {@code users.d/} beside it.
  */
 public final class ConfigFiles {
@@ -39,12 +39,12 @@ public final class ConfigFiles {
         return load(main, SUBSTITUTES);
     }
 
-    /** The same. Adds to {@code warnings} what the files say in vain. */
+    /** The same, and adds a warning to {@code warnings} for each thing in the files that has no effect. */
     public static ConfigNode load(Path main, Set<String> warnings) {
         return new ConfigFiles(warnings).readAll(main, SUBSTITUTES);
     }
 
-    /** @param usual the file of substitutes when none is named; nobody's concern until one is wanted of it */
+    /** @param usual the file of substitutes when none is named; it is read only when a substitute is needed */
     public static ConfigNode load(Path main, Path usual) {
         return new ConfigFiles(new HashSet<>()).readAll(main, usual);
     }
@@ -76,7 +76,7 @@ public final class ConfigFiles {
 
     private Function<String, Optional<ConfigNode>> substitutes(Path main, Path usual) {
         Function<String, Optional<ConfigNode>> none = name -> Optional.empty();
-        // A first look, for one key: whether the others find their substitutes is seen when they are read for good.
+        // This first pass only finds include_from; missing substitutes are reported by the second pass.
         Function<String, Optional<ConfigNode>> any = name -> Optional.of(ConfigNode.empty(name));
         Optional<Path> named = read(main, any).value("include_from").map(p -> beside(main, p));
         return named.isPresent()
@@ -99,7 +99,7 @@ public final class ConfigFiles {
         return Files.readString(file).replaceFirst("\\R$", "");
     }
 
-    /** A configuration without a word: every key at its default. */
+    /** An empty configuration: every key has its default. */
     public static ConfigNode empty() {
         return ConfigNode.empty("clickhouse");
     }
@@ -121,15 +121,15 @@ public final class ConfigFiles {
         return name.endsWith(".yaml") || name.endsWith(".yml");
     }
 
-    /** Names the part that is no entity, which may be of a password. */
+    /** The parser's message about an entity quotes the text after the ampersand, which may be part of a password. */
     private static String withoutText(SAXParseException e) {
         String message = String.valueOf(e.getMessage());
         return message.contains("entity") ? "write & as &amp;" : message;
     }
 
-    /** Its message has the whole line, which may hold a password. */
+    /** The exception's message has the whole line, which may hold a password. */
     private static String withoutText(MarkedYAMLException e) {
-        // Without a context it is an alias that no anchor defines, and the problem names it.
+        // Without a context the error is an undefined alias, and its problem text would quote the alias.
         return e instanceof ComposerException && e.getContext() == null
                 ? "a value that begins with * or & must be in quotes"
                 : String.valueOf(e.getProblem());
@@ -155,7 +155,7 @@ public final class ConfigFiles {
             throw new ConfigException("Configuration file " + file + " may not be read by this process's user");
         }
         try {
-            // a name that does not tell is no matter: only XML begins like XML
+            // if the file's ending does not give the format, its first character does
             boolean isXml = isXml(file) || !isYaml(file) && Files.readString(file).stripLeading().startsWith("<");
             return isXml ? XmlText.read(file, rootName, included)
                     : YamlText.read(Files.readString(file), rootName,

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConfigNode(String name, String text, List<ConfigNode> children, Laying laying, boolean isOverridable) {
 
-    /** How an element is laid over others. */
+    /** How an element combines with those of its name in earlier files. */
     public enum Laying {
         MERGE, REPLACE, REMOVE
     }
@@ -63,7 +63,7 @@ public record ConfigNode(String name, String text, List<ConfigNode> children, La
             return new ConfigNode(name, other.text, other.children, Laying.MERGE, other.isOverridable).withoutMarks();
         }
         if (other.children().isEmpty()) {
-            // An element without a word over one with children says nothing, such as a file of comments alone.
+            // An empty element, such as a file with only comments, does not replace one that has children.
             return children.isEmpty() || !other.text().isEmpty() ? other : this;
         }
         List<ConfigNode> merged = new ArrayList<>();
@@ -116,13 +116,13 @@ public record ConfigNode(String name, String text, List<ConfigNode> children, La
         });
     }
 
-    /** Names alone: among the texts are passwords. */
+    /** Shows only names, because the texts include passwords. */
     @Override
     public String toString() {
         return children.isEmpty() ? name : name + children;
     }
 
-    /** An attribute-free look at a path such as {@code logger.level}. */
+    /** The text of the element at a path such as {@code logger.level}, or null. */
     public @Nullable String at(String path) {
         ConfigNode node = this;
         for (String step : path.split("\\.")) {

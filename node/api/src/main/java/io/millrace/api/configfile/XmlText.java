@@ -28,7 +28,7 @@ record XmlText(Attributes attributes) {
             throws IOException, SAXException, ParserConfigurationException {
         DocumentBuilderFactory factory = DocumentBuilderFactory.newInstance();
         factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
-        // A configuration file has no business naming other files or hosts.
+        // A configuration file must not make the parser read other files or contact hosts.
         factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
         DocumentBuilder builder = factory.newDocumentBuilder();
         builder.setErrorHandler(null);

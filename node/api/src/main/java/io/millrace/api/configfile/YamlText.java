@@ -27,7 +27,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 final class YamlText {
     private static final String ATTRIBUTE = "@";
 
-    /** What encloses the node that is read; one that encloses itself, through an alias, has no end. */
+    /** The ancestors of the node that is read. They detect a node that contains itself through an alias. */
     private final IdentityHashMap<Node, Boolean> enclosing = new IdentityHashMap<>();
 
     private final Attributes attributes;
@@ -38,7 +38,7 @@ final class YamlText {
         this.attributes = attributes;
     }
 
-    /** @throws YAMLException when it is none; says where */
+    /** @throws YAMLException if the text is not valid YAML; the message says where */
     static ConfigNode read(String text, String rootName, Attributes attributes, Consumer<String> warnings) {
         Node root = new Yaml(new SafeConstructor(new LoaderOptions())).compose(new StringReader(text));
         if (root == null || root.getTag().equals(Tag.NULL)) {
@@ -101,7 +101,7 @@ final class YamlText {
         return found;
     }
 
-    /** Without the line itself, as a mark would tell it: it may hold a password. */
+    /** Only the line number. The parser's mark would quote the line, which may hold a password. */
     private static String place(Node node) {
         return ", in line " + line(node);
     }

@@ -8,7 +8,7 @@ import java.util.Locale;
 
 /** A name and the password that is offered with it, maybe empty. Never printed. */
 public record Credentials(String user, String password) {
-    /** Who asks when no name is given. */
+    /** The user when no name is given. */
     public static final String DEFAULT_USER = "default";
 
     public Credentials {

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * The header in which an answer tells something that is no error, one header for each notice. Its value is UTF-8, with {@code %XX} for
+ * The header in which a response carries a notice (not an error), one header for each notice. Its value is UTF-8, with {@code %XX} for
  * {@code %} and for every byte that is not printable ASCII, since a notice may quote any name.
  */
 public final class NoticeHeader {
@@ -17,7 +17,7 @@ public final class NoticeHeader {
 
     private NoticeHeader() {}
 
-    /** A long notice loses its end. */
+    /** Truncates a long notice. */
     public static String encode(String notice) {
         StringBuilder value = new StringBuilder();
         for (int c : notice.strip().codePoints().toArray()) {

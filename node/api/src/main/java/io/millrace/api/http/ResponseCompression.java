@@ -28,7 +28,7 @@ public enum ResponseCompression {
         return token;
     }
 
-    /** The first of ours that the client takes; {@code q=0} is a no. */
+    /** The first of our encodings that the client accepts; {@code q=0} refuses one. */
     public static ResponseCompression choose(String acceptEncoding) {
         for (ResponseCompression candidate : values()) {
             for (String part : acceptEncoding.split(",", -1)) {

@@ -16,7 +16,7 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
-/** TLS for gRPC, with the certificates that there are when a connection begins. For any thread. */
+/** TLS for gRPC that uses the certificates that are current when a connection begins. Thread-safe. */
 public final class CurrentSslContext extends SslContext {
     private final TlsFiles tls;
     private final boolean isClient;
@@ -30,7 +30,7 @@ public final class CurrentSslContext extends SslContext {
         this.latest = made();
     }
 
-    /** @param clients what is asked of them */
+    /** @param clients how client certificates are checked */
     public static CurrentSslContext ofServer(TlsFiles tls, Check clients) {
         return new CurrentSslContext(tls, false, switch (clients) {
             case NONE -> ClientAuth.NONE;

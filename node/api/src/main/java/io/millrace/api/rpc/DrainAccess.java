@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
- * How whoever can read a running node's data directory drains it, whatever its ports, users and certificates are. The secret is new for
+ * Lets anyone who can read a running node's data directory drain it, whatever its ports, users and certificates are. The secret is new for
  * each start, and allows nothing else.
  */
 public record DrainAccess(String host, int port, boolean isSecure, String secret) {

@@ -11,7 +11,7 @@ public final class ErrorTrailers {
     /** ClickHouse's name of the error. */
     public static final Metadata.Key<String> NAME = Metadata.Key.of("millrace-error-name",
             Metadata.ASCII_STRING_MARSHALLER);
-    /** There when the node itself answered, and not something on the way to it. */
+    /** Present if the node itself answered, and not something between it and the client. */
     public static final Metadata.Key<String> ANSWERED = Metadata.Key.of("millrace-answered",
             Metadata.ASCII_STRING_MARSHALLER);
 

@@ -71,7 +71,7 @@ public final class Arguments {
         spec.parser()
                 .expandAtFiles(false)
                 .posixClusteredShortOptionsAllowed(false)
-                .endOfOptionsDelimiter("\0") // none: no argument can be this
+                .endOfOptionsDelimiter("\0") // disables the delimiter: no argument can be this
                 .overwrittenOptionsAllowed(true)
                 .allowOptionsAsOptionParameters(true) // hasValue decides
                 .unmatchedArgumentsAllowed(true);
@@ -122,7 +122,7 @@ public final class Arguments {
     }
 
     /** For a preprocessor of picocli: whether the next of the arguments is the option's value. */
-    @SuppressWarnings("JdkObsolete") // The Stack is picocli's.
+    @SuppressWarnings("JdkObsolete") // picocli's API uses Stack.
     public static boolean hasValue(CommandSpec spec, OptionSpec option, Stack<String> args, Map<String, Object> info,
             boolean isFreeText) {
         if ("=".equals(info.get("separator"))) {

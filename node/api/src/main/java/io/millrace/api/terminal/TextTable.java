@@ -91,7 +91,7 @@ public final class TextTable {
         return text.codePointCount(0, text.length());
     }
 
-    /** What a node says cannot break the table, or steer the terminal. */
+    /** Keeps text from a node from breaking the table or sending control codes to the terminal. */
     public static String oneLine(String text) {
         StringBuilder out = new StringBuilder(text.length());
         text.codePoints().forEach(c -> out.appendCodePoint(Character.isISOControl(c) ? ' ' : c));
