@@ -8,9 +8,9 @@ public final class AdminCallException extends RuntimeException {
 
     private final Kind kind;
 
-    /** Whose fault it is. */
+    /** Why the call failed. */
     public enum Kind {
-        /** The node said no. */
+        /** The node refused the request. */
         REFUSED,
         /** No node was reached, or it did not answer in time. */
         UNREACHABLE
@@ -21,7 +21,7 @@ public final class AdminCallException extends RuntimeException {
         this.kind = kind;
     }
 
-    /** A node that cannot even be called. */
+    /** For a node that is known to be unreachable before any call is made. */
     public static AdminCallException unreachable(String message) {
         return new AdminCallException(Kind.UNREACHABLE, message, null);
     }

@@ -102,7 +102,7 @@ public final class AdminCli {
                 return status;
             }
             if (status == UNREACHABLE && !options.isAll) {
-                // there was nothing to watch from the beginning; later it may come back
+                // the node was unreachable from the start, so do not watch; one that fails later may come back
                 return status;
             }
             while (pause.await(options.watch().get())) {

@@ -250,7 +250,7 @@ public final class AdminClient implements AutoCloseable {
 
     private <T> T callChannel(Supplier<T> body) {
         try {
-            // gRPC would find out too, and complain in a log of its own
+            // resolved here, because gRPC would write the failure to a log of its own
             InetAddress.getByName(host);
             return body.get();
         } catch (UnknownHostException e) {

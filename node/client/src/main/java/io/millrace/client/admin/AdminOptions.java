@@ -374,7 +374,7 @@ public final class AdminOptions {
         }
     }
 
-    /** Finds errors in the arguments before anybody is asked. */
+    /** Checks the arguments before any node is called. */
     private void check() {
         if (words.isEmpty()) {
             throw new UsageException("a command is missing; the commands are " + Command.words());

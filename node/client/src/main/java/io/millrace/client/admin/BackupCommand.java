@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record BackupCommand(AdminOptions options, Nodes nodes, PrintStream out, PrintStream err, boolean isTerminal,
         AdminCli.Pause pause) {
     private static final Duration LOOK_EVERY = Duration.ofMillis(500);
-    /** Without a terminal, the bar is printed once in so many looks. */
+    /** Without a terminal, the bar is printed once in this many polls. */
     private static final int LINE_LOOKS = 20;
     /** Failures in a row after which the command gives up; enough for the asked node to restart. */
     private static final int MOST_FAILURES = 120;

@@ -46,7 +46,7 @@ final class BackupLines {
 
     private BackupLines() {}
 
-    /** @param bytesPerSecond as it is going; 0 if that is not known */
+    /** @param bytesPerSecond the current speed; 0 if unknown */
     static String progress(BackupJobInfo job, double bytesPerSecond) {
         long doneBytes = job.getCopiedBytes() + job.getSkippedBytes();
         return (Figures.progress(doneBytes, Math.max(0, job.getTotalBytes() - doneBytes), bytesPerSecond) + "  "

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What can be asked. */
+/** The subcommands of {@code millrace admin}. */
 enum Command {
     MEMBERS("", 0, 0),
     CONSUMERS("[TABLE]", 0, 1),

@@ -50,7 +50,7 @@ final class ConsumptionChange {
         if (!options.isAll || !request.hasOffset()) {
             return nodes.askFirst(client -> client.seek(request));
         }
-        // A seek is done once. With --all its owner is preferred, since an older release can seek only there.
+        // A seek is sent once. With --all the topic partition's owner is preferred, since an older release can seek only there.
         TopicAndPartition partition = options.topicPartition().orElseThrow();
         Round<ListConsumersResponse> found = nodes.ask(client -> client.consumers(ListConsumersRequest.newBuilder()
                 .setDatabase(table.database())

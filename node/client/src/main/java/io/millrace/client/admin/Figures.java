@@ -59,7 +59,7 @@ final class Figures {
         return TIME.format(at);
     }
 
-    /** @param bytesPerSecond as it is going; 0 if that is not known */
+    /** @param bytesPerSecond the current speed; 0 if unknown */
     static String progress(long doneBytes, long leftBytes, double bytesPerSecond) {
         long allBytes = doneBytes + leftBytes;
         double done = allBytes == 0 ? 0 : (double) doneBytes / (double) allBytes;

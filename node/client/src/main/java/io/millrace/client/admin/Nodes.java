@@ -28,7 +28,7 @@ final class Nodes implements AutoCloseable {
     private final Optional<TlsFiles> tls;
 
     /**
-     * @param authorization the same for each node; nothing to come as whoever needs none
+     * @param authorization the same for each node; empty to call without credentials
      * @param tls         for each node; empty for plain connections
      */
     Nodes(AdminOptions options, Optional<Supplier<String>> authorization, Optional<TlsFiles> tls) {
@@ -46,7 +46,7 @@ final class Nodes implements AutoCloseable {
         }
         List<Member> members = first.members(ListMembersRequest.getDefaultInstance()).getMembersList();
         Map<Member, Future<T>> running = new LinkedHashMap<>();
-        // at once, so that one node that hangs costs one timeout
+        // in parallel, so that one node that hangs costs one timeout
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Member member : members) {
                 running.put(member, threads.submit(() -> askMember(member, question)));

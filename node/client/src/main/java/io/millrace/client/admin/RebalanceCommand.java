@@ -16,9 +16,9 @@ import java.util.function.Function;
 /** One run of {@code millrace admin rebalance}, on the caller's thread. */
 final class RebalanceCommand {
     private static final Duration LOOK_EVERY = Duration.ofMillis(250);
-    /** The time left goes by the speed of the last minute. */
+    /** The time left is estimated from the speed over this many polls, which is one minute. */
     private static final int SPEED_LOOKS = 240;
-    /** Without a terminal, the bar is printed once in so many looks. */
+    /** Without a terminal, the bar is printed once in this many polls. */
     private static final int LINE_LOOKS = 40;
     /** Failures in a row after which the command detaches; enough for the asked node to restart. */
     private static final int MOST_FAILURES = 240;

@@ -60,7 +60,7 @@ final class RebalanceText {
         return lines;
     }
 
-    /** @param bytesPerSecond as it is going; 0 if that is not known */
+    /** @param bytesPerSecond the current speed; 0 if unknown */
     static String progress(RebalanceStatus status, double bytesPerSecond) {
         return Figures.progress(status.getMovedBytes() + status.getSentBytes(), status.getLeftBytes(),
                 status.getWaitingFor().isEmpty() ? bytesPerSecond : 0);

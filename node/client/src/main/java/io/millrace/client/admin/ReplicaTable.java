@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The replicas of one table. Every node tells of all, and most of its own: of many answers, a replica's own node is believed. */
+/** The replicas of one table. Each node reports all replicas, but details only of its own, so a replica's own node is preferred. */
 record ReplicaTable(PrintStream out) {
     void print(List<ListReplicasResponse> answers) {
         Map<String, Replica> byName = new TreeMap<>();
@@ -52,7 +52,7 @@ record ReplicaTable(PrintStream out) {
         return detail.getReadOnly() ? Figures.text(detail.getReadOnlyReason()) : "no";
     }
 
-    /** Replicas that have applied the same entries and are not the same. */
+    /** An alarm for each replica whose state hash differs from another's at the same log index. */
     private static List<String> alarms(Collection<Replica> replicas) {
         List<String> lines = new ArrayList<>();
         Map<Long, Replica> firstAt = new TreeMap<>();

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** Sends files to a node, one after the other, and tells what became of them. Owned by one thread. */
+/** Sends files to a node, one after the other, and reports the results. Owned by one thread. */
 final class FileLoader {
     private final NodeSession node;
     private final Map<String, String> settings;

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The node's answer about one file, as text for a terminal. Nothing that the file holds can steer the terminal. */
+/** The node's answer about one file, as text for a terminal. The file's content cannot send control codes to the terminal. */
 record LoadAnswer(List<JsonNode> answer) {
     private static final int PREVIEW_CHARS = 40;
 

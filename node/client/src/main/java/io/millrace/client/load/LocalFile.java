@@ -61,7 +61,7 @@ record LocalFile(String path, String table) {
                 return SqlText.name(exists.name());
             }
         } catch (UserException _) {
-            // It is no name in SQL, such as my-orders, so it is meant as it stands.
+            // Not a valid SQL name, such as my-orders, so it is taken literally.
         }
         return Stream.of(typed.split("\\.", 2)).map(SqlText::quotedIdentifier).collect(Collectors.joining("."));
     }

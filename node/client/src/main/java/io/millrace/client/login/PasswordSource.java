@@ -11,14 +11,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a command line says that the password is: in itself, for all to see who list processes; in a file; with whoever sits at
- * the terminal. If it says nothing, in the environment.
+ * Where the password comes from: the command line (visible in the process list), a file, or a prompt on the terminal. If the command line
+ * names none of these, it comes from the environment.
  */
 public record PasswordSource(Optional<String> text, Optional<String> file, boolean isAsked) {
     public static final String TEXT_HELP = "prompts if TEXT is omitted; others may see TEXT in the list of processes";
     public static final String FILE_HELP = "read the password from FILE; the default is MILLRACE_PASSWORD or"
             + " CLICKHOUSE_PASSWORD in the environment";
-    /** In the environment, the first that is set. */
+    /** Environment variables; the first that is set counts. */
     private static final List<String> VARIABLES = List.of("MILLRACE_PASSWORD", "CLICKHOUSE_PASSWORD");
 
     /** @throws UsageException with a sentence for the user, when there are two */
@@ -30,7 +30,7 @@ public record PasswordSource(Optional<String> text, Optional<String> file, boole
     }
 
     /**
-     * The password, empty if nobody says one.
+     * The password, empty if none is given.
      *
      * @param console null where there is no terminal
      * @throws UsageException with a sentence for the user, when it cannot be had
@@ -50,7 +50,7 @@ public record PasswordSource(Optional<String> text, Optional<String> file, boole
                 .orElse("");
     }
 
-    /** Whether the command line says anything. */
+    /** Whether the command line names a source. */
     public boolean isGiven() {
         return text.isPresent() || file.isPresent() || isAsked;
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a command line speaks to a node: {@code --secure} and what belongs to it.
  *
- * @param authorities file or directory of those whose certificates are believed; empty for the ones that this Java believes
+ * @param authorities file or directory of trusted CA certificates; empty for the JVM's trust store
  * @param certificate the client's own
  * @param key its private key; empty if that is in the same file
  */
@@ -68,7 +68,7 @@ public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean
         }
     }
 
-    /** Why TLS with a server has failed and what to do, if that is why a connection has. */
+    /** If the connection failed because of TLS: the cause, and what to do. */
     public static Optional<String> explain(@Nullable Throwable failure) {
         boolean isTls = false;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Where a command line says that a bearer token is. One in the environment counts only if it names no user and no password. */
+/** Where the bearer token comes from. One in the environment counts only if the command line names no user and no password. */
 public record TokenSource(Optional<String> text, Optional<String> file) {
     public static final String TEXT_HELP = "log in with this token; others may see it in the list of processes";
     public static final String FILE_HELP = "read the token from FILE, anew for each request; the default is"

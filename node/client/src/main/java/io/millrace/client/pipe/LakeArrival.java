@@ -13,7 +13,7 @@ import java.util.Optional;
 /** Follows the first rows of a new Iceberg table through its outbox, since no SELECT can count them. Owned by one thread. */
 final class LakeArrival {
     private static final String OUTBOXES = "system.iceberg_outboxes";
-    /** The commit goes on after it, and the outbox tells how it ends. */
+    /** The timeout of the flush. The commit goes on after it, and the outbox shows its result. */
     private static final Duration FLUSH_PATIENCE = Duration.ofSeconds(5);
 
     private final QualifiedName table;
@@ -72,7 +72,7 @@ final class LakeArrival {
                 waiting + " rows wait for the lake" + (error.isEmpty() ? "'s next commit." : ": " + error));
     }
 
-    /** Otherwise the first commit would take a minute. Returns whether it is done. */
+    /** Flushes the outbox, since the first commit would otherwise take a minute. Returns whether the flush has finished. */
     private boolean tryFlush() throws InterruptedException {
         try {
             node.rowsWithin("SYSTEM FLUSH OUTBOX " + (isGranted(node, "CLUSTER ON *.*") ? "ON CLUSTER default " : "")

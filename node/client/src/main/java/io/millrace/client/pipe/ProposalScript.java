@@ -13,7 +13,7 @@ record ProposalScript(String topic, List<Row> rows) {
     private static final int WIDTH = 120;
     private static final int SHOWN_REJECTIONS = 5;
     private static final int SHOWN_CHARS = 200;
-    /** Their values are for programs, and the statements say the same. */
+    /** Notes that the script omits: their values are for programs, and the statements say the same. */
     private static final Set<String> UNSHOWN_NOTES = Set.of("target", "queue", "lake", "time", "query");
 
     record Row(String kind, String name, String value, String reason) {}
@@ -31,7 +31,7 @@ record ProposalScript(String topic, List<Row> rows) {
         return of("statement").stream().filter(row -> row.name().equals(name)).findFirst();
     }
 
-    /** Each value by itself: words in a comment, such as "named collection", would make all literals look like secrets. */
+    /** Masks each value separately: words in a comment, such as "named collection", would make all literals look like secrets. */
     ProposalScript withoutPasswords() {
         return new ProposalScript(topic, rows.stream()
                 .map(row -> new Row(row.kind(), row.name(), hidden(row), row.reason()))
@@ -98,7 +98,7 @@ record ProposalScript(String topic, List<Row> rows) {
                 : text.substring(0, text.offsetByCodePoints(0, SHOWN_CHARS)) + "…";
     }
 
-    /** The same SQL, without characters that a terminal would obey. They occur only in quotes, where an escape means the same. */
+    /** The same SQL, without terminal control characters. They occur only in quotes, where an escape means the same. */
     static String printable(String sql) {
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < sql.length(); i++) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * gives it first, because the text of a failure comes just before such an end. Read by one thread; closed by any.
  */
 final class AnswerStream extends InputStream implements BodySubscriber<InputStream> {
-    /** What came, or why nothing more does. */
+    /** Received bytes, or the reason why no more will come. */
     private sealed interface Signal {
         record Bytes(List<ByteBuffer> buffers) implements Signal {}
 
@@ -29,7 +29,7 @@ final class AnswerStream extends InputStream implements BodySubscriber<InputStre
         record Broken(Throwable why) implements Signal {}
     }
 
-    /** Bounded by what is asked for: one list of buffers, and the ends. */
+    /** Bounded by the requested demand: one list of buffers, plus the end signals. */
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
     private final CompletableFuture<Subscription> subscription = new CompletableFuture<>();
     private volatile boolean closed;
@@ -118,7 +118,7 @@ final class AnswerStream extends InputStream implements BodySubscriber<InputStre
         }
     }
 
-    /** Gives the connection up, if the answer is not whole; a reader that waits is told. */
+    /** Aborts the connection if the answer is incomplete, and wakes a waiting reader. */
     @Override
     public void close() {
         if (closed) {

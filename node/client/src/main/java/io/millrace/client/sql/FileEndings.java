@@ -13,7 +13,7 @@ final class FileEndings {
             ResponseCompression.GZIP,
             "deflate", ResponseCompression.DEFLATE, "zst", ResponseCompression.ZSTD, "zstd", ResponseCompression.ZSTD,
             "lz4", ResponseCompression.LZ4, "br", ResponseCompression.BROTLI, "brotli", ResponseCompression.BROTLI);
-    /** What a node reads but nothing here writes, with its Content-Encoding. */
+    /** Compressions that a node reads but this client cannot write, with their Content-Encoding. */
     private static final Map<String, String> READ_ONLY = Map.of("xz", "xz", "lzma", "xz", "bz2", "bz2", "bzip2", "bz2");
     private static final String UNSUPPORTED = "snappy";
     private static final Map<String, String> FORMATS = Map.ofEntries(Map.entry("csv", "CSV"),

@@ -81,7 +81,7 @@ public final class NodeSession implements AutoCloseable {
         return withoutSession().reasonsNotReady();
     }
 
-    /** What the node has told beside its answers since this was last asked. */
+    /** The notices that the node has sent since the last call. */
     public List<String> takeNotices() {
         return connection == null ? List.of() : connection.takeNotices();
     }

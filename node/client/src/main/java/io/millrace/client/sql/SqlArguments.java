@@ -203,7 +203,7 @@ public final class SqlArguments {
     }
 
     /** A flag too may have a value, as in {@code --echo=0}. */
-    @SuppressWarnings("JdkObsolete") // The Stack is picocli's.
+    @SuppressWarnings("JdkObsolete") // picocli's API uses Stack.
     private OptionSpec noted(OptionSpec.Builder builder) {
         return builder.preprocessor((args, _, matched, info) -> {
             OptionSpec option = (OptionSpec) matched;

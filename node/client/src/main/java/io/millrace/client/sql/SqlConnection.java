@@ -125,7 +125,7 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
         }
     }
 
-    /** What the server has told beside its answers since this was last asked. */
+    /** The notices that the server has sent since the last call. */
     List<String> takeNotices() {
         List<String> taken = List.copyOf(notices);
         notices.clear();
@@ -399,7 +399,7 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
             try {
                 body.close();
             } catch (IOException e) {
-                // The connection is gone, as it should be; the reader says so.
+                // The goal was to end the connection; the reading thread reports that it has ended.
             }
         }
     }

@@ -108,7 +108,7 @@ final class SqlShell {
         }
     }
 
-    /** @return false when it failed, so that what stood behind it is not run */
+    /** @return false if it failed, so that the statements after it are not run */
     private boolean runOne(String statement, boolean vertical) throws InterruptedException {
         PrintWriter text = terminal.writer();
         Terminal.SignalHandler before = terminal.handle(Signal.INT, signal -> connection.cancel());
@@ -147,7 +147,7 @@ final class SqlShell {
         }
     }
 
-    /** Saves the history; the terminal is its opener's to close. */
+    /** Saves the history. The caller that opened the terminal closes it. */
     void close() throws IOException {
         reader.getHistory().save();
     }
