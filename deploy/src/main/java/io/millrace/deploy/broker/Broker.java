@@ -44,7 +44,7 @@ public final class Broker implements AutoCloseable {
      * @throws CommandException if a port is taken, or it does not answer within a minute
      */
     public static Broker start(BrokerSettings settings) throws IOException, InterruptedException {
-        // Kafka would end the process with a stack trace; a sentence is better
+        // Kafka would exit with a stack trace if a port is taken; checking first gives a readable error
         demandFree(settings.host(), settings.port(), "--port");
         demandFree(settings.host(), settings.controllerPort(), "--controller-port");
         Files.createDirectories(settings.directory());
@@ -88,7 +88,7 @@ public final class Broker implements AutoCloseable {
                     .run();
         } catch (IOException | RuntimeException failed) {
             throw failed;
-        } catch (Exception failed) { // the method is declared so
+        } catch (Exception failed) { // the formatter declares that it throws Exception
             throw new IOException("formatting " + directory + " failed: " + said.toString(StandardCharsets.UTF_8),
                     failed);
         }

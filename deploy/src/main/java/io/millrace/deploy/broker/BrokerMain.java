@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         Example
           ./millrace broker --port 9092 --set group.consumer.session.timeout.ms=6000""")
 public final class BrokerMain {
-    /** The beginning of the line that says that clients are served. */
+    /** The start of the line that the broker prints once it serves clients. */
     public static final String READY = "broker: ready on ";
 
     @Option(names = "--port", paramLabel = "P", description = "for clients")

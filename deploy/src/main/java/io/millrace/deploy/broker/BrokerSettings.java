@@ -7,7 +7,7 @@ import java.util.Properties;
 /**
  * What the broker is started with.
  *
- * @param host address it listens on and tells to clients
+ * @param host address it listens on and advertises to clients
  * @param port for clients
  * @param controllerPort for the controller, that is for the process itself
  * @param directory where logs and metadata are kept; formatted when empty
@@ -48,7 +48,7 @@ public record BrokerSettings(String host, int port, int controllerPort, Path dir
         kafka.setProperty("share.coordinator.state.topic.num.partitions", "1");
         kafka.setProperty("min.insync.replicas", "1");
         kafka.setProperty("default.replication.factor", "1");
-        // a measurement or a test must find again whatever it produced
+        // no retention: a measurement or a test must be able to read all that it produced
         kafka.setProperty("log.retention.ms", "-1");
         kafka.setProperty("log.retention.bytes", "-1");
         kafka.setProperty("log.cleaner.dedupe.buffer.size", Integer.toString(4 << 20));

@@ -21,7 +21,7 @@ public final class Tool {
     private Tool() {}
 
     /**
-     * Reads the arguments into {@code options}, answers {@code --help}, turns exceptions into sentences, and ends the process.
+     * Reads the arguments into {@code options}, answers {@code --help}, prints exceptions as plain messages, and ends the process.
      *
      * @param options has picocli's annotations; its name is the command as people type it
      */

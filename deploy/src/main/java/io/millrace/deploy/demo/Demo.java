@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The steps of the demo on a cluster that somebody else closes. Owned by the thread that runs it. */
+/** The steps of the demo on a cluster that the caller closes. Owned by the thread that runs it. */
 final class Demo {
     private static final String TOPIC = "github";
     private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(60);
@@ -196,7 +196,7 @@ final class Demo {
         return new CommandException(text + "\nthe end of the log of " + name + ":\n" + cluster.explain(name));
     }
 
-    /** Waits until nothing is wrong any more: a rebalance may still be under way when the last row arrives. */
+    /** Waits until all checks pass: a rebalance may still be under way when the last row arrives. */
     private List<NodeState> awaitSound() throws IOException, InterruptedException {
         while (true) {
             demandAllAlive();
@@ -212,7 +212,7 @@ final class Demo {
             if (faults.isEmpty()) {
                 return states;
             }
-            // more rows than events will not go away
+            // with more rows than events, waiting longer cannot help
             boolean hopeless = shards.total(states.stream().map(NodeState::rowCount).toList()) > options.eventCount;
             if (hopeless || System.nanoTime() > deadlineNs) {
                 throw new CommandException(

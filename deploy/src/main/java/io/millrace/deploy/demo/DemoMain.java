@@ -106,14 +106,14 @@ public final class DemoMain {
         screen.heading("Running until Ctrl-C");
     }
 
-    /** After Ctrl-C whatever fails does so because the cluster is being closed, which ends this process too. */
+    /** After Ctrl-C, failures are caused by the closing of the cluster, which ends this process too; so this waits for that. */
     private static void awaitEndIfClosing(LocalCluster cluster) throws InterruptedException {
         if (cluster.isClosing()) {
             new CountDownLatch(1).await();
         }
     }
 
-    /** Says when a process ends, as somebody may try by kill -9, and when a node runs again; returns when none is left. */
+    /** Reports when a process ends (the user may try kill -9) and when a node runs again; returns when no process is left. */
     private static void watch(Screen screen, LocalCluster cluster) throws InterruptedException {
         Map<String, Long> before = cluster.running();
         while (!before.isEmpty()) {

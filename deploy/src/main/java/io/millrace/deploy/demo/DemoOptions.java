@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What the demo was asked for. */
+/** The options of the demo. */
 @Command(name = "millrace demo", header = "A three-node cluster on this machine, fed from Kafka.", description = """
         Starts ZooKeeper, a Kafka broker and the nodes as separate processes on the
         loopback interface, fills the topic 'github' with generated GitHub events, and
@@ -32,7 +32,7 @@ public final class DemoOptions {
     private static final int MAX_NODES = 9;
     private static final int USUAL_NODES = 3;
     private static final int DEADLINE_SECONDS = 120;
-    /** What even a slow machine ingests. */
+    /** A rate that even a slow machine reaches. */
     private static final int EVENTS_PER_SECOND = 4_000;
 
     @Option(names = "--nodes", paramLabel = "N", description = "nodes of the cluster, 1 to 9 (3)")
@@ -78,12 +78,12 @@ public final class DemoOptions {
         return shards;
     }
 
-    /** For everything. */
+    /** The time limit for the whole demo. */
     Duration deadline() {
         return deadline != null ? deadline : Duration.ofSeconds(DEADLINE_SECONDS + eventCount / EVENTS_PER_SECOND);
     }
 
-    /** Where files stay, if that is new or empty; null for a temporary directory that goes. */
+    /** The directory in which files are kept, which must be new or empty; null for a temporary directory. */
     @Nullable
     Path emptyDirectory() throws IOException {
         if (keep != null && Files.exists(keep)) {

@@ -12,7 +12,7 @@ record DemoShards(int shardCount, int replicaCount) {
         return shardCount * replicaCount;
     }
 
-    /** The rows of all shards, each by its replica that has most. */
+    /** The rows of all shards, taking for each shard the replica that has the most. */
     long total(List<Long> counts) {
         return IntStream.range(0, shardCount).mapToLong(shard -> Collections.max(of(shard, counts))).sum();
     }

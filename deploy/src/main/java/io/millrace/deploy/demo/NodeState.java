@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param consumerCount consumers it has
  * @param partCount active parts of {@code github}
  * @param digest sums over its rows, equal on nodes that have the same rows
- * @param exceptions what its consumers last complained about
+ * @param exceptions what its consumers last reported as errors
  */
 record NodeState(String name, long rowCount, long consumedCount, List<Integer> partitions, int consumerCount,
         long partCount,

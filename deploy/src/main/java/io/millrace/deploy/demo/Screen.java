@@ -27,7 +27,7 @@ final class Screen {
         this.colour = colour;
     }
 
-    @SuppressWarnings("SystemConsoleNull") // on Java 25 it is null without a terminal, whatever 22 to 24 did
+    @SuppressWarnings("SystemConsoleNull") // on Java 25 the console is null without a terminal, unlike on 22 to 24
     static Screen ofSystem() {
         Console console = System.console();
         boolean terminal = console != null && console.isTerminal() && !"dumb".equals(System.getenv("TERM"));

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A directory that goes when the demo ends. A demo that was killed cannot delete its own; since it held a lock in it, which died with it, the next
- * demo knows and deletes it.
+ * A directory that is deleted when the demo ends. A killed demo cannot delete its own, but its file lock dies with it, so the next demo can
+ * see that the directory is abandoned and deletes it.
  */
 final class TemporaryDirectory {
     private static final String PREFIX = "millrace-demo-";
@@ -44,7 +44,7 @@ final class TemporaryDirectory {
 
     private static void deleteIfAbandoned(Path other) {
         Path file = other.resolve(LOCK);
-        // one without a lock is another's, or is being created at this moment
+        // a directory without a writable lock file is somebody else's, or is being created at this moment
         if (!Files.isWritable(file)) {
             return;
         }

@@ -224,7 +224,7 @@ public final class GithubEvents implements EventSource {
         int at = Text.put(CREATOR, into, start);
         at = words.logins.copy(words.byLogin.pick(Draw.at(stream, 10)), into, at);
         at = Text.put(NUMBER, into, at);
-        // busy repositories have come further
+        // busy repositories have higher issue numbers
         at = Text.number(1 + Draw.below(Draw.at(stream, 11), 60_000 / (2 + (repository >>> 4)) + 40), into, at);
         at = Text.put(TITLE, into, at);
         long title = Draw.at(stream, 12);

@@ -6,7 +6,7 @@ import java.util.List;
 /** Pieces of JSON text, encoded once and copied many times. Immutable. */
 final class JsonPieces {
     private final byte[] bytes;
-    private final int[] starts; // one more than there are pieces
+    private final int[] starts; // one more start than there are pieces
 
     private JsonPieces(byte[] bytes, int[] starts) {
         this.bytes = bytes;

@@ -1,8 +1,8 @@
 package io.millrace.deploy.events;
 
 /**
- * Small user events, about 77 bytes: {@code {"EventDate":"2025-08-18 09:00:00","UserID":42,"Action":"click","Version":1}}. A few
- * users do most; event time advances by a second every fifty events. Immutable.
+ * Small user events, about 77 bytes: {@code {"EventDate":"2025-08-18 09:00:00","UserID":42,"Action":"click","Version":1}}. A few users
+ * cause most events; event time advances by a second every fifty events. Immutable.
  */
 public final class UserEvents implements EventSource {
     public static final String NAME = "user";

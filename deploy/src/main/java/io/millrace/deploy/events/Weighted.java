@@ -38,7 +38,7 @@ final class Weighted {
             scaled[more] = scaled[more] + scaled[less] - 1;
             (scaled[more] < 1 ? small : large).addLast(more);
         }
-        // what rounding left over keeps its own bucket whole
+        // an entry that rounding left over keeps its whole bucket
         for (int rest : small) {
             threshold[rest] = Integer.MAX_VALUE;
             alias[rest] = rest;

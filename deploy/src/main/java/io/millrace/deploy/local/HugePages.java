@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Linux's transparent huge pages, which make memory cheaper that a JVM touches for the first time. */
+/** Linux's transparent huge pages, which make a JVM's first access to memory cheaper. */
 public final class HugePages {
     private static final Path MODE = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 

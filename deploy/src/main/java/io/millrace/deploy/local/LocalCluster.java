@@ -168,7 +168,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private static boolean printed(LocalProcess process, String beginning) {
         try {
-            // looked for from the start: a broker logs thousands of lines after it is ready
+            // searches the whole output: a broker logs thousands of lines after it is ready
             return Files.exists(process.output())
                     && Files.readAllLines(process.output()).stream().anyMatch(line -> line.startsWith(beginning));
         } catch (IOException unreadable) {
@@ -214,7 +214,7 @@ public final class LocalCluster implements AutoCloseable {
         return running;
     }
 
-    /** Whether {@link #close} has begun, so that an end of a process tells nothing. */
+    /** Whether {@link #close} has begun, after which the exit of a process is no failure. */
     public boolean isClosing() {
         return closing;
     }
@@ -258,7 +258,7 @@ public final class LocalCluster implements AutoCloseable {
         end(List.of(zooKeeper));
     }
 
-    /** Its directory may be about to go. */
+    /** Stops a node that the user has restarted by hand, because its directory may be about to be deleted. */
     private static void endStartedByHand(LocalNode node) {
         node.startedByHand().ifPresent(process -> {
             process.destroy();

@@ -12,7 +12,7 @@ import java.util.List;
 record LocalLayout(Path directory, Path java, String classPath) {
     static final String NODE_MAIN = "io.millrace.server.main.Main";
     private static final String OLDER_NODE_MAIN = "io.millrace.node.main.Main";
-    /** As the start script has them. */
+    /** The same JVM options as in the start script. */
     private static final List<String> NODE_OPTIONS = List.of("-XX:MetaspaceSize=128m", "-XX:CompileThresholdScaling=3",
             "-XX:Tier4InvocationThreshold=50000", "-XX:Tier4MinInvocationThreshold=6000",
             "-XX:Tier4CompileThreshold=150000", "-XX:Tier4BackEdgeThreshold=400000",

@@ -99,12 +99,12 @@ public final class LocalProcess {
         }
     }
 
-    /** SIGSTOP: it stands still and notices nothing. */
+    /** Suspends the process (SIGSTOP). */
     public void suspend() throws IOException, InterruptedException {
         signal("STOP");
     }
 
-    /** SIGCONT: it goes on. */
+    /** Resumes the process (SIGCONT). */
     public void resume() throws IOException, InterruptedException {
         signal("CONT");
     }

@@ -48,7 +48,7 @@ public final class Supervised {
                 read = System.in.read();
             } while (read >= 0);
         } catch (IOException closed) {
-            // the pipe is gone: the same as its end
+            // a broken pipe means the same as its end: the launcher is gone
         }
         Thread.ofPlatform().daemon().name("launcher-gone-halt").start(() -> {
             try {

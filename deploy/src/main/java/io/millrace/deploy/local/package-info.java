@@ -7,8 +7,8 @@
  *
  * <h2>Guarantees</h2>
  * No child outlives the launcher: {@link io.millrace.deploy.local.LocalCluster#close} ends them, a shutdown hook calls it, and when the launcher dies without
- * running any code the kernel closes the pipe, which {@link io.millrace.deploy.local.Supervised} takes for the order to end. Only processes that the launcher started itself
- * are ever signalled, through their own handles.
+ * running any code the kernel closes the pipe, which {@link io.millrace.deploy.local.Supervised} takes as the signal to exit. Only the
+ * launcher's children, and nodes that were restarted by hand with their configuration, are ever signalled.
  *
  * <h2>Layout</h2>
  *

@@ -42,7 +42,7 @@ public final class EventProducer {
      * @param ratePerSecond events a second, 0 for as many as go
      * @param compression of the client: none, lz4, zstd, snappy, gzip
      * @param expectedFile where the producer's record goes, if anywhere
-     * @param patience how long one event may take to be acknowledged
+     * @param patience the timeout for the acknowledgement of one event
      */
     public record Plan(String bootstrap, String topic, int partitions, long from, long count, long ratePerSecond,
             String compression,
@@ -50,7 +50,7 @@ public final class EventProducer {
             Duration patience) {
         private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-        /** With the patience of the Kafka client, two minutes. */
+        /** With the Kafka client's default delivery timeout, two minutes. */
         public Plan(String bootstrap, String topic, int partitions, long from, long count, long ratePerSecond,
                 String compression, @Nullable Path expectedFile) {
             this(bootstrap, topic, partitions, from, count, ratePerSecond, compression, expectedFile, PATIENCE);
@@ -71,7 +71,7 @@ public final class EventProducer {
     }
 
     /**
-     * Sends all events and waits for their acknowledgements. {@code progress} hears the number acknowledged now and then, on the calling
+     * Sends all events and waits for their acknowledgements. {@code progress} gets the number acknowledged now and then, on the calling
      * thread.
      *
      * @throws CommandException if any event was not acknowledged
@@ -112,7 +112,7 @@ public final class EventProducer {
             int length = source.write(index, buffer, 0);
             byte[] body = Arrays.copyOf(buffer, length);
             int partition = (int) (index % plan.partitions());
-            // what becomes of it, the callback is told
+            // the callback gets the result
             var _ = producer.send(new ProducerRecord<>(plan.topic(), partition, null, body),
                     (metadata, failed) -> {
                         if (failed != null) {

@@ -28,7 +28,7 @@ public final class Topics {
 
     private Topics() {}
 
-    /** A topic that is there, and whether it was made for this. */
+    /** An existing topic, and whether this call created it. */
     record Found(int partitions, boolean isNew) {}
 
     /**
@@ -92,7 +92,7 @@ public final class Topics {
                 admin.listOffsets(ends).all().get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
                 return;
             } catch (ExecutionException early) {
-                // A broker that is busy may not have heard yet of the topic that it has made.
+                // A busy broker may not yet have the metadata of the topic that it has just created.
                 if (!(early.getCause() instanceof UnknownTopicOrPartitionException)
                         || !Retry.every(PAUSE).pauseInterruptibly(deadline)) {
                     throw early;

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         optional: if they do not match, the JVM prints a note and runs without them.
         """)
 public final class TrainMain {
-    /** Of the node that is watched: what the nodes have by default. */
+    /** The heap of the profiled node: the default of all nodes. */
     private static final int NODE_HEAP_MB = 512;
     /** The JVM writes the cache when it ends, by a process of its own. */
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(10);
@@ -95,7 +95,7 @@ public final class TrainMain {
         }
     }
 
-    /** Those of other builds; a node that runs keeps what it has mapped. */
+    /** Deletes the caches of other builds; a running node keeps the one that it has mapped. */
     private static void deleteOthers(Path cache) throws IOException {
         Path libraries = AotCache.libraries(cache);
         try (DirectoryStream<Path> all = Files.newDirectoryStream(cache.getParent(), "*.{aot,lib}")) {

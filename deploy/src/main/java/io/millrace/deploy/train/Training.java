@@ -14,10 +14,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** What a node does while it is watched: both kinds of events from Kafka into tables, and some queries. Owned by one thread. */
+/** The workload of the profiled node: both kinds of events from Kafka into tables, and some queries. Owned by one thread. */
 final class Training implements AutoCloseable {
     private static final int PARTITIONS = 4;
-    /** Several full blocks of each: what is compiled well only in the second is in the notes too. */
+    /** Several full blocks of each kind, so that the profile also covers code that is well compiled only from the second block on. */
     private static final int GITHUB_EVENTS = 1_000_000;
     private static final int USER_EVENTS = 4_000_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);

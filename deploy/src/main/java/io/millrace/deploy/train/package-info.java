@@ -1,6 +1,6 @@
 /**
- * Makes the AOT cache of the distribution: one node of a local cluster reads real topics into tables while its JVM takes notes of
- * the classes it loads and the methods it runs, and writes them down at its end. Nodes that find the cache start with the classes
+ * Makes the AOT cache of the distribution: one node of a local cluster reads real topics into tables while its JVM records
+ * the classes it loads and the methods it runs, and writes them out at exit. Nodes that find the cache start with the classes
  * linked and compile their hot methods at once, from the profiles in it. Beside it lie RocksDB's and LZ4's native libraries, unpacked, so that starts
  * need not do that again.
  *

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         production, run an ensemble of three or five servers instead.
         """)
 public final class ZooKeeperMain {
-    /** The beginning of the line that says that clients are served. */
+    /** The start of the line that the server prints once it serves clients. */
     public static final String READY = "zookeeper: ready on ";
     private static final int WATCH_MS = 500;
 
