@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.stream.LongStream;
 
-/** The limit that a parser sets: decoding the same events into columns and dropping them, warm, on one thread of this process. */
+/** The upper bound that parsing sets: decoding the same events into columns and dropping them, warm, on one thread of this process. */
 final class DecodeAlone {
     private static final double WARM_UP_CPU_SECONDS = 3;
     private static final double MEASURED_CPU_SECONDS = 3;

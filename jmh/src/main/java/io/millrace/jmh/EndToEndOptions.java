@@ -107,7 +107,7 @@ final class EndToEndOptions implements Arguments.Checked {
         return against == null ? null : Distribution.ofBuild(against);
     }
 
-    /** CPU time of this build by that of the other, above which the comparison fails. */
+    /** The ratio of this build's CPU time to the other's above which the comparison fails. */
     double bound() {
         return boundPercent / 100.0;
     }

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 
 /**
  * Fills topics, then lets one node read them one after the other. The node starts when all topics are full, so that nothing but the
- * reading happens while it is measured. Owned by one thread; somebody else closes the cluster.
+ * reading happens while it is measured. Owned by one thread; the caller closes the cluster.
  */
 record EndToEndRun(EndToEndOptions options, EncodedEvents events, LocalCluster cluster, Consumer<String> progress) {
     private static final String DATABASE = "bench";

@@ -108,7 +108,7 @@ final class Pairwise {
         return isWithin ? Tool.OK : Tool.FAILED;
     }
 
-    /** Gives a build the AOT cache that it would have once installed, if it knows of such. */
+    /** Gives a build the AOT cache that it would have once installed, if the build supports one. */
     private static void train(Distribution distribution, Teardown teardown) throws IOException, InterruptedException {
         if (System.getenv("MILLRACE_NO_TRAINING") != null) {
             return;

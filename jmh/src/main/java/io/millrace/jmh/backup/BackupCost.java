@@ -153,7 +153,7 @@ public final class BackupCost {
     }
 
     private long peakBytes(String what) throws IOException, InterruptedException {
-        Files.writeString(Path.of("/proc/" + node.pid() + "/clear_refs"), "5"); // the kernel forgets the peak so far
+        Files.writeString(Path.of("/proc/" + node.pid() + "/clear_refs"), "5"); // resets the kernel's count of peak memory
         drop(backUp(what, ""));
         return node.usage().peakBytes();
     }

@@ -167,7 +167,7 @@ public final class LakeCost {
         return reading;
     }
 
-    /** With the moment after the last row, in which sent parts are deleted. */
+    /** Includes a short wait after the last row, in which sent parts are deleted. */
     private double cpuSeconds(TopicReading reading, TopicReading.RowCount count)
             throws IOException, InterruptedException {
         double before = node.usage().cpuSeconds();

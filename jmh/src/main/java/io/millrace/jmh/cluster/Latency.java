@@ -132,7 +132,7 @@ public final class Latency {
         JsonObject.report(json, options.json);
     }
 
-    /** What is met with less load than wanted is not known to be met. */
+    /** A target does not count as met if the producer fell short of the wanted rate. */
     private static void row(TextTable table, String what, double target, Spread figure, boolean isRateHeld) {
         String met = figure.median() > target ? "no" : isRateHeld ? "yes" : "rate not held";
         table.row(List.of(what, "<= " + Numbers.whole(target), Numbers.whole(figure.median()),
@@ -162,7 +162,7 @@ public final class Latency {
         String topic = options.workload.eventName() + "_" + number;
         String target = DATABASE + "." + topic;
         int messages = Math.multiplyExact(options.ratePerSecond, seconds);
-        // in one topic partition rows become visible in the order of production, so that a count says which
+        // in one topic partition rows become visible in the order of production, so a row count identifies the visible rows
         Topics.ensure(cluster.bootstrap(), topic, 1);
         sql.run(options.workload.createTarget(target));
         sql.run(options.workload

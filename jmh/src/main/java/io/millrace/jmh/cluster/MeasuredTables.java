@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Questions to all nodes of a cluster. */
+/** Queries to all nodes of a cluster. */
 final class MeasuredTables {
     private static final int TIMEOUT_MS = 60_000;
     private static final int POLL_MS = 50;

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param perSecond messages handed to the client, from the first to the last
  */
 record SentRate(double perSecond, int wantedPerSecond) {
-    /** A few percent are the pauses of the producer's own process, which it makes up for. */
+    /** The producer may fall a few percent short through pauses of its own process, which it makes up for. */
     private static final double LEAST_SHARE = 0.97;
 
     /** Of messages sent at these times, on the clock of {@code System.nanoTime}. */
@@ -26,7 +26,7 @@ record SentRate(double perSecond, int wantedPerSecond) {
         return perSecond >= LEAST_SHARE * wantedPerSecond;
     }
 
-    /** What to say beside the figures of these rounds; nothing if all held their rate. */
+    /** A warning to print beside the figures of these rounds; empty if all kept their rate. */
     static Optional<String> shortfall(List<SentRate> rounds) {
         List<SentRate> behind = rounds.stream().filter(round -> !round.isHeld()).toList();
         return behind.stream()

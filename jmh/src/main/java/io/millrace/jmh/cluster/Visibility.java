@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * How many rows one node showed when. Written by one thread and read by another after that has ended. The rows of one topic partition
- * become visible in its order, so that a count says which.
+ * become visible in its order, so a row count identifies them.
  */
 final class Visibility {
     private long[] timesNs = new long[1024];

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * What {@code ingest.js} is to do.
  *
  * @param setup statements before anything is measured
- * @param start the statement that sets the reading going
+ * @param start the statement that starts consumption
  */
 record ClickHouseTask(List<String> setup, String start, long rows) {
     static final String TARGET = "events";

@@ -89,7 +89,7 @@ public final class Compare {
         }
     }
 
-    /** A dash where nothing is counted. */
+    /** A dash if the figure is not measured. */
     private static String cell(List<Measured> rounds, ToDoubleFunction<Measured> figure,
             Function<Double, String> format) {
         Spread spread = Spread.of(rounds, figure);

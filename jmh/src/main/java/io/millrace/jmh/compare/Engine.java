@@ -4,7 +4,7 @@ import io.millrace.jmh.workload.Workload;
 import java.util.List;
 import java.util.Locale;
 
-/** What takes the rows in, and in which form. */
+/** The system that ingests the rows, and how it is set up. */
 enum Engine {
     /** One node of the distribution. */
     MILLRACE("Millrace"),

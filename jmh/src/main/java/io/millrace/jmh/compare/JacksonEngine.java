@@ -27,7 +27,7 @@ final class JacksonEngine {
                 .add(MeasuredProcess.start("jackson", command, Map.of(), scratch.resolve("jackson.log")));
         try {
             String[] done = process.line("done ").split(" ");
-            // the child has left making the messages out of its CPU time, so the kernel's figure is not the one to take
+            // the child's figure excludes generating the messages, so it is used instead of the kernel's
             return new Measured(engine, rows, Double.parseDouble(done[0]), Double.parseDouble(done[1]), 0, 0);
         } finally {
             teardown.close(process);

@@ -155,7 +155,7 @@ final class JacksonRows {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // interned by Jackson; a name that is not is looked up
+    @SuppressWarnings("ReferenceEquality") // Jackson interns names; a name that is not interned is looked up
     private int column(String name, int field) {
         if (field < names.length && names[field] == name) {
             return places[field];

@@ -6,9 +6,9 @@ import io.millrace.jmh.workload.Workload;
 /**
  * One engine, one round.
  *
- * @param engine whose
+ * @param engine the engine that was measured
  * @param cpuSeconds of the process and all its threads, from its start until all rows were seen
- * @param wallSeconds from the statement that set the reading going until all rows were seen
+ * @param wallSeconds from the statement that started consumption until all rows were seen
  * @param diskBytes of the table's active parts half a second later; 0 where nothing is kept
  * @param peakBytes most resident memory of the process by then
  */

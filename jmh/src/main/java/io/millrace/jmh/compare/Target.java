@@ -68,7 +68,7 @@ record Target(Workload workload, String what, double wanted, boolean isAtMost, S
         return lines.made;
     }
 
-    /** Lines in the making. */
+    /** Collects the lines of the table. */
     private static final class Lines {
         private final Workload workload;
         private final List<Measured> results;
@@ -83,7 +83,7 @@ record Target(Workload workload, String what, double wanted, boolean isAtMost, S
             return results.stream().filter(each -> each.engine() == engine).toList();
         }
 
-        /** Each round of Millrace by the same round of the other. */
+        /** Millrace's figure divided by the other engine's, for each round. */
         private List<Double> ratios(Engine other, ToDoubleFunction<Measured> figure) {
             List<Measured> ours = of(Engine.MILLRACE);
             List<Measured> theirs = of(other);

@@ -28,7 +28,7 @@ record GrowthFigures(int nodes, int replicas, int topicPartitions, int logEntrie
                 "znodes", "znodes a block", "operations to start a node", "commit bytes"));
     }
 
-    /** For one block, what would have been asked for anyway left out. */
+    /** The requests for one block, without those that an idle cluster sends too. */
     private double aBlock(long busyCount, long idleCount) {
         return Math.max(0, busyCount - idleCount) / (double) Math.max(1, blocks);
     }

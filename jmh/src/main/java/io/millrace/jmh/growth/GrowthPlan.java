@@ -8,7 +8,7 @@ package io.millrace.jmh.growth;
  * @param topicPartitions spread over all nodes
  * @param logEntries in each shard's log before anything is counted; a thousand to two thousand are kept
  * @param flushMs each node commits a block as often
- * @param cycleMs no replica looks at its log more often
+ * @param cycleMs no replica polls its log more often
  * @param seconds simulated
  * @param isRouted whether each block has rows for every shard, as through a Distributed table
  */

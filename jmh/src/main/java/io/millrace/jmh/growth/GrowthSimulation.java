@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 final class GrowthSimulation {
     private static final int CHORES_MS = 15_000;
     private static final int SECOND_MS = 1000;
-    /** A prime, so that the nodes of a shard do not have neighbouring moments. */
+    /** A prime, so that the nodes of a shard do not act at neighbouring times. */
     private static final long SCATTER = 617;
 
     private final GrowthPlan plan;
@@ -61,7 +61,7 @@ final class GrowthSimulation {
                 nodes.stream().mapToLong(SimulatedNode::commitBytes).max().orElse(0));
     }
 
-    /** One replica of each other shard; they take turns. */
+    /** The participants of a commit: one replica of each other shard, chosen round-robin. */
     private List<SimulatedNode> holdersFor(int writer) {
         return IntStream.range(0, plan.isRouted() ? plan.shards() : 0)
                 .filter(shard -> shard != writer / plan.replicas())
@@ -89,7 +89,7 @@ final class GrowthSimulation {
             long ms = (long) tick * plan.cycleMs();
             for (int i = 0; i < nodes.size(); i++) {
                 SimulatedNode node = nodes.get(i);
-                // each node has its own moment in every interval
+                // each node has its own phase within the interval
                 if (isIngesting && node.ownsAny() && isMoment(ms, plan.flushMs(), i)) {
                     node.commitBlock(holdersFor(i));
                     blocks++;
@@ -105,7 +105,7 @@ final class GrowthSimulation {
         }
     }
 
-    /** Whoever was woken looks; what it then fetches is there the next time. */
+    /** Each node that was woken polls its log; the fetches that it starts complete at its next poll. */
     private boolean look() {
         boolean hasLooked = false;
         for (SimulatedNode node : nodes) {

@@ -79,7 +79,7 @@ record MeasuredCluster(int nodes, int topicPartitions, long blocks, double block
             awaitRows(cluster, messages);
             double busySeconds = (System.nanoTime() - busyNs) / 1e9;
             ZooKeeperCounters busy = ZooKeeperCounters.of(cluster.zooKeeperConnect());
-            // a table partition is one part of a block; these events are of one month
+            // a block makes one part for each table partition; these events are all of one month
             long blocks = NodeSql.insertedParts(cluster);
             return new MeasuredCluster(cluster.nodes().size(), topicPartitions, blocks, blocks / busySeconds,
                     idlePerSecond,

@@ -50,7 +50,7 @@ import java.util.stream.Stream;
 
 /**
  * What one node asks of ZooKeeper, with the code of {@code coordination} that a node runs, in the order in which a node does: starting, taking
- * ledgers, committing blocks, following the log, fetching parts, chores. There are no rows and no files. Owned by one thread.
+ * ledgers, committing blocks, following the log, fetching parts, log maintenance. It has no rows or files. Owned by one thread.
  */
 final class SimulatedNode {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -84,10 +84,10 @@ final class SimulatedNode {
     private final Hold chores;
     private final Map<LedgerKey, Versioned<LedgerState>> owned = new LinkedHashMap<>();
     private boolean isWoken = true;
-    /** Parts being fetched, and those that are here and were not taken yet. */
+    /** The number of parts being fetched; {@code arrivals} counts those that have arrived and are not applied yet. */
     private int fetching;
     private int seconds;
-    /** When it was last found out where each is. */
+    /** When each origin replica was last looked up. */
     private final Map<String, Long> origins = new HashMap<>();
     private int arrivals;
     private long appliedIndex = TableLog.START;
@@ -134,7 +134,7 @@ final class SimulatedNode {
         return isWoken || arrivals > 0 || fetching > 0;
     }
 
-    /** What it was fetching is here. */
+    /** Completes all running fetches. */
     void endFetches() {
         arrivals += fetching;
         fetching = 0;
@@ -159,12 +159,12 @@ final class SimulatedNode {
         return !owned.isEmpty();
     }
 
-    /** One block of its topic partitions, or of the next of them where they are many. */
+    /** Commits one block of its topic partitions, or of the next ones in turn if it has many. */
     void commitBlock(List<SimulatedNode> holders) {
         commitBlock(LEDGERS_OF_A_BLOCK, holders);
     }
 
-    /** One block of so many of its topic partitions at most. Each holder has prepared a part of it for its own shard. */
+    /** Commits one block of at most that many topic partitions. Each participant has prepared a part of it for its own shard. */
     void commitBlock(int mostLedgers, List<SimulatedNode> holders) {
         String token = name + "-" + tokens++;
         List<LedgerAdvance> advances = new ArrayList<>();
@@ -200,7 +200,7 @@ final class SimulatedNode {
                 new LogEntry.PartsAdded(token, name, "view", 1, Optional.empty(), List.of(part)));
     }
 
-    /** Those whose turn is the longest ago; they go to the end. */
+    /** The owned ledgers that were committed to least recently; they move to the end of the order. */
     private Map<LedgerKey, Versioned<LedgerState>> nextOwned(int most) {
         Map<LedgerKey, Versioned<LedgerState>> next = new LinkedHashMap<>();
         for (Map.Entry<LedgerKey, Versioned<LedgerState>> each : owned.entrySet()) {
@@ -214,7 +214,7 @@ final class SimulatedNode {
         return next;
     }
 
-    /** Looks until there is nothing to do, as a replica's thread does. */
+    /** Polls the log until there is nothing to do, as a replica's thread does. */
     void lookOn() {
         boolean hasMore = true;
         while (hasMore) {
@@ -247,7 +247,7 @@ final class SimulatedNode {
         return done > 0;
     }
 
-    /** Finds out where the origin is, unless it has lately; that the part is there makes the replica look again. */
+    /** Looks up the origin replica, unless that was done recently. The part's arrival makes the replica poll again. */
     private void fetch(String origin) {
         fetching++;
         Long knownNs = origins.get(origin);
@@ -282,7 +282,7 @@ final class SimulatedNode {
         }
     }
 
-    /** What it does four times a minute. */
+    /** Log maintenance, which runs four times a minute. */
     void chores() {
         var _ = fence.readSettled(() -> true);
         if (chores.state() == HoldState.HELD) {

@@ -5,7 +5,7 @@
  * <h2>Terms</h2>
  * <dl>
  * <dt>operation</dt><dd>one request to ZooKeeper, pings left out; a multi is one</dd>
- * <dt>cycle</dt><dd>how often at most a replica looks at its log while entries keep coming</dd>
+ * <dt>cycle</dt><dd>how often at most a replica polls its log while entries keep coming</dd>
  * </dl>
  */
 @NullMarked

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks a node what the console's page Pipelines asks, at its pace. The texts and pauses are those of {@code pages/pipelines} there. */
+/** Sends a node the queries of the console's page Pipelines. Queries and intervals are those of {@code pages/pipelines} there. */
 record OpenConsole(FreshNode node, int pipelineCount, Findings findings) {
     /** Every pause of the page is a multiple of it. */
     private static final int STEP_SECONDS = 5;
@@ -79,7 +79,7 @@ record OpenConsole(FreshNode node, int pipelineCount, Findings findings) {
         return (System.nanoTime() - startNs) / 1e6;
     }
 
-    /** What is due of the pipeline that the page shows beside the list. */
+    /** Runs the queries that are due for the selected pipeline, which the page shows beside the list. */
     private static void askOfChosen(NodeSql sql, int atSeconds) throws IOException, InterruptedException {
         sql.run(DETAILS + UNLOGGED);
         if (atSeconds % 10 == 0) {

@@ -7,7 +7,7 @@ import picocli.CommandLine.ITypeConverter;
 
 /** The heap of a node. Its text is the JVM's spelling. */
 public record HeapSize(int megabytes) {
-    /** The least that the start script gives a node when nobody says. Nodes that are started without the script get it. */
+    /** The smallest default heap that the start script chooses. Nodes that are started without the script get it. */
     public static final HeapSize SCRIPT_DEFAULT = new HeapSize(512);
     private static final Pattern TEXT = Pattern.compile("([1-9][0-9]{0,8})([mMgG]?)");
     private static final int LEAST_MB = 128;

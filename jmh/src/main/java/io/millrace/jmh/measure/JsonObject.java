@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** An object of results in the making, in the order of its members. Owned by one thread. */
+/** Builds a JSON object of results, with its members in the order in which they are added. Owned by one thread. */
 public final class JsonObject {
     public static final String HELP = "write the JSON results to FILE, not standard output";
     private final Map<String, String> members = new LinkedHashMap<>();

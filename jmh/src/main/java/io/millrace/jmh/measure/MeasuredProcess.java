@@ -36,7 +36,7 @@ public final class MeasuredProcess implements AutoCloseable {
     }
 
     /**
-     * Starts a command. What it prints on standard output is read with {@link #line}; what it complains of goes to {@code log}.
+     * Starts a command. What it prints on standard output is read with {@link #line}; its standard error goes to {@code log}.
      *
      * @param environment added to this process's own
      */
@@ -61,7 +61,7 @@ public final class MeasuredProcess implements AutoCloseable {
                 Long.toString(process.pid())).redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        // before its number can be another's
+        // ends the guard before the pid can be reused
         var _ = process.onExit().thenRun(guard::destroyForcibly);
         return new MeasuredProcess(name, process, guard, log);
     }
@@ -105,7 +105,7 @@ public final class MeasuredProcess implements AutoCloseable {
         in.flush();
     }
 
-    /** The end of what it complained of, indented. */
+    /** The end of its log, indented. */
     public String explain() throws IOException {
         List<String> lines = Files.exists(log) ? Files.readAllLines(log) : List.of();
         StringBuilder text = new StringBuilder();

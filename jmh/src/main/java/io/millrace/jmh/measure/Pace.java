@@ -1,12 +1,12 @@
 package io.millrace.jmh.measure;
 
 /**
- * How soon a table's rows are counted again: every question costs the node some milliseconds of CPU time, which count as its own, so few
- * are put while the end is far, and more when it is near.
+ * The interval at which a table's row count is polled. Each query adds some milliseconds to the node's measured CPU time, so polls are rare
+ * while the end is far, and frequent when it is near.
  *
- * @param shortestMs between two questions; how late the end may be noticed
+ * @param shortestMs between two polls; how late the end may be noticed
  * @param longestMs likewise, also while there is no row yet
- * @param share a pause is this part of the time that is left at the pace so far: the more, the less an end is missed that comes sooner
+ * @param share a pause is the estimated time left divided by this; a larger value notices an early end sooner
  */
 public record Pace(int shortestMs, int longestMs, int share) {
     public Pace {
@@ -16,7 +16,7 @@ public record Pace(int shortestMs, int longestMs, int share) {
         }
     }
 
-    /** Until the next question. */
+    /** The pause until the next poll. */
     public long pauseMs(long seenRows, long allRows, long elapsedMs) {
         double leftMs = seenRows == 0 ? Double.MAX_VALUE : (double) elapsedMs * (allRows - seenRows) / seenRows;
         return Math.clamp((long) (leftMs / share), shortestMs, longestMs);

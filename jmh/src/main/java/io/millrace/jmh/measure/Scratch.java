@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory for the data of a run. It goes when it is closed, or with this process, unless it was named to be kept.
+ * A directory for the data of a run. It is deleted on close or at exit, unless it was named to be kept.
  *
  * @param isKept whether it stays
  */
@@ -46,7 +46,7 @@ public record Scratch(Path directory, boolean isKept) implements AutoCloseable {
         try {
             FileTree.delete(directory);
         } catch (NoSuchFileException gone) {
-            // what we wanted
+            // already deleted
         }
     }
 }

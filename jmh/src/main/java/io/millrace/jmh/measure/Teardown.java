@@ -5,8 +5,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has to be ended or removed when a run ends, in whatever way: by itself, by an exception, by Ctrl-C. The last comes first. For any
- * thread.
+ * What has to be ended or removed when a run ends, in whatever way: by itself, by an exception, by Ctrl-C. Closes in reverse order.
+ * Thread-safe.
  */
 public final class Teardown implements AutoCloseable {
     private final Deque<AutoCloseable> toClose = new ArrayDeque<>();

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * {@link #sample}; what is missing then is shown as a line of its own. Owned by one thread.
  */
 public final class ThreadUsage {
-    /** What the kernel keeps of a name. */
+    /** The length to which the kernel cuts a thread's name. */
     private static final int NAME_LENGTH = 15;
 
     private record Seen(String name, double cpuSeconds) {}
@@ -47,7 +47,7 @@ public final class ThreadUsage {
         }
     }
 
-    /** From the scheduler's own count where there is one: the other is cut off to hundredths of a second for each thread. */
+    /** Prefers the scheduler's count, because that of {@code stat} is cut off to hundredths of a second for each thread. */
     static double cpuSeconds(String stat, String schedule) {
         return schedule.isEmpty()
                 ? ProcessUsage.cpuSeconds(stat)
@@ -61,7 +61,7 @@ public final class ThreadUsage {
         return sums;
     }
 
-    /** Threads that do the same have one line. */
+    /** Threads with the same job share one line. */
     static String group(String name) {
         String cut = name.length() > NAME_LENGTH ? name.substring(0, NAME_LENGTH) : name;
         return cut.replaceAll("[0-9]{2,}|(?<![A-Z])[0-9]", "*");

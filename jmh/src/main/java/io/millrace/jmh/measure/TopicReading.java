@@ -22,7 +22,7 @@ public record TopicReading(String database, String table, String createTarget, S
     public static final Pace PACE = new Pace(100, 500, 5);
     private static final int SETTLE_MS = 500;
 
-    /** What is asked while the rows come: whether all processes live. */
+    /** A check, run while the rows arrive, that all processes are alive. */
     @FunctionalInterface
     public interface Alive {
         void demand() throws IOException, InterruptedException;
@@ -99,7 +99,7 @@ public record TopicReading(String database, String table, String createTarget, S
         return new Stored(parts.getFirst(), parts.getLast());
     }
 
-    /** Waits for a moment, in which a row too many would come. */
+    /** Waits for a moment, and fails if a surplus row arrives. */
     public void demandNoMore(RowCount count) throws IOException, InterruptedException {
         Thread.sleep(SETTLE_MS);
         demandExactly(count.ask());

@@ -139,7 +139,7 @@ public final class ColdCost {
         return Scripts.lines("cold-columns.tsv").stream().map(line -> line.split("\t", -1)).toList();
     }
 
-    /** It names the codec of merges and moves, or the newer part would have LZ4 in one table only. */
+    /** The DDL names the codec that merges and moves use, or the newer part would have LZ4 in one table only. */
     private static String create(String table) {
         return columns().stream()
                 .map(column -> column[0] + " " + column[1] + " CODEC(ZSTD)")

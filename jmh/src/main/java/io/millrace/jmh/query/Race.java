@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /** The times of one query in two servers, or of two forms of a query. They run in turn, so that a busy moment slows both. */
 record Race(double firstMs, double bestMs, double otherBestMs, TimedAnswer answer, TimedAnswer otherAnswer) {
-    /** Added to both times in {@link #paddedRatio}, as ClickBench does: nobody feels less. */
+    /** Added to both times in {@link #paddedRatio}, as ClickBench does: users do not notice smaller differences. */
     private static final double PADDING_MS = 10;
 
     static Race of(Server server, String query, Server other, String otherQuery, int rounds)

@@ -63,7 +63,7 @@ final class SideBySide {
                 races.add(Race.of(ours, query.sql(), theirs, query.sql(), options.rounds));
             }
             boolean isMet = report(queries, races, mostRatio);
-            // Afterwards, so that it warms nothing up.
+            // Answers are compared after the timing, so that the comparison warms nothing up.
             for (int i = 0; i < queries.size(); i++) {
                 compare(queries.get(i).sql(), races.get(i), settling, ours, theirs);
             }

@@ -33,7 +33,7 @@ final class SteadyProducer implements AutoCloseable {
         return sent;
     }
 
-    /** Stops, and tells how many events the broker has acknowledged. */
+    /** Stops, and returns how many events the broker has acknowledged. */
     long finish() throws InterruptedException {
         isFinished = true;
         try {

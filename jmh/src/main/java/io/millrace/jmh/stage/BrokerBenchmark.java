@@ -74,7 +74,7 @@ public class BrokerBenchmark extends Throughput {
         teardown.close();
     }
 
-    /** Answers into messages, without decoding these: checksums, unpacking, finding each message's places. Gives their bytes. */
+    /** Splits fetch responses into messages without decoding them: checksums, decompression, offsets. Returns their bytes. */
     @Benchmark
     public long messages() {
         Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
@@ -93,7 +93,7 @@ public class BrokerBenchmark extends Throughput {
             }
             OffsetAndMetadata next = run.nextPosition();
             if (next != null && next.offset() < messageCount) {
-                fetcher.request(); // on its way while the run is read; at the end a broker would keep it waiting
+                fetcher.request(); // prefetches while the run is read; not at the end of the topic, where the broker would hold the request
             }
             while (run.hasNext()) {
                 bytes += run.next().valueLength();

@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
-/** What columns cost without messages before them and files behind them. Rows a second. */
+/** The cost of columns alone, without parsing messages or writing files. Rows a second. */
 @OperationsPerInvocation(Stages.BLOCK_ROWS)
 @SuppressWarnings("NullAway.Init") // JMH calls open() first
 public class ColumnBenchmark extends Throughput {
@@ -31,7 +31,7 @@ public class ColumnBenchmark extends Throughput {
 
     private Stages stages;
     private List<Block> blocks;
-    /** Of each block the columns that {@link #dictionary} is about. */
+    /** For each block, the columns that {@link #dictionary} encodes. */
     private List<List<StringColumn>> repeating;
     private List<Block> inOrder;
     private final PartScratch scratch = new PartScratch();

@@ -42,7 +42,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * What makes a block's parts count: one multi to a real ZooKeeper, which has a process of its own and syncs each of them. One after the other,
+ * The commit of a block's parts: one multi to a real ZooKeeper, which has a process of its own and syncs each of them. One after the other,
  * as a consumer commits its blocks. Commits a second.
  */
 @SuppressWarnings("NullAway.Init") // JMH calls open() first

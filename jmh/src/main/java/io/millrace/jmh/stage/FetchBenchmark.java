@@ -75,7 +75,7 @@ public class FetchBenchmark extends Throughput {
         }
     }
 
-    /** A part that is here is not fetched again. */
+    /** Removes the fetched parts, since a part that is present is not fetched again. */
     @TearDown(Level.Invocation)
     public void discard() {
         StoredPart part = fetched;

@@ -52,8 +52,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * A node's store, replicas and tables, as the node itself wires them, without its faces and with a ZooKeeper in memory. Its directory goes
- * when it is closed.
+ * A node's store, replicas and tables, as the node itself wires them, without its network interfaces and with a ZooKeeper in memory.
+ * Closing it deletes its directory.
  */
 final class ScratchNode implements AutoCloseable {
     static final String CLUSTER = "jmh";

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** A store with one table in a directory that goes when it is closed. Owned by one thread. */
+/** A store with one table in a temporary directory, which is deleted on close. Owned by one thread. */
 final class ScratchStore implements AutoCloseable {
     private final Stages stages;
     private final Path directory;

@@ -22,13 +22,13 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 
 /**
- * What the stages work on: {@value #BLOCKS} blocks' worth of messages, taken in turn, so that neither caches nor branch predictors learn
- * them by heart. Owned by one thread.
+ * What the stages work on: {@value #BLOCKS} blocks' worth of messages, taken in turn, so that neither caches nor branch predictors adapt to
+ * them. Owned by one thread.
  */
 public final class Stages {
     /** The default {@code kafka_max_block_size}, a little rounded. */
     public static final int BLOCK_ROWS = 65_536;
-    /** What parts are written for. */
+    /** The id of the table that parts are written for. */
     static final UUID TABLE = new UUID(1, 1);
     static final int BLOCKS = 4;
     /** Smaller blocks, with which every benchmark runs at once and its figures mean nothing: for tests. */

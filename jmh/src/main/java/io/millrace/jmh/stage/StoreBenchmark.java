@@ -47,7 +47,7 @@ public class StoreBenchmark extends Throughput {
     private final Teardown teardown = new Teardown();
     private Stages stages;
     private List<Block> blocks;
-    /** The pairs of each block's part. */
+    /** The chunks of each block's part. */
     private List<List<Chunk>> parts;
     private Medium medium;
     private PartStore store;
@@ -96,7 +96,7 @@ public class StoreBenchmark extends Throughput {
         return next;
     }
 
-    /** Disks are not endless. */
+    /** Deletes what was written, so that the disk does not fill up. */
     @TearDown(Level.Iteration)
     public void discard() {
         medium.list(PartDirectory.TMP).forEach(part -> medium.delete(PartDirectory.TMP, part));
@@ -125,7 +125,7 @@ public class StoreBenchmark extends Throughput {
         }
     }
 
-    /** A block whose part is written and not taken in. Each can be taken in once, so there is a new one each time. */
+    /** A block whose part is written but not ingested. A file can be ingested only once, so each invocation gets a new one. */
     @State(Scope.Thread)
     public static class WrittenBlock {
         private Preparation preparation;

@@ -59,7 +59,7 @@ final class SweepRun {
             try (FreshNode node = FreshNode.start(options.node.fresh(), scratch.sub("node"), teardown);
                     NodeSql sql = new NodeSql(node.http())) {
                 sql.run("CREATE DATABASE " + DATABASE);
-                // the first reading meets a cold process, and is for nothing else
+                // the first reading only warms the process up
                 var _ = warm(variants.getFirst(), 0, node, sql);
                 rounds(variants, (variant, round) -> warm(variant, round, node, sql));
             }

@@ -63,7 +63,7 @@ public enum Workload {
         return List.of(sortingKey.split(", "));
     }
 
-    /** The table partition of the first two million events or so. */
+    /** The id of the table partition that holds the first two million events or so. */
     public String partitionId() {
         return partitionId;
     }
@@ -107,7 +107,7 @@ public enum Workload {
         return sql.toString();
     }
 
-    /** The view that sets consumption going. */
+    /** The view, whose creation starts consumption. */
     public static String createView(String view, String target, String queue) {
         return "CREATE MATERIALIZED VIEW " + view + " TO " + target + " AS SELECT * FROM " + queue;
     }
