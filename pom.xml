@@ -1112,6 +1112,26 @@
       </build>
     </profile>
 
+    <!-- For the start script, after "quick". If Maven runs on JDK 25, all modules share one warm compiler, and Error Prone is not fetched. -->
+    <profile>
+      <id>start</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <fork>false</fork>
+              <proc>none</proc>
+              <annotationProcessorPaths combine.self="override"/>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- Also the tests of the image, the package, a node from the chart, and the benchmarks. After "quick", which it overrides. -->
     <profile>
       <id>slow</id>
