@@ -168,7 +168,9 @@ final class PrincipalsTest {
 
     private void assertStoredAs(String definer) {
         RowPolicy policy = all.directory.policies().values().findFirst().orElseThrow();
-        assertThat(EntityCodec.encode(policy).toJson()).contains("\"definer\":" + definer);
+        assertThat(EntityCodec.encode(policy).toJson()).contains("\"definer\":" + definer)
+                .startsWith("{\"kind\":\"ROW_POLICY\",\"id\":\"" + policy.id() + "\",\"name\":\"" + policy.name()
+                        + "\",\"definer\":" + definer + ",\"database\":");
         assertThat(EntityCodec.decode(EntityCodec.encode(policy))).isEqualTo(policy);
     }
 }
