@@ -119,24 +119,24 @@ class GoldenTest {
                 of("ledger-pinned", new LedgerState("Zr8kXq2tQ0yWc3fJ5uVbNw", 5, -1, "node1/c-1", 3,
                         new Counters(5, 5, 0, 0, 0, 0), List.of(), "tok-7").withShard("02"), LedgerState::encode,
                         LedgerState::decode),
-                of("log-head", new LogHead("5f2c", 1, false), LogHead::encode, LogHead::decode),
-                of("truncation", new TruncationMark(99), TruncationMark::encode, TruncationMark::decode),
-                of("schema", new TableSchema(3, "a UInt8"), TableSchema::encode, TableSchema::decode),
+                of("log-head", new LogHead("5f2c", 1, false), LogHead.CODEC::text, LogHead.CODEC::parse),
+                of("truncation", new TruncationMark(99), TruncationMark.CODEC::text, TruncationMark.CODEC::parse),
+                of("schema", new TableSchema(3, "a UInt8"), TableSchema.CODEC::text, TableSchema.CODEC::parse),
                 of("node-leveled",
                         NodeInfo.of("n1", "inst", "run", "0.1.0", 1000, Map.of("http", "h:8123"), Map.of())
                                 .withFormatLevel(2),
-                        NodeInfo::encode, NodeInfo::decode),
-                of("replica", new ReplicaState("n1", 42, "0a0b"), ReplicaState::encode, ReplicaState::decode),
+                        NodeInfo.CODEC::text, NodeInfo.CODEC::parse),
+                of("replica", new ReplicaState("n1", 42, "0a0b"), ReplicaState.CODEC::text, ReplicaState.CODEC::parse),
                 of("quorum",
                         QuorumMark.NONE.raised(3, 200)
                                 .raised(2, 450)
                                 .withTurn(Optional.of(new QuorumMark.Turn("tok-1", 2, 260))),
                         QuorumMark::encode, QuorumMark::decode),
-                of("alive", new ReplicaOwner("n1", "inst", "run"), ReplicaOwner::encode, ReplicaOwner::decode),
+                of("alive", new ReplicaOwner("n1", "inst", "run"), ReplicaOwner.CODEC::text, ReplicaOwner.CODEC::parse),
                 of("ddl-leveled", LoggedStatement.of("tok-8", "n1", "TRUNCATE TABLE t", Map.of()).withFormatLevel(2),
                         LoggedStatement::encode, LoggedStatement::decode),
-                of("ddl-result", new DdlResult(57, "Table default.t already exists"), DdlResult::encode,
-                        DdlResult::decode));
+                of("ddl-result", new DdlResult(57, "Table default.t already exists"), DdlResult.CODEC::text,
+                        DdlResult.CODEC::parse));
     }
 
     private static Arguments entry(String name, LogEntry entry) {
@@ -188,7 +188,7 @@ class GoldenTest {
 
     @Test
     void valuesOfTheFirstLevelAreRead() throws IOException {
-        assertThat(NodeInfo.decode(file("node"), "node")).isEqualTo(NodeInfo.of("n1", "inst", "run", "0.1.0", 1000,
+        assertThat(NodeInfo.CODEC.parse(file("node"), "node")).isEqualTo(NodeInfo.of("n1", "inst", "run", "0.1.0", 1000,
                 Map.of("http", "h:8123", "transfer", "h:9009", "rpc", "h:9100"), Map.of("shard", "01", "replica", "n1"))
                 .withFormatLevel(1));
         assertThat(LoggedStatement.decode(file("ddl"), "ddl")).isEqualTo(LoggedStatement

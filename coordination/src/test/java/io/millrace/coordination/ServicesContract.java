@@ -318,7 +318,7 @@ public abstract class ServicesContract extends ServicesFixture {
         Ephemerals keeper = ephemerals(znodes);
         Hold hold = new Members(znodes, keeper).register(node("n1", "inst2", "run1"));
         assertThat(hold.state()).isEqualTo(HoldState.BLOCKED);
-        assertThat(NodeInfo.decode(hold.blockedBy(), "blocker").installationId()).isEqualTo("inst1");
+        assertThat(NodeInfo.CODEC.parse(hold.blockedBy(), "blocker").installationId()).isEqualTo("inst1");
         first.close();
         await(() -> {
             keeper.round();

@@ -49,7 +49,7 @@ final class ChangeWrite implements FencedWrite<Long> {
         change.alongside().forEach(op -> add(Role.STRUCTURE, op));
         if (change.entry() instanceof LogEntry.SchemaChanged schema) {
             add(Role.SCHEMA, new ZnodeOp.SetData(table.schema(),
-                    new TableSchema(schema.schemaVersion(), schema.schema()).encode(),
+                    TableSchema.CODEC.text(new TableSchema(schema.schemaVersion(), schema.schema())),
                     change.expectedSchemaVersion().orElseThrow()));
         }
         change.forgottenHashes()

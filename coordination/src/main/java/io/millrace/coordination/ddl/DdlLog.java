@@ -263,7 +263,7 @@ public final class DdlLog {
         String parent = results(index);
         znodes.ensurePath(parent);
         try {
-            znodes.multi(List.of(new ZnodeOp.Create(parent + "/" + ZnodeName.escape(node), result.encode(),
+            znodes.multi(List.of(new ZnodeOp.Create(parent + "/" + ZnodeName.escape(node), DdlResult.CODEC.text(result),
                     CreateMode.PERSISTENT)));
         } catch (ZnodeConflictException e) {
             if (e.kind() != Kind.NODE_EXISTS) {
@@ -283,7 +283,7 @@ public final class DdlLog {
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
             String path = paths.get(i);
-            found.get(i).ifPresent(znode -> out.put(name, DdlResult.decode(znode.text(), path)));
+            found.get(i).ifPresent(znode -> out.put(name, DdlResult.CODEC.parse(znode.text(), path)));
         }
         return out;
     }

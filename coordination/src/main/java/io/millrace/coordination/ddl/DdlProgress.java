@@ -1,7 +1,7 @@
 package io.millrace.coordination.ddl;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.KnownWriter;
@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 public final class DdlProgress {
     private static final String ROOT = "/ddl/applied";
-    private static final ValueFormat FORMAT = new ValueFormat("ddl-applied", 1);
+    private static final JsonCodec<Entry> CODEC = JsonCodec.of("ddl-applied", 1, Entry.class);
 
     private final Znodes znodes;
     private final WriterFence fence;
@@ -32,7 +32,7 @@ public final class DdlProgress {
     /** The node that has applied least. */
     record Slowest(String node, long index) {}
 
-    private record Entry(String installationId, long index) {}
+    private record Entry(@Stored("installation") String installationId, long index) {}
 
     public DdlProgress(Znodes znodes, WriterFence fence) {
         this.znodes = znodes;
@@ -47,7 +47,7 @@ public final class DdlProgress {
     public void publish(long index) {
         znodes.ensurePath(ROOT);
         String path = path(fence.node());
-        String text = FORMAT.encode(new Fields().with("installation", fence.installationId()).with("index", index));
+        String text = CODEC.text(new Entry(fence.installationId(), index));
         ZnodeOp write = znodes.exists(path)
                 ? new ZnodeOp.SetData(path, text, Znodes.ANY_VERSION)
                 : new ZnodeOp.Create(path, text, CreateMode.PERSISTENT);
@@ -61,14 +61,14 @@ public final class DdlProgress {
     /** Whether this data directory has ever published. */
     public boolean isPublished() {
         String path = path(fence.node());
-        return znodes.read(path).filter(found -> isOwn(decode(found, path))).isPresent();
+        return znodes.read(path).filter(found -> isOwn(CODEC.parse(found.text(), path))).isPresent();
     }
 
     private boolean isOwn(Entry entry) {
         return entry.installationId().equals(fence.installationId());
     }
 
-    /** Of all nodes that the cluster knows, stopped ones included. Who has told nothing has applied nothing. */
+    /** Of all nodes that the cluster knows, stopped ones included. A node without an entry counts as having applied nothing. */
     Slowest slowest() {
         // The nodes first: an entry that is read for one of them is no older than the node's last start.
         List<KnownWriter> nodes = KnownWriter.list(znodes);
@@ -78,18 +78,13 @@ public final class DdlProgress {
         for (int i = 0; i < paths.size(); i++) {
             String path = paths.get(i);
             found.get(i)
-                    .map(znode -> decode(znode, path))
+                    .map(znode -> CODEC.parse(znode.text(), path))
                     .ifPresent(entry -> applied.merge(entry.installationId(), entry.index(), Math::max));
         }
         return nodes.stream()
                 .map(node -> new Slowest(node.node(), applied.getOrDefault(node.installationId(), DdlLog.START)))
                 .min(Comparator.comparingLong(Slowest::index))
                 .orElseThrow(() -> new RetriableException("this node's own fence is not seen yet"));
-    }
-
-    private static Entry decode(Znode znode, String path) {
-        Fields fields = FORMAT.decode(znode.text(), path);
-        return new Entry(fields.string("installation"), fields.longValue("index"));
     }
 
     static String path(String node) {

@@ -1,7 +1,6 @@
 package io.millrace.coordination.ddl;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
 import java.util.Objects;
 
 /**
@@ -14,7 +13,7 @@ public record DdlResult(int errorCode, String message) {
     /** It went well. */
     public static final DdlResult OK = new DdlResult(0, "");
 
-    private static final ValueFormat FORMAT = new ValueFormat("ddl-result", 1);
+    public static final JsonCodec<DdlResult> CODEC = JsonCodec.of("ddl-result", 1, DdlResult.class);
 
     public DdlResult {
         Objects.requireNonNull(message, "message");
@@ -23,16 +22,5 @@ public record DdlResult(int errorCode, String message) {
     /** Whether it went well. */
     public boolean isOk() {
         return errorCode == 0;
-    }
-
-    /** The znode's text. */
-    public String encode() {
-        return FORMAT.encode(new Fields().with("errorCode", errorCode).with("message", message));
-    }
-
-    /** Reads a znode's text. */
-    public static DdlResult decode(String text, String where) {
-        Fields fields = FORMAT.decode(text, where);
-        return new DdlResult(fields.intValue("errorCode"), fields.string("message"));
     }
 }

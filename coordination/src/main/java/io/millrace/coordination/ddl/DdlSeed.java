@@ -23,7 +23,8 @@ public final class DdlSeed {
             names.add("piece-%010d".formatted(names.size()));
             znodes.put(PIECES + "/" + names.getLast(), DdlSnapshots.encodePiece(piece));
         }
-        znodes.put(SnapshotMark.PATH, new SnapshotMark(snapshot.index(), snapshot.index(), names).encode());
+        znodes.put(SnapshotMark.PATH, SnapshotMark.CODEC.text(new SnapshotMark(snapshot.index(), snapshot.index(),
+                names)));
         String statement = LoggedStatement
                 .of(token, node, "SELECT 'ZooKeeper was rebuilt, see " + SnapshotMark.PATH + "'", Map.of())
                 .encode();

@@ -78,10 +78,11 @@ public final class DdlSnapshots {
         }
         ops.add(before
                 .<ZnodeOp> map(mark -> new ZnodeOp.SetData(SnapshotMark.PATH,
-                        new SnapshotMark(snapshot.index(), mark.value().firstKeptIndex(), names).encode(),
+                        SnapshotMark.CODEC.text(new SnapshotMark(snapshot.index(), mark.value().firstKeptIndex(),
+                                names)),
                         mark.version()))
                 .orElseGet(() -> new ZnodeOp.Create(SnapshotMark.PATH,
-                        new SnapshotMark(snapshot.index(), 0, names).encode(), CreateMode.PERSISTENT)));
+                        SnapshotMark.CODEC.text(new SnapshotMark(snapshot.index(), 0, names)), CreateMode.PERSISTENT)));
         apply(ops); // step 3
     }
 

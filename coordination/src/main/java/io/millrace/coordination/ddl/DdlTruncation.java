@@ -91,7 +91,8 @@ public final class DdlTruncation {
             return;
         }
         List<ZnodeOp> ops = new ArrayList<>();
-        ops.add(new ZnodeOp.SetData(SnapshotMark.PATH, mark.withFirstKept(next).encode(), seen.mark().version()));
+        ops.add(new ZnodeOp.SetData(SnapshotMark.PATH, SnapshotMark.CODEC.text(mark.withFirstKept(next)),
+                seen.mark().version()));
         String first = DdlLog.path(0);
         if (znodes.exists(first)) {
             ops.add(new ZnodeOp.SetData(first, guard().encode(), Znodes.ANY_VERSION));

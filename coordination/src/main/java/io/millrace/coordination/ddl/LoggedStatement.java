@@ -1,8 +1,8 @@
 package io.millrace.coordination.ddl;
 
-import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.FormatLevel;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.failure.CorruptionException;
 import java.util.Collections;
 import java.util.Map;
@@ -18,10 +18,11 @@ import java.util.TreeMap;
  * @param formatLevel what a node must be able to read to apply it, see {@link FormatLevel}
  * @param attributes what else is needed to apply it: current database, ids fixed by the initiator, settings
  */
-public record LoggedStatement(String token, String initiator, String statement, int formatLevel,
+public record LoggedStatement(String token, String initiator, String statement,
+        @Stored(orElse = "1", last = true) int formatLevel,
         SortedMap<String, String> attributes) {
     /** Version 1 has no format level. */
-    private static final ValueFormat FORMAT = new ValueFormat("ddl", 2);
+    private static final JsonCodec<LoggedStatement> CODEC = JsonCodec.of("ddl", 2, LoggedStatement.class);
 
     public LoggedStatement {
         Objects.requireNonNull(statement, "statement");
@@ -49,11 +50,7 @@ public record LoggedStatement(String token, String initiator, String statement, 
 
     /** The znode's text. */
     public String encode() {
-        return FORMAT.encode(new Fields().with("token", token)
-                .with("initiator", initiator)
-                .with("statement", statement)
-                .withMap("attributes", attributes)
-                .with("formatLevel", formatLevel));
+        return CODEC.text(this);
     }
 
     /**
@@ -62,13 +59,11 @@ public record LoggedStatement(String token, String initiator, String statement, 
      * @throws CorruptionException also when this release cannot apply the statement
      */
     public static LoggedStatement decode(String text, String where) {
-        Fields fields = FORMAT.decode(text, where);
-        int level = (int) fields.longValue("formatLevel", FormatLevel.FIRST);
-        if (level > FormatLevel.CURRENT) {
-            throw new CorruptionException("statement " + where + " is of format level " + level
+        LoggedStatement logged = CODEC.parse(text, where);
+        if (logged.formatLevel > FormatLevel.CURRENT) {
+            throw new CorruptionException("statement " + where + " is of format level " + logged.formatLevel
                     + "; this release reads up to " + FormatLevel.CURRENT + ": upgrade the node");
         }
-        return of(fields.string("token"), fields.string("initiator"), fields.string("statement"),
-                fields.map("attributes")).withFormatLevel(level);
+        return logged;
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.coordination.ddl;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znodes;
 import java.util.List;
@@ -16,7 +15,7 @@ import java.util.Optional;
  */
 record SnapshotMark(long index, long firstKeptIndex, List<String> pieces) {
     static final String PATH = "/ddl/snapshot";
-    private static final ValueFormat FORMAT = new ValueFormat("ddl-snapshot", 1);
+    static final JsonCodec<SnapshotMark> CODEC = JsonCodec.of("ddl-snapshot", 1, SnapshotMark.class);
 
     SnapshotMark {
         pieces = List.copyOf(pieces);
@@ -26,22 +25,10 @@ record SnapshotMark(long index, long firstKeptIndex, List<String> pieces) {
     }
 
     static Optional<Versioned<SnapshotMark>> read(Znodes znodes) {
-        return znodes.read(PATH).map(found -> new Versioned<>(decode(found.text()), found.version()));
+        return znodes.read(PATH).map(found -> new Versioned<>(CODEC.parse(found.text(), PATH), found.version()));
     }
 
     SnapshotMark withFirstKept(long firstKept) {
         return new SnapshotMark(index, firstKept, pieces);
-    }
-
-    String encode() {
-        return FORMAT.encode(new Fields().with("index", index)
-                .with("firstKeptIndex", firstKeptIndex)
-                .withStrings("pieces", pieces));
-    }
-
-    private static SnapshotMark decode(String text) {
-        Fields fields = FORMAT.decode(text, PATH);
-        return new SnapshotMark(fields.longValue("index"), fields.longValue("firstKeptIndex"),
-                fields.strings("pieces"));
     }
 }

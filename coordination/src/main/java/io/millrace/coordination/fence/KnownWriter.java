@@ -41,7 +41,7 @@ public record KnownWriter(String node, String installationId, String instanceId,
         for (int i = 0; i < nodes.size(); i++) {
             String node = nodes.get(i);
             found.get(i).ifPresent(znode -> {
-                WriterRecord record = WriterRecord.decode(znode.text(), WriterRecord.ROOT);
+                WriterRecord record = WriterRecord.CODEC.parse(znode.text(), WriterRecord.ROOT);
                 out.add(new KnownWriter(node, record.installationId(), record.instanceId(), record.formatLevel(),
                         znode.version()));
             });
@@ -51,13 +51,14 @@ public record KnownWriter(String node, String installationId, String instanceId,
 
     /** Takes the fence from that run of the node: if its process still lives, it ends at its next write. */
     public ZnodeOp superseding() {
-        return new ZnodeOp.SetData(path(node), new WriterRecord(installationId, "superseded", formatLevel).encode(),
+        return new ZnodeOp.SetData(path(node),
+                WriterRecord.CODEC.text(new WriterRecord(installationId, "superseded", formatLevel)),
                 fenceVersion);
     }
 
     /** The text of a node's fence in a tree that is rebuilt. No process has it. */
     public static String unclaimed(String installationId) {
-        return new WriterRecord(installationId, UNCLAIMED, FormatLevel.CURRENT).encode();
+        return WriterRecord.CODEC.text(new WriterRecord(installationId, UNCLAIMED, FormatLevel.CURRENT));
     }
 
     /** Whether the node has not started since the tree was rebuilt. */

@@ -111,10 +111,10 @@ public final class WriterFence {
         znodes.ensurePath(WriterRecord.ROOT);
         Optional<Znode> found = znodes.read(path);
         if (found.isEmpty()) {
-            znodes.multi(List.of(new ZnodeOp.Create(path, record.encode(), CreateMode.PERSISTENT)));
+            znodes.multi(List.of(new ZnodeOp.Create(path, WriterRecord.CODEC.text(record), CreateMode.PERSISTENT)));
             return 0;
         }
-        WriterRecord before = WriterRecord.decode(found.get().text(), path);
+        WriterRecord before = WriterRecord.CODEC.parse(found.get().text(), path);
         if (before.equals(record)) {
             return found.get().version();
         }
@@ -122,7 +122,7 @@ public final class WriterFence {
             LOG.warn("node {} previously used another data directory (installation {}, now {})", node,
                     before.installationId(), installationId());
         }
-        znodes.multi(List.of(new ZnodeOp.SetData(path, record.encode(), found.get().version())));
+        znodes.multi(List.of(new ZnodeOp.SetData(path, WriterRecord.CODEC.text(record), found.get().version())));
         return found.get().version() + 1;
     }
 
@@ -131,7 +131,7 @@ public final class WriterFence {
         int raised = version.get();
         return znodes.read(path)
                 .filter(seen -> seen.version() < raised
-                        && WriterRecord.decode(seen.text(), path).installationId().equals(installationId()))
+                        && WriterRecord.CODEC.parse(seen.text(), path).installationId().equals(installationId()))
                 .map(seen -> "ZooKeeper has the fence of node " + node + " at version " + seen.version()
                         + ", although it was raised to " + raised + ": ZooKeeper was restored from an older copy");
     }
@@ -332,7 +332,7 @@ public final class WriterFence {
     private void raiseAbove(int used) {
         while (version.get() <= used) {
             try {
-                znodes.multi(List.of(new ZnodeOp.SetData(path, record.encode(), used)));
+                znodes.multi(List.of(new ZnodeOp.SetData(path, WriterRecord.CODEC.text(record), used)));
                 raiseSeen(used + 1);
             } catch (ZnodeConflictException e) {
                 refresh();
@@ -354,7 +354,7 @@ public final class WriterFence {
         long session = znodes.sessionId();
         Znode seen = znodes.read(path).orElseThrow(this::deleted);
         seenInSession = session;
-        WriterRecord found = WriterRecord.decode(seen.text(), path);
+        WriterRecord found = WriterRecord.CODEC.parse(seen.text(), path);
         // A stale read may show the time before this instance; then the version is below.
         if (!found.equals(record) && seen.version() >= version.get()) {
             throw new SupersededException("another process has started as node " + node + ": instance="

@@ -1,18 +1,18 @@
 package io.millrace.coordination.fence;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.FormatLevel;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.znode.ZnodeName;
 
 /**
  * The value of {@code /writers/<node>}.
  *
- * @param formatLevel of the release that this instance runs
+ * @param formatLevel of the release that this instance runs; the first release did not write it
  */
-record WriterRecord(String installationId, String instanceId, int formatLevel) {
+record WriterRecord(@Stored("installation") String installationId, @Stored("instance") String instanceId,
+        @Stored(orElse = "1") int formatLevel) {
     static final String ROOT = "/writers";
-    private static final ValueFormat FORMAT = new ValueFormat("writer", 1);
+    static final JsonCodec<WriterRecord> CODEC = JsonCodec.of("writer", 1, WriterRecord.class);
 
     WriterRecord {
         if (installationId.isEmpty() || instanceId.isEmpty()) {
@@ -23,17 +23,5 @@ record WriterRecord(String installationId, String instanceId, int formatLevel) {
 
     static String path(String node) {
         return ROOT + "/" + ZnodeName.escape(node);
-    }
-
-    String encode() {
-        return FORMAT.encode(new Fields().with("installation", installationId)
-                .with("instance", instanceId)
-                .with("formatLevel", formatLevel));
-    }
-
-    static WriterRecord decode(String text, String where) {
-        Fields fields = FORMAT.decode(text, where);
-        return new WriterRecord(fields.string("installation"), fields.string("instance"),
-                (int) fields.longValue("formatLevel", FormatLevel.FIRST));
     }
 }

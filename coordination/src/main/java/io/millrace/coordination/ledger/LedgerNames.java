@@ -96,7 +96,8 @@ public final class LedgerNames {
     /** The id of the Kafka cluster that a ledger counts for; empty if that is not recorded. */
     public String clusterOf(LedgerKey key) {
         return !key.cluster().isEmpty() ? key.cluster()
-                : znodes.read(path(key)).map(znode -> NameOwner.decode(znode.text(), path(key)).cluster()).orElse("");
+                : znodes.read(path(key)).map(znode -> NameOwner.CODEC.parse(znode.text(), path(key)).cluster())
+                        .orElse("");
     }
 
     private static String path(LedgerKey named) {
@@ -113,7 +114,7 @@ public final class LedgerNames {
         LedgerKey own = named.in(cluster);
         List<Optional<Znode>> found = znodes.readAll(List.of(own.path(), path(named)));
         Optional<Versioned<NameOwner>> owner = found.get(1)
-                .map(znode -> new Versioned<>(NameOwner.decode(znode.text(), path(named)), znode.version()));
+                .map(znode -> new Versioned<>(NameOwner.CODEC.parse(znode.text(), path(named)), znode.version()));
         if (found.getFirst().isPresent()) {
             return new Found(Optional.of(own), owner); // whoever has the names: it is never given up again
         }
@@ -126,10 +127,11 @@ public final class LedgerNames {
         String path = path(named);
         if (before.isPresent()) {
             List<String> _ = znodes
-                    .multi(List.of(new ZnodeOp.SetData(path, next.encode(), before.get().version())));
+                    .multi(List.of(new ZnodeOp.SetData(path, NameOwner.CODEC.text(next), before.get().version())));
         } else {
             znodes.ensurePath(path.substring(0, path.lastIndexOf('/')));
-            List<String> _ = znodes.multi(List.of(new ZnodeOp.Create(path, next.encode(), CreateMode.PERSISTENT)));
+            List<String> _ = znodes.multi(List.of(new ZnodeOp.Create(path, NameOwner.CODEC.text(next),
+                    CreateMode.PERSISTENT)));
         }
     }
 }

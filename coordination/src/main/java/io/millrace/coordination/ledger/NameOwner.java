@@ -1,7 +1,6 @@
 package io.millrace.coordination.ledger;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +11,7 @@ import java.util.List;
  * @param others  ids of clusters that they do not belong to, as far as that had to be decided before the cluster was known
  */
 record NameOwner(String cluster, List<String> others) {
-    private static final ValueFormat FORMAT = new ValueFormat("ledger-names", 1);
+    static final JsonCodec<NameOwner> CODEC = JsonCodec.of("ledger-names", 1, NameOwner.class);
 
     NameOwner {
         others = List.copyOf(others);
@@ -33,14 +32,5 @@ record NameOwner(String cluster, List<String> others) {
         List<String> more = new ArrayList<>(others);
         more.add(other);
         return new NameOwner(cluster, more);
-    }
-
-    String encode() {
-        return FORMAT.encode(new Fields().with("cluster", cluster).withStrings("others", others));
-    }
-
-    static NameOwner decode(String text, String where) {
-        Fields fields = FORMAT.decode(text, where);
-        return new NameOwner(fields.string("cluster"), fields.strings("others"));
     }
 }

@@ -135,7 +135,7 @@ public final class TableLog {
     /** Everything below this index has been, or is being, deleted. */
     public long firstKeptIndex() {
         return znodes.read(table.truncated())
-                .map(mark -> TruncationMark.decode(mark.text(), table.truncated()).firstKeptIndex())
+                .map(mark -> TruncationMark.CODEC.parse(mark.text(), table.truncated()).firstKeptIndex())
                 .orElse(0L);
     }
 
@@ -150,7 +150,7 @@ public final class TableLog {
         // The count is too low if the sequence has ever skipped, and the last entry tells nothing after a truncation or a roll.
         long counted = LogIndexes.of(now.generation(), counts(now, now.generation()).createdEver());
         long listed = Math.max(lastIndex().orElse(START) + 1,
-                TruncationMark.decode(mark.text(), table.truncated()).firstKeptIndex());
+                TruncationMark.CODEC.parse(mark.text(), table.truncated()).firstKeptIndex());
         String next = now.directory(table) + "/" + LogIndexes.name(Math.max(counted, listed));
         return List.of(new ZnodeOp.Check(table.log(), head.version()),
                 new ZnodeOp.Check(table.truncated(), mark.version()),
@@ -210,7 +210,7 @@ public final class TableLog {
      */
     public boolean rollIfNeeded() {
         Znode log = znodes.read(table.log()).orElseThrow(this::gone);
-        LogHead head = LogHead.decode(log.text(), table.log());
+        LogHead head = LogHead.CODEC.parse(log.text(), table.log());
         OptionalLong last = head.isDropped() ? OptionalLong.empty() : lastIndex();
         if (last.isEmpty() || LogIndexes.generation(last.getAsLong()) < head.generation()
                 || LogIndexes.number(last.getAsLong()) < rollAfterNumber) {
@@ -218,7 +218,8 @@ public final class TableLog {
         }
         LogHead next = new LogHead(head.incarnation(), head.generation() + 1, false);
         try {
-            znodes.multi(List.of(head.sameLife(table), new ZnodeOp.SetData(table.log(), next.encode(), log.version()),
+            znodes.multi(List.of(head.sameLife(table),
+                    new ZnodeOp.SetData(table.log(), LogHead.CODEC.text(next), log.version()),
                     new ZnodeOp.Create(next.directory(table), "", CreateMode.PERSISTENT)));
             return true;
         } catch (ZnodeConflictException e) {
@@ -243,12 +244,12 @@ public final class TableLog {
         while (true) {
             LogHead head = requireHead();
             Znode mark = znodes.read(table.truncated()).orElseThrow(this::gone);
-            if (TruncationMark.decode(mark.text(), table.truncated()).firstKeptIndex() >= index) {
+            if (TruncationMark.CODEC.parse(mark.text(), table.truncated()).firstKeptIndex() >= index) {
                 return;
             }
             try {
                 znodes.multi(List.of(head.sameLife(table),
-                        new ZnodeOp.SetData(table.truncated(), new TruncationMark(index).encode(),
+                        new ZnodeOp.SetData(table.truncated(), TruncationMark.CODEC.text(new TruncationMark(index)),
                                 mark.version())));
                 return;
             } catch (ZnodeConflictException | UnknownOutcomeException e) {
@@ -325,7 +326,7 @@ public final class TableLog {
 
     /** The table's head as it was read. */
     LogHead requireHead(Optional<Znode> found) {
-        return found.map(log -> LogHead.decode(log.text(), table.log()))
+        return found.map(log -> LogHead.CODEC.parse(log.text(), table.log()))
                 .filter(head -> !head.isDropped())
                 .orElseThrow(this::gone);
     }

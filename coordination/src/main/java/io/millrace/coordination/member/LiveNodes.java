@@ -45,7 +45,7 @@ public final class LiveNodes {
         found.keySet().retainAll(names);
         toRead.forEach(found::remove);
         znodes.readAll(toRead.stream().map(Members::path).toList())
-                .forEach(read -> read.map(znode -> NodeInfo.decode(znode.text(), Members.ROOT))
+                .forEach(read -> read.map(znode -> NodeInfo.CODEC.parse(znode.text(), Members.ROOT))
                         .ifPresent(node -> found.put(node.name(), node)));
         return new LiveNodes(now.counts(), names, Map.copyOf(found));
     }

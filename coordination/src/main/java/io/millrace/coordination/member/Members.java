@@ -39,12 +39,12 @@ public final class Members {
      */
     public Hold register(NodeInfo self) {
         znodes.ensurePath(ROOT);
-        return ephemerals.hold(path(self.name()), self.encode(),
+        return ephemerals.hold(path(self.name()), NodeInfo.CODEC.text(self),
                 found -> isSameInstallation(found, self));
     }
 
     private static boolean isSameInstallation(String found, NodeInfo self) {
-        return NodeInfo.decode(found, path(self.name())).installationId().equals(self.installationId());
+        return NodeInfo.CODEC.parse(found, path(self.name())).installationId().equals(self.installationId());
     }
 
     /** The nodes that are listed now, by name. */
@@ -57,13 +57,13 @@ public final class Members {
         return znodes.readAll(paths)
                 .stream()
                 .flatMap(Optional::stream)
-                .map(znode -> NodeInfo.decode(znode.text(), ROOT))
+                .map(znode -> NodeInfo.CODEC.parse(znode.text(), ROOT))
                 .toList();
     }
 
     /** The node, if it is listed now. */
     public Optional<NodeInfo> find(String name) {
-        return znodes.read(path(name)).map(znode -> NodeInfo.decode(znode.text(), path(name)));
+        return znodes.read(path(name)).map(znode -> NodeInfo.CODEC.parse(znode.text(), path(name)));
     }
 
     /** Tells of nodes that come and go, with the freedoms of {@link Znodes#watch}. */

@@ -1,9 +1,8 @@
 package io.millrace.coordination.member;
 
-import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.FormatLevel;
-import io.millrace.coordination.codec.ValueFormat;
-import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -21,9 +20,11 @@ import java.util.TreeMap;
  * @param addresses      {@code host:port} by service: {@code http}, {@code transfer}, {@code rpc}
  * @param macros         the node's macros, such as {@code shard} and {@code replica}
  */
-public record NodeInfo(String name, String installationId, String instanceId, String release, int formatLevel,
-        long startedAtMs, SortedMap<String, String> addresses, SortedMap<String, String> macros) {
-    private static final ValueFormat FORMAT = new ValueFormat("node", 1);
+public record NodeInfo(String name, @Stored("installation") String installationId,
+        @Stored("instance") String instanceId, String release,
+        @Stored(orElse = "1", last = true) int formatLevel, long startedAtMs,
+        SortedMap<String, String> addresses, SortedMap<String, String> macros) {
+    public static final JsonCodec<NodeInfo> CODEC = JsonCodec.of("node", 1, NodeInfo.class);
 
     public NodeInfo {
         if (name.isEmpty() || installationId.isEmpty() || instanceId.isEmpty()) {
@@ -53,26 +54,11 @@ public record NodeInfo(String name, String installationId, String instanceId, St
 
     /** The znode's text. */
     public String encode() {
-        return FORMAT.encode(new Fields().with("name", name)
-                .with("installation", installationId)
-                .with("instance", instanceId)
-                .with("release", release)
-                .with("startedAtMs", startedAtMs)
-                .withMap("addresses", addresses)
-                .withMap("macros", macros)
-                .with("formatLevel", formatLevel));
+        return CODEC.text(this);
     }
 
     /** Reads a znode's text. */
     public static NodeInfo decode(String text, String where) {
-        Fields fields = FORMAT.decode(text, where);
-        try {
-            return of(fields.string("name"), fields.string("installation"), fields.string("instance"),
-                    fields.string("release"), fields.longValue("startedAtMs"), fields.map("addresses"),
-                    fields.map("macros"))
-                    .withFormatLevel((int) fields.longValue("formatLevel", FormatLevel.FIRST));
-        } catch (IllegalArgumentException e) {
-            throw new CorruptionException("unreadable znode " + where + ": " + e.getMessage(), e);
-        }
+        return CODEC.parse(text, where);
     }
 }

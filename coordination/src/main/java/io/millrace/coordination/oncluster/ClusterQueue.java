@@ -73,9 +73,11 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
             long number = newest + 1L;
             List<ZnodeOp> ops = new ArrayList<>(checks);
             ops.add(new ZnodeOp.SetData(QueueEntry.HEAD, "", newest));
-            ops.add(new ZnodeOp.Create(QueueEntry.orderPath(number), order.encode(), CreateMode.PERSISTENT));
+            ops.add(new ZnodeOp.Create(QueueEntry.orderPath(number), ClusterStatement.CODEC.text(order),
+                    CreateMode.PERSISTENT));
             for (String shard : order.shards()) {
-                ops.add(new ZnodeOp.Create(QueueEntry.progressPath(number, shard), ShardProgress.NONE.encode(),
+                ops.add(new ZnodeOp.Create(QueueEntry.progressPath(number, shard),
+                        ShardProgress.CODEC.text(ShardProgress.NONE),
                         CreateMode.PERSISTENT));
                 ops.add(new ZnodeOp.Create(new QueueEntry(shard, number, true).path(), "", CreateMode.PERSISTENT));
             }
@@ -120,7 +122,8 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
     public Optional<Logged> read(long number) {
         String path = QueueEntry.orderPath(number);
         return znodes.read(path)
-                .map(found -> new Logged(number, ClusterStatement.decode(found.text(), path), found.writtenAtMs()));
+                .map(found -> new Logged(number, ClusterStatement.CODEC.parse(found.text(), path),
+                        found.writtenAtMs()));
     }
 
     /** Those that are kept, the oldest first. */
@@ -135,7 +138,7 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
         Map<String, ShardProgress> byShard = new LinkedHashMap<>();
         for (int i = 0; i < paths.size(); i++) {
             if (found.get(i).isPresent()) {
-                byShard.put(shards.get(i), ShardProgress.decode(found.get(i).get().text(), paths.get(i)));
+                byShard.put(shards.get(i), ShardProgress.CODEC.parse(found.get(i).get().text(), paths.get(i)));
             }
         }
         return byShard;

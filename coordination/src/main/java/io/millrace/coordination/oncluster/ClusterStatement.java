@@ -1,7 +1,7 @@
 package io.millrace.coordination.oncluster;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +17,9 @@ import java.util.TreeMap;
  * @param attributes       what else is needed to run it
  */
 public record ClusterStatement(String token, String initiator, String statement, long ddlIndex, List<String> shards,
-        boolean isForEachReplica, String lane, Map<String, String> attributes) {
+        @Stored("eachReplica") boolean isForEachReplica, String lane, Map<String, String> attributes) {
 
-    private static final ValueFormat FORMAT = new ValueFormat("order", 1);
+    static final JsonCodec<ClusterStatement> CODEC = JsonCodec.of("order", 1, ClusterStatement.class);
 
     public ClusterStatement {
         shards = List.copyOf(shards);
@@ -30,22 +30,5 @@ public record ClusterStatement(String token, String initiator, String statement,
     @Override
     public String toString() {
         return "Order[token=" + token + ", initiator=" + initiator + "]";
-    }
-
-    String encode() {
-        return FORMAT.encode(new Fields().with("token", token)
-                .with("initiator", initiator)
-                .with("statement", statement)
-                .with("ddlIndex", ddlIndex)
-                .withStrings("shards", shards)
-                .with("eachReplica", isForEachReplica)
-                .with("lane", lane)
-                .withMap("attributes", attributes));
-    }
-
-    static ClusterStatement decode(String text, String where) {
-        Fields f = FORMAT.decode(text, where);
-        return new ClusterStatement(f.string("token"), f.string("initiator"), f.string("statement"), f.longValue("ddlIndex"),
-                f.strings("shards"), f.booleanValue("eachReplica"), f.string("lane"), f.map("attributes"));
     }
 }

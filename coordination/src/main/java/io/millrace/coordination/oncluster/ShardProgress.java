@@ -1,7 +1,7 @@
 package io.millrace.coordination.oncluster;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.ddl.DdlResult;
 import java.util.List;
 import java.util.Optional;
@@ -16,12 +16,13 @@ import java.util.stream.Stream;
  * @param doneBy     the nodes that have come to the end of the changes
  * @param result     empty until the order has ended there
  */
-public record ShardProgress(int nextChange, OptionalLong logIndex, List<String> doneBy, Optional<DdlResult> result) {
+public record ShardProgress(int nextChange, @Stored(last = true) OptionalLong logIndex, List<String> doneBy,
+        @Stored(last = true, inline = true) Optional<DdlResult> result) {
 
     static final int ALL_CHANGED = Integer.MAX_VALUE;
     static final ShardProgress NONE = new ShardProgress(0, OptionalLong.empty(), List.of(), Optional.empty());
 
-    private static final ValueFormat FORMAT = new ValueFormat("order-progress", 1);
+    static final JsonCodec<ShardProgress> CODEC = JsonCodec.of("order-progress", 1, ShardProgress.class);
 
     public ShardProgress {
         doneBy = List.copyOf(doneBy);
@@ -38,20 +39,5 @@ public record ShardProgress(int nextChange, OptionalLong logIndex, List<String> 
 
     ShardProgress ended(DdlResult how) {
         return new ShardProgress(nextChange, logIndex, doneBy, Optional.of(how));
-    }
-
-    String encode() {
-        Fields f = new Fields().with("nextChange", nextChange).withStrings("doneBy", doneBy);
-        logIndex.ifPresent(index -> f.with("logIndex", index));
-        result.ifPresent(how -> f.with("errorCode", how.errorCode()).with("message", how.message()));
-        return FORMAT.encode(f);
-    }
-
-    static ShardProgress decode(String text, String where) {
-        Fields f = FORMAT.decode(text, where);
-        return new ShardProgress(f.intValue("nextChange"),
-                f.has("logIndex") ? OptionalLong.of(f.longValue("logIndex")) : OptionalLong.empty(),
-                f.strings("doneBy"),
-                f.optionalString("message").map(message -> new DdlResult(f.intValue("errorCode"), message)));
     }
 }

@@ -70,7 +70,8 @@ record StatementClaim(ClusterQueue orders, QueueEntry entry, int version) {
     }
 
     private ZnodeOp writing(ShardProgress progress) {
-        return new ZnodeOp.SetData(QueueEntry.progressPath(entry.number(), entry.shard()), progress.encode(),
+        return new ZnodeOp.SetData(QueueEntry.progressPath(entry.number(), entry.shard()),
+                ShardProgress.CODEC.text(progress),
                 Znodes.ANY_VERSION);
     }
 

@@ -45,7 +45,7 @@ public final class ReplicaRegistry {
         if (found.isEmpty()) {
             ReplicaState first = new ReplicaState(node, -1, "");
             try {
-                znodes.multi(List.of(new ZnodeOp.Create(path, first.encode(), CreateMode.PERSISTENT)));
+                znodes.multi(List.of(new ZnodeOp.Create(path, ReplicaState.CODEC.text(first), CreateMode.PERSISTENT)));
                 return first;
             } catch (ZnodeConflictException e) {
                 if (e.kind() == Kind.NO_NODE) {
@@ -56,7 +56,7 @@ public final class ReplicaRegistry {
                 throw new RetriableException("replica " + replica + " of " + table + " may not be registered yet", e);
             }
         }
-        ReplicaState state = found.map(znode -> ReplicaState.decode(znode.text(), path))
+        ReplicaState state = found.map(znode -> ReplicaState.CODEC.parse(znode.text(), path))
                 .orElseThrow(
                         () -> new RetriableException("replica " + replica + " of " + table + " was removed just now"));
         if (!state.node().equals(node)) {
@@ -69,7 +69,7 @@ public final class ReplicaRegistry {
     /** Shows that the replica lives, and again after each loss of the session, until the hold is closed. */
     public Hold showAlive(Ephemerals ephemerals, String replica, ReplicaOwner owner) {
         String path = alive(replica);
-        return ephemerals.hold(path, owner.encode(), found -> ReplicaOwner.decode(found, path)
+        return ephemerals.hold(path, ReplicaOwner.CODEC.text(owner), found -> ReplicaOwner.CODEC.parse(found, path)
                 .installationId()
                 .equals(
                         owner.installationId()));
@@ -90,15 +90,15 @@ public final class ReplicaRegistry {
         if (found.isEmpty() || read.getLast().isEmpty()) {
             throw new ConflictException("replica " + replica + " of " + table + " was removed");
         }
-        LogHead head = LogHead.decode(read.getLast().orElseThrow().text(), table.log());
-        ReplicaState before = ReplicaState.decode(found.get().text(), path);
+        LogHead head = LogHead.CODEC.parse(read.getLast().orElseThrow().text(), table.log());
+        ReplicaState before = ReplicaState.CODEC.parse(found.get().text(), path);
         ReplicaState next = new ReplicaState(before.node(), appliedIndex, stateHash);
         if (next.equals(before)) {
             return;
         }
         try {
             fence.writeOnce(List.of(head.sameLife(table),
-                    new ZnodeOp.SetData(path, next.encode(), found.get().version())));
+                    new ZnodeOp.SetData(path, ReplicaState.CODEC.text(next), found.get().version())));
         } catch (ZnodeConflictException | UnknownOutcomeException e) {
             throw new RetriableException("applied index " + appliedIndex + " of " + path + " may not be published", e);
         }
@@ -120,7 +120,8 @@ public final class ReplicaRegistry {
             found.get(2 * i)
                     .ifPresent(
                             znode -> out.add(
-                                    new ReplicaStatus(name, ReplicaState.decode(znode.text(), path(name)), isAlive)));
+                                    new ReplicaStatus(name, ReplicaState.CODEC.parse(znode.text(), path(name)),
+                                            isAlive)));
         }
         return out;
     }
@@ -129,7 +130,7 @@ public final class ReplicaRegistry {
     public Optional<ReplicaStatus> find(String replica) {
         List<Optional<Znode>> found = znodes.readAll(List.of(path(replica), alive(replica)));
         return found.getFirst()
-                .map(znode -> new ReplicaStatus(replica, ReplicaState.decode(znode.text(), path(replica)),
+                .map(znode -> new ReplicaStatus(replica, ReplicaState.CODEC.parse(znode.text(), path(replica)),
                         found.getLast().isPresent()));
     }
 

@@ -1,8 +1,6 @@
 package io.millrace.coordination.replica;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
-import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.codec.JsonCodec;
 import java.util.Objects;
 
 /**
@@ -13,7 +11,7 @@ import java.util.Objects;
  * @param stateHash    hash of its part set at that index, as the replica prints it
  */
 public record ReplicaState(String node, long appliedIndex, String stateHash) {
-    private static final ValueFormat FORMAT = new ValueFormat("replica", 1);
+    public static final JsonCodec<ReplicaState> CODEC = JsonCodec.of("replica", 1, ReplicaState.class);
 
     public ReplicaState {
         Objects.requireNonNull(stateHash, "stateHash");
@@ -29,20 +27,11 @@ public record ReplicaState(String node, long appliedIndex, String stateHash) {
 
     /** The znode's text. */
     public String encode() {
-        return FORMAT.encode(new Fields().with("node", node)
-                .with("appliedIndex", appliedIndex)
-                .with("stateHash",
-                        stateHash));
+        return CODEC.text(this);
     }
 
     /** Reads a znode's text. */
     public static ReplicaState decode(String text, String where) {
-        Fields fields = FORMAT.decode(text, where);
-        try {
-            return new ReplicaState(fields.string("node"), fields.longValue("appliedIndex"),
-                    fields.string("stateHash"));
-        } catch (IllegalArgumentException e) {
-            throw new CorruptionException("unreadable znode " + where + ": " + e.getMessage(), e);
-        }
+        return CODEC.parse(text, where);
     }
 }

@@ -12,6 +12,7 @@ import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.replica.ReplicaState;
 import io.millrace.coordination.replica.ReplicaStatus;
+import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.time.Deadline;
@@ -122,7 +123,7 @@ public record FirstPlacement(Znodes znodes, Ticker ticker, WriterFence fence, Pl
     private void raiseHead(TablePath log) {
         new Tables(znodes).head(log)
                 .ifPresent(head -> znodes.multi(List.of(head.value().sameLife(log),
-                        new ZnodeOp.SetData(log.log(), head.value().encode(), head.version()))));
+                        new ZnodeOp.SetData(log.log(), LogHead.CODEC.text(head.value()), head.version()))));
     }
 
     /** It may also name a shard whose rows were dropped a moment ago. */

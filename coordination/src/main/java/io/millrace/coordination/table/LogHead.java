@@ -1,7 +1,6 @@
 package io.millrace.coordination.table;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 
@@ -14,7 +13,7 @@ import io.millrace.coordination.znode.Znodes;
  * @param isDropped   true once the table is being dropped
  */
 public record LogHead(String incarnation, int generation, boolean isDropped) {
-    private static final ValueFormat FORMAT = new ValueFormat("log-head", 1);
+    public static final JsonCodec<LogHead> CODEC = JsonCodec.of("log-head", 1, LogHead.class);
 
     public LogHead {
         if (incarnation.isEmpty() || incarnation.contains("/") || generation < 0) {
@@ -42,15 +41,11 @@ public record LogHead(String incarnation, int generation, boolean isDropped) {
 
     /** The znode's text. */
     public String encode() {
-        return FORMAT.encode(new Fields().with("incarnation", incarnation)
-                .with("generation", generation)
-                .with("dropped", isDropped));
+        return CODEC.text(this);
     }
 
     /** Reads a znode's text. */
     public static LogHead decode(String text, String where) {
-        Fields fields = FORMAT.decode(text, where);
-        return new LogHead(fields.string("incarnation"), fields.intValue("generation"),
-                fields.booleanValue("dropped"));
+        return CODEC.parse(text, where);
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.coordination.table;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
 import java.util.Objects;
 
 /**
@@ -11,7 +10,7 @@ import java.util.Objects;
  * @param text          the schema as its owner writes it; not understood here
  */
 public record TableSchema(int schemaVersion, String text) {
-    private static final ValueFormat FORMAT = new ValueFormat("schema", 1);
+    public static final JsonCodec<TableSchema> CODEC = JsonCodec.of("schema", 1, TableSchema.class);
 
     public TableSchema {
         Objects.requireNonNull(text, "text");
@@ -22,12 +21,6 @@ public record TableSchema(int schemaVersion, String text) {
 
     /** The znode's text. */
     public String encode() {
-        return FORMAT.encode(new Fields().with("schemaVersion", schemaVersion).with("text", text));
-    }
-
-    /** Reads a znode's text. */
-    public static TableSchema decode(String text, String where) {
-        Fields fields = FORMAT.decode(text, where);
-        return new TableSchema(fields.intValue("schemaVersion"), fields.string("text"));
+        return CODEC.text(this);
     }
 }

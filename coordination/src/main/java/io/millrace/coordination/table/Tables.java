@@ -55,9 +55,11 @@ public final class Tables {
         if (slash > 0) {
             znodes.ensurePath(table.path().substring(0, slash));
         }
-        List<ZnodeOp> ops = List.of(persistent(table.path(), ""), persistent(table.schema(), schema.encode()),
-                persistent(table.log(), head.encode()), persistent(head.directory(table), ""),
-                persistent(table.truncated(), TruncationMark.NONE.encode()), persistent(table.blocks(), ""),
+        List<ZnodeOp> ops = List.of(persistent(table.path(), ""),
+                persistent(table.schema(), TableSchema.CODEC.text(schema)),
+                persistent(table.log(), LogHead.CODEC.text(head)), persistent(head.directory(table), ""),
+                persistent(table.truncated(), TruncationMark.CODEC.text(TruncationMark.NONE)),
+                        persistent(table.blocks(), ""),
                 persistent(table.structure(), ""), persistent(table.replicas(), ""));
         while (true) {
             try {
@@ -71,7 +73,7 @@ public final class Tables {
                 }
                 Optional<Znode> log = znodes.read(table.log());
                 if (log.isPresent()) {
-                    LogHead found = LogHead.decode(log.get().text(), table.log());
+                    LogHead found = LogHead.CODEC.parse(log.get().text(), table.log());
                     if (!found.isDropped()) {
                         return found.incarnation().equals(incarnation);
                     }
@@ -101,7 +103,7 @@ public final class Tables {
     public Optional<Versioned<LogHead>> head(TablePath table) {
         return znodes.read(table.log())
                 .map(
-                        log -> new Versioned<>(LogHead.decode(log.text(), table.log()), log.version()))
+                        log -> new Versioned<>(LogHead.CODEC.parse(log.text(), table.log()), log.version()))
                 .filter(head -> !head.value().isDropped());
     }
 
@@ -109,7 +111,8 @@ public final class Tables {
     public Optional<Versioned<TableSchema>> schema(TablePath table) {
         return znodes.read(table.schema())
                 .map(
-                        schema -> new Versioned<>(TableSchema.decode(schema.text(), table.schema()), schema.version()));
+                        schema -> new Versioned<>(TableSchema.CODEC.parse(schema.text(), table.schema()),
+                                schema.version()));
     }
 
     /**
@@ -258,7 +261,7 @@ public final class Tables {
             if (log.isEmpty()) {
                 return new Marked(OptionalInt.empty(), false);
             }
-            LogHead head = LogHead.decode(log.get().text(), table.log());
+            LogHead head = LogHead.CODEC.parse(log.get().text(), table.log());
             if (incarnation != null && !head.incarnation().equals(incarnation)) {
                 return new Marked(OptionalInt.empty(), true);
             }
@@ -267,7 +270,8 @@ public final class Tables {
             }
             try {
                 znodes.multi(List.of(head.sameLife(table), new ZnodeOp.SetData(table.log(),
-                        new LogHead(head.incarnation(), head.generation(), true).encode(), log.get().version())));
+                        LogHead.CODEC.text(new LogHead(head.incarnation(), head.generation(), true)),
+                                log.get().version())));
             } catch (ZnodeConflictException | UnknownOutcomeException e) {
                 LOG.debug("dropping {}: looking again at what its head says now: {}", table, e.getMessage());
             }

@@ -1,7 +1,6 @@
 package io.millrace.coordination.table;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
 
 /**
  * The value of a table's {@code truncated} znode.
@@ -12,7 +11,7 @@ public record TruncationMark(long firstKeptIndex) {
     /** Nothing has been deleted. */
     public static final TruncationMark NONE = new TruncationMark(0);
 
-    private static final ValueFormat FORMAT = new ValueFormat("truncation", 1);
+    public static final JsonCodec<TruncationMark> CODEC = JsonCodec.of("truncation", 1, TruncationMark.class);
 
     public TruncationMark {
         if (firstKeptIndex < 0) {
@@ -22,11 +21,11 @@ public record TruncationMark(long firstKeptIndex) {
 
     /** The znode's text. */
     public String encode() {
-        return FORMAT.encode(new Fields().with("firstKeptIndex", firstKeptIndex));
+        return CODEC.text(this);
     }
 
     /** Reads a znode's text. */
     public static TruncationMark decode(String text, String where) {
-        return new TruncationMark(FORMAT.decode(text, where).longValue("firstKeptIndex"));
+        return CODEC.parse(text, where);
     }
 }

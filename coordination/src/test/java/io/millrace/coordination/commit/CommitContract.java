@@ -317,9 +317,9 @@ public abstract class CommitContract extends CommitFixture {
     void followsTheLogToItsNextGeneration() {
         CommitOutcome first = committer.commit(block(Shape.HASH_ONLY));
         String head = other.read(T1.log()).orElseThrow().text();
-        var old = LogHead.decode(head, "head");
+        var old = LogHead.CODEC.parse(head, "head");
         var next = new LogHead(old.incarnation(), 1, false);
-        other.multi(List.of(new ZnodeOp.SetData(T1.log(), next.encode(), 0),
+        other.multi(List.of(new ZnodeOp.SetData(T1.log(), LogHead.CODEC.text(next), 0),
                 new ZnodeOp.Create(next.directory(T1), "", ZnodeOp.CreateMode.PERSISTENT)));
         String token = newToken();
         CommitOutcome second = committer.commit(new BlockCommit(token, List.of(), List.of(target(token, T1, 99))));

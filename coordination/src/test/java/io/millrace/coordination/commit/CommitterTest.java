@@ -24,6 +24,6 @@ class CommitterTest extends CommitContract {
     @Override
     protected void skipSequence(TablePath table) {
         String text = service.dump().get(table.log());
-        service.skipSequence(LogHead.decode(text, table.log()).directory(table), 3);
+        service.skipSequence(LogHead.CODEC.parse(text, table.log()).directory(table), 3);
     }
 }

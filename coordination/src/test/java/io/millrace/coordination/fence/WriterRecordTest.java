@@ -11,7 +11,7 @@ final class WriterRecordTest {
     @Test
     void readsTheFenceOfALevelTwoNode() throws IOException {
         try (InputStream in = WriterRecordTest.class.getResourceAsStream("/golden/writer-leveled-v1.txt")) {
-            assertThat(WriterRecord.decode(new String(in.readAllBytes(), StandardCharsets.UTF_8), "golden"))
+            assertThat(WriterRecord.CODEC.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8), "golden"))
                     .isEqualTo(new WriterRecord("inst", "run", 2));
         }
     }

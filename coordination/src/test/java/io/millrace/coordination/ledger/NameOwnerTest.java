@@ -16,8 +16,8 @@ final class NameOwnerTest {
         String resource = "/golden/ledger-names-v1.txt";
         try (InputStream in = NameOwnerTest.class.getResourceAsStream(resource)) {
             String file = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(owner.encode()).isEqualTo(file);
-            assertThat(NameOwner.decode(file, resource)).isEqualTo(owner);
+            assertThat(NameOwner.CODEC.text(owner)).isEqualTo(file);
+            assertThat(NameOwner.CODEC.parse(file, resource)).isEqualTo(owner);
         }
     }
 }

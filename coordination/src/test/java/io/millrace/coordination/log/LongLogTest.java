@@ -72,7 +72,7 @@ final class LongLogTest {
     @Test
     void aTablesLogIsReadAndTruncated() {
         new Tables(znodes).create(TABLE, "i", new TableSchema(0, ""));
-        LogHead head = LogHead.decode(znodes.read(TABLE.log()).orElseThrow().text(), TABLE.log());
+        LogHead head = LogHead.CODEC.parse(znodes.read(TABLE.log()).orElseThrow().text(), TABLE.log());
         fill(head.directory(TABLE) + "/" + LogIndexes.ENTRY_PREFIX,
                 LogEntryCodec.encode(new LogEntry.PartsAdded("tok", "r1", "", 0, Optional.empty(), List.of())));
         TableLog log = new TableLog(limited, TABLE);

@@ -126,14 +126,14 @@ class ServicesChaosTest {
         private void checkContested(List<ZnodeOp> ops) {
             Optional<Znode> log = service.read(CONTESTED.log());
             if (log.isPresent()) {
-                LogHead head = LogHead.decode(log.get().text(), CONTESTED.log());
+                LogHead head = LogHead.CODEC.parse(log.get().text(), CONTESTED.log());
                 if (!head.isDropped()) {
                     assertThat(service.children(CONTESTED.path())).as("after %s", ops)
                             .containsExactlyInAnyOrder("schema", "log", "truncated", "blocks", "structure",
                                     "replicas");
                     assertThat(service.read(head.directory(CONTESTED))).as("after %s", ops).isPresent();
                     assertThat(service.read(CONTESTED.schema()).orElseThrow().text())
-                            .isEqualTo(new TableSchema(0, head.incarnation()).encode());
+                            .isEqualTo(TableSchema.CODEC.text(new TableSchema(0, head.incarnation())));
                 }
             }
         }

@@ -394,11 +394,11 @@ final class ClusterQueueRunnerTest {
     void textsAreThoseOfTheGoldenFiles() throws IOException {
         ClusterStatement order = new ClusterStatement("tok", "n1", "TRUNCATE TABLE t", 7, List.of("01", "02"), false, "",
                 Map.of("user", "u"));
-        assertThat(order.encode()).isEqualTo(file("order"));
-        assertThat(ClusterStatement.decode(file("order"), "")).isEqualTo(order);
+        assertThat(ClusterStatement.CODEC.text(order)).isEqualTo(file("order"));
+        assertThat(ClusterStatement.CODEC.parse(file("order"), "")).isEqualTo(order);
         ShardProgress progress = new ShardProgress(1, OptionalLong.of(9), List.of("n1"), Optional.of(DdlResult.OK));
-        assertThat(progress.encode()).isEqualTo(file("order-progress"));
-        assertThat(ShardProgress.decode(file("order-progress"), "")).isEqualTo(progress);
+        assertThat(ShardProgress.CODEC.text(progress)).isEqualTo(file("order-progress"));
+        assertThat(ShardProgress.CODEC.parse(file("order-progress"), "")).isEqualTo(progress);
     }
 
     private static String file(String name) throws IOException {

@@ -72,7 +72,8 @@ final class TopologiesTest {
 
         Node listed(int formatLevel) {
             znodes.ensurePath("/nodes");
-            znodes.multi(List.of(new ZnodeOp.Create("/nodes/" + info.name(), info.withFormatLevel(formatLevel).encode(),
+            znodes.multi(List.of(new ZnodeOp.Create("/nodes/" + info.name(),
+                    NodeInfo.CODEC.text(info.withFormatLevel(formatLevel)),
                     ZnodeOp.CreateMode.EPHEMERAL)));
             return this;
         }

@@ -71,7 +71,7 @@ public final class ShardAssignor implements ConsumerPartitionAssignor, Configura
 
     @Override
     public ByteBuffer subscriptionUserData(Set<String> topics) {
-        return ByteBuffer.wrap(given().pins().rule().terms().encode().getBytes(StandardCharsets.UTF_8));
+        return ByteBuffer.wrap(MemberTerms.CODEC.encode(given().pins().rule().terms()));
     }
 
     @Override
@@ -132,7 +132,8 @@ public final class ShardAssignor implements ConsumerPartitionAssignor, Configura
         return new ShardBalance.Member(id, Set.copyOf(subscription.topics()),
                 Set.copyOf(subscription.ownedPartitions()),
                 subscription.generationId().orElse(-1),
-                MemberTerms.decode(StandardCharsets.UTF_8.decode(subscription.userData().duplicate()).toString(), id));
+                MemberTerms.CODEC.parse(StandardCharsets.UTF_8.decode(subscription.userData().duplicate()).toString(),
+                        "of group member " + id));
     }
 
     private static Set<String> topicsOf(Stream<ShardBalance.Member> members) {

@@ -1,5 +1,6 @@
 package io.millrace.ingest.settings;
 
+import io.millrace.coordination.codec.Stored;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Optional;
@@ -10,7 +11,7 @@ import java.util.Optional;
  * @param numberText with its macros expanded. It may be wrong on this node alone, which must open the table all the same
  * @param count      0 without these settings
  */
-public record ShardShare(String numberText, int count) {
+public record ShardShare(@Stored("number") String numberText, int count) {
     public static final ShardShare ALL = new ShardShare("", 0);
 
     static ShardShare parse(String numberText, long count) {

@@ -107,8 +107,8 @@ final class ShardBalanceTest {
         MemberTerms told = new MemberTerms("02", true, false, new ShardShare("02", 3));
         try (InputStream in = getClass().getResourceAsStream("kafka-member-v1.txt")) {
             String file = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(told.encode()).isEqualTo(file);
-            assertThat(MemberTerms.decode(file, "m")).isEqualTo(told);
+            assertThat(MemberTerms.CODEC.text(told)).isEqualTo(file);
+            assertThat(MemberTerms.CODEC.parse(file, "m")).isEqualTo(told);
         }
     }
 }

@@ -2,14 +2,14 @@ package io.millrace.catalog.access;
 
 import io.millrace.catalog.access.credential.PasswordHash;
 import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
+import io.millrace.coordination.codec.StoredAs;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.sql.access.GrantLine;
 import io.millrace.sql.access.Grants;
-import io.millrace.sql.access.Identity;
 import io.millrace.sql.parser.SqlParser;
-import io.millrace.sql.syntax.AccessKind;
 import io.millrace.sql.syntax.AccessStatement.QuotaInterval;
-import io.millrace.sql.syntax.AccessStatement.QuotaKey;
 import io.millrace.sql.syntax.AccessStatement.QuotaLimit;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.GrantTarget;
@@ -18,195 +18,129 @@ import io.millrace.sql.syntax.Privilege;
 import io.millrace.sql.syntax.SettingsChange;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.UserClauses.Host;
-import io.millrace.sql.syntax.UserClauses.HostKind;
-import io.millrace.sql.syntax.UserClauses.MethodKind;
 import io.millrace.values.error.UserException;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /**
  * An entity as JSON, for the stored catalog, whose format number is its version. Literals and conditions are SQL. It has the hashes
  * of passwords, so it is never shown.
  */
 public final class EntityCodec {
+    /** Each {@code …Form} is the stored form of a type whose components differ from its fields, or stand in another order. */
+    private static final StoredAs<?, ?>[] CONVERSIONS = {
+        new StoredAs<>(StoredUser.class, UserForm.class, UserForm::of, UserForm::user),
+        new StoredAs<>(RowPolicy.class, PolicyForm.class, PolicyForm::of, PolicyForm::policy),
+        new StoredAs<>(PolicyDefiner.Stored.class, DefinerForm.class,
+                definer -> new DefinerForm(definer.user().name(), definer.user().id()),
+                form -> new PolicyDefiner.Stored(form.id(), form.name())),
+        new StoredAs<>(DirectGrants.class, GrantsForm.class, GrantsForm::of, GrantsForm::holdings),
+        new StoredAs<>(GrantLine.class, LineForm.class, LineForm::of, LineForm::line),
+        new StoredAs<>(SettingsChange.Element.class, SettingForm.class, SettingForm::of, SettingForm::element),
+        new StoredAs<>(QuotaInterval.class, IntervalForm.class,
+                interval -> new IntervalForm(interval.seconds(), interval.isRandomized(), interval.limits()),
+                form -> new QuotaInterval(form.seconds(), form.isRandomized(), false, form.limits())),
+        new StoredAs<>(Instant.class, Long.class, Instant::getEpochSecond, Instant::ofEpochSecond),
+        StoredAs.text(PasswordHash.class, PasswordHash::encode, PasswordHash::decode),
+        StoredAs.text(Privilege.class, Privilege::text, EntityCodec::privilege),
+        StoredAs.text(Expression.class, SqlText::format, SqlParser::parseExpression),
+        StoredAs.text(Literal.class, SqlText::format, EntityCodec::literal)};
+    private static final JsonCodec<AccessEntity> ENTITY = JsonCodec.bare(AccessEntity.class, CONVERSIONS);
+
+    public static final JsonCodec<LoginMethod> METHOD = JsonCodec.bare(LoginMethod.class, CONVERSIONS);
+
+    record UserForm(UUID id, String name, @Stored(inline = true) ProfileElements settings,
+            @Stored(inline = true) DirectGrants holdings, List<LoginMethod> methods, List<Host> hosts,
+            NameSet defaultRoles, String defaultDatabase, NameSet grantees) {
+        static UserForm of(StoredUser user) {
+            return new UserForm(user.id(), user.name(), user.settings(), user.holdings(), user.methods(), user.hosts(),
+                    user.defaultRoles(), user.defaultDatabase(), user.grantees());
+        }
+
+        StoredUser user() {
+            return new StoredUser(id, name, holdings, methods, hosts, defaultRoles, defaultDatabase, grantees,
+                    settings);
+        }
+    }
+
+    record PolicyForm(UUID id, String name,
+            @Stored(orElse = "{\"kind\":\"node\"}", omitDefault = true) PolicyDefiner definer, String database,
+            String table, boolean isRestrictive, NameSet to, Optional<Expression> condition) {
+        static PolicyForm of(RowPolicy policy) {
+            return new PolicyForm(policy.id(), policy.name(), policy.definer(), policy.database(), policy.table(),
+                    policy.isRestrictive(), policy.to(), policy.condition());
+        }
+
+        RowPolicy policy() {
+            return new RowPolicy(id, name, database, table, isRestrictive, condition, definer, to);
+        }
+    }
+
+    record DefinerForm(String name, UUID id) {}
+
+    record RoleForm(String name, boolean isAdmin) {}
+
+    record GrantsForm(List<GrantLine> grants, List<RoleForm> roles) {
+        static GrantsForm of(DirectGrants holdings) {
+            return new GrantsForm(holdings.grants().lines(),
+                    holdings.roles().entrySet().stream().map(e -> new RoleForm(e.getKey(), e.getValue())).toList());
+        }
+
+        DirectGrants holdings() {
+            return new DirectGrants(Grants.of(grants),
+                    roles.stream().collect(Collectors.toMap(RoleForm::name, RoleForm::isAdmin, (_, later) -> later)));
+        }
+    }
+
+    record LineForm(boolean isRevoke, @Stored("option") boolean withOption, List<Privilege> privileges, List<String> on,
+            boolean isNamed, boolean isPrefix) {
+        static LineForm of(GrantLine line) {
+            return new LineForm(line.isRevoke(), line.withOption(), line.privileges(), line.target().names(),
+                    line.target().isNamed(), line.target().isPrefix());
+        }
+
+        GrantLine line() {
+            return new GrantLine(isRevoke, withOption, privileges, new GrantTarget(on, isNamed, isPrefix));
+        }
+    }
+
+    record SettingForm(String name, Optional<Literal> value, Optional<Literal> min, Optional<Literal> max,
+            Optional<SettingsChange.Writability> writability) {
+        static SettingForm of(SettingsChange.Element setting) {
+            return new SettingForm(setting.name(), Optional.ofNullable(setting.value()),
+                    Optional.ofNullable(setting.min()), Optional.ofNullable(setting.max()),
+                    Optional.ofNullable(setting.writability()));
+        }
+
+        SettingsChange.Element element() {
+            return new SettingsChange.Element(name, value.orElse(null), min.orElse(null), max.orElse(null),
+                    writability.orElse(null));
+        }
+    }
+
+    record IntervalForm(long seconds, boolean isRandomized, List<QuotaLimit> limits) {}
+
     private EntityCodec() {}
 
     public static Fields encode(AccessEntity entity) {
-        Fields fields = new Fields().with("kind", entity.kind().name())
-                .with("id", entity.id().toString())
-                .with("name", entity.name());
-        return switch (entity) {
-            case StoredUser user -> encodeGrantee(fields, user)
-                    .withObjects("methods", each(user.methods(), EntityCodec::encodeMethod))
-                    .withObjects("hosts", each(user.hosts(),
-                            host -> new Fields().with("kind", host.kind().name()).with("pattern", host.pattern())))
-                    .with("defaultRoles", encodeNames(user.defaultRoles()))
-                    .with("defaultDatabase", user.defaultDatabase())
-                    .with("grantees", encodeNames(user.grantees()));
-            case Role role -> encodeGrantee(fields, role);
-            case RowPolicy policy -> withSql(encodeDefiner(fields, policy.definer()).with("database", policy.database())
-                    .with("table", policy.table())
-                    .with("restrictive", policy.isRestrictive())
-                    .with("to", encodeNames(policy.to())), "condition", policy.condition().orElse(null));
-            case SettingsProfile profile ->
-                encodeSettings(fields, profile.settings()).with("to", encodeNames(profile.to()));
-            case Quota quota -> fields.with("key", quota.key().name())
-                    .withObjects("intervals", each(quota.intervals(), EntityCodec::encodeInterval))
-                    .with("to", encodeNames(quota.to()));
-        };
+        return ENTITY.fields(entity);
     }
 
     /** @throws CorruptionException for what {@link #encode} did not write */
     public static AccessEntity decode(Fields fields) {
         try {
-            UUID id = UUID.fromString(fields.string("id"));
-            String name = fields.string("name");
-            return switch (AccessKind.valueOf(fields.string("kind"))) {
-                case USER -> new StoredUser(id, name, holdings(fields),
-                        each(fields.objects("methods"), EntityCodec::decodeMethod),
-                        each(fields.objects("hosts"),
-                                host -> new Host(HostKind.valueOf(host.string("kind")), host.string("pattern"))),
-                        names(fields.object("defaultRoles")), fields.string("defaultDatabase"),
-                        names(fields.object("grantees")), settings(fields));
-                case ROLE -> new Role(id, name, holdings(fields), settings(fields));
-                case ROW_POLICY -> new RowPolicy(id, name, fields.string("database"), fields.string("table"),
-                        fields.booleanValue("restrictive"),
-                        fields.optionalString("condition").map(SqlParser::parseExpression), definer(fields),
-                        names(fields.object("to")));
-                case SETTINGS_PROFILE -> new SettingsProfile(id, name, settings(fields), names(fields.object("to")));
-                case QUOTA -> new Quota(id, name, QuotaKey.valueOf(fields.string("key")),
-                        each(fields.objects("intervals"), EntityCodec::interval), names(fields.object("to")));
-            };
-        } catch (UserException | IllegalArgumentException e) {
+            return ENTITY.from(fields);
+        } catch (UserException | CorruptionException e) {
             throw new CorruptionException(
                     fields.string("kind") + " " + fields.string("name") + " is invalid: " + e.getMessage(), e);
         }
     }
 
-    public static Fields encodeMethod(LoginMethod method) {
-        Fields fields = new Fields().with("kind", method.kind().name()).withStrings("names", method.names());
-        method.password().ifPresent(hash -> fields.with("hash", hash.encode()));
-        method.validUntil().ifPresent(end -> fields.with("validUntil", end.getEpochSecond()));
-        return fields;
-    }
-
-    public static LoginMethod decodeMethod(Fields fields) {
-        return new LoginMethod(MethodKind.valueOf(fields.string("kind")),
-                fields.optionalString("hash").map(PasswordHash::decode), fields.strings("names"),
-                fields.has("validUntil") ? Optional.of(Instant.ofEpochSecond(fields.longValue("validUntil")))
-                        : Optional.empty());
-    }
-
-    private static Fields encodeDefiner(Fields fields, PolicyDefiner definer) {
-        return switch (definer) {
-            case PolicyDefiner.Node _ -> fields;
-            case PolicyDefiner.Stored(Identity.Stored user) -> fields.with("definer",
-                    new Fields().with("kind", "stored").with("name", user.name()).with("id", user.id().toString()));
-            case PolicyDefiner.Configured(String name) ->
-                fields.with("definer", new Fields().with("kind", "configured").with("name", name));
-            case PolicyDefiner.Token(String name) ->
-                fields.with("definer", new Fields().with("kind", "token").with("name", name));
-        };
-    }
-
-    private static PolicyDefiner definer(Fields policy) {
-        if (!policy.has("definer")) {
-            return new PolicyDefiner.Node();
-        }
-        Fields fields = policy.object("definer");
-        String name = fields.string("name");
-        return switch (fields.string("kind")) {
-            case "stored" -> new PolicyDefiner.Stored(UUID.fromString(fields.string("id")), name);
-            case "configured" -> new PolicyDefiner.Configured(name);
-            case "token" -> new PolicyDefiner.Token(name);
-            default -> throw new IllegalArgumentException("no kind of definer: " + fields.string("kind"));
-        };
-    }
-
-    private static Fields encodeGrantee(Fields fields, Grantee grantee) {
-        return encodeSettings(fields, grantee.settings())
-                .withObjects("grants", each(grantee.holdings().grants().lines(), EntityCodec::encodeLine))
-                .withObjects("roles", each(grantee.holdings().roles().entrySet(),
-                        role -> new Fields().with("name", role.getKey()).with("admin", role.getValue())));
-    }
-
-    private static DirectGrants holdings(Fields fields) {
-        Map<String, Boolean> roles = new TreeMap<>();
-        fields.objects("roles").forEach(role -> roles.put(role.string("name"), role.booleanValue("admin")));
-        return new DirectGrants(Grants.of(each(fields.objects("grants"), EntityCodec::line)), roles);
-    }
-
-    private static Fields encodeLine(GrantLine line) {
-        return new Fields().with("revoke", line.isRevoke())
-                .with("option", line.withOption())
-                .withStrings("privileges", each(line.privileges(), Privilege::text))
-                .withStrings("on", line.target().names())
-                .with("named", line.target().isNamed())
-                .with("prefix", line.target().isPrefix());
-    }
-
-    private static GrantLine line(Fields fields) {
-        return new GrantLine(fields.booleanValue("revoke"), fields.booleanValue("option"),
-                each(fields.strings("privileges"), text -> Privilege.named(text)
-                        .orElseThrow(() -> new IllegalArgumentException("there is no privilege " + text))),
-                new GrantTarget(fields.strings("on"), fields.booleanValue("named"), fields.booleanValue("prefix")));
-    }
-
-    private static Fields encodeSettings(Fields fields, ProfileElements elements) {
-        return fields.withStrings("profiles", elements.profiles())
-                .withObjects("settings", each(elements.settings(), EntityCodec::encodeSetting));
-    }
-
-    private static Fields encodeSetting(SettingsChange.Element setting) {
-        Fields fields = new Fields().with("name", setting.name());
-        withSql(fields, "value", setting.value());
-        withSql(fields, "min", setting.min());
-        withSql(fields, "max", setting.max());
-        return setting.writability() == null ? fields : fields.with("writability", setting.writability().name());
-    }
-
-    private static ProfileElements settings(Fields fields) {
-        return new ProfileElements(fields.strings("profiles"), each(fields.objects("settings"),
-                setting -> new SettingsChange.Element(setting.string("name"), literal(setting, "value").orElse(null),
-                        literal(setting, "min").orElse(null), literal(setting, "max").orElse(null),
-                        setting.optionalString("writability").map(SettingsChange.Writability::valueOf).orElse(null))));
-    }
-
-    private static Fields encodeInterval(QuotaInterval interval) {
-        return new Fields().with("seconds", interval.seconds())
-                .with("randomized", interval.isRandomized())
-                .withObjects("limits", each(interval.limits(),
-                        limit -> withSql(new Fields().with("resource", limit.resource()), "max", limit.max())));
-    }
-
-    private static QuotaInterval interval(Fields fields) {
-        return new QuotaInterval(fields.longValue("seconds"), fields.booleanValue("randomized"), false,
-                each(fields.objects("limits"),
-                        limit -> new QuotaLimit(limit.string("resource"), literal(limit.string("max")))));
-    }
-
-    private static Fields encodeNames(NameSet set) {
-        return new Fields().with("allExcept", set.isAll()).withStrings("names", List.copyOf(set.names()));
-    }
-
-    private static NameSet names(Fields fields) {
-        return new NameSet(fields.booleanValue("allExcept"), Set.copyOf(fields.strings("names")));
-    }
-
-    private static Fields withSql(Fields fields, String name, @Nullable Expression value) {
-        return value == null ? fields : fields.with(name, SqlText.format(value));
-    }
-
-    private static Optional<Literal> literal(Fields fields, String name) {
-        return fields.optionalString(name).map(EntityCodec::literal);
+    private static Privilege privilege(String text) {
+        return Privilege.named(text).orElseThrow(() -> new IllegalArgumentException("there is no privilege " + text));
     }
 
     private static Literal literal(String text) {
@@ -214,9 +148,5 @@ public final class EntityCodec {
             return literal;
         }
         throw new IllegalArgumentException("not a literal: " + text);
-    }
-
-    private static <T, R> List<R> each(Collection<T> values, Function<T, R> how) {
-        return values.stream().map(how).toList();
     }
 }

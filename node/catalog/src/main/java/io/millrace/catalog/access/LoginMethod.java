@@ -1,6 +1,7 @@
 package io.millrace.catalog.access;
 
 import io.millrace.catalog.access.credential.PasswordHash;
+import io.millrace.coordination.codec.Stored;
 import io.millrace.sql.syntax.UserClauses.MethodKind;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -14,8 +15,8 @@ import java.util.Optional;
  * @param kind  NO_PASSWORD, PASSWORD for every kind of password, CERTIFICATE_CN, CERTIFICATE_SAN or JWT
  * @param names those in a certificate
  */
-public record LoginMethod(MethodKind kind, Optional<PasswordHash> password, List<String> names,
-        Optional<Instant> validUntil) {
+public record LoginMethod(MethodKind kind, @Stored(value = "hash", last = true) Optional<PasswordHash> password,
+        List<String> names, @Stored(last = true) Optional<Instant> validUntil) {
     public static final LoginMethod NO_PASSWORD = new LoginMethod(MethodKind.NO_PASSWORD, Optional.empty(), List.of(),
             Optional.empty());
     /** A wrong password is compared with each of a user's, slowly. */

@@ -1,5 +1,6 @@
 package io.millrace.catalog.access;
 
+import io.millrace.coordination.codec.Stored;
 import io.millrace.sql.syntax.RoleSet;
 import java.util.Collections;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isAll whether it is {@code ALL EXCEPT names}, and not just the names
  */
-public record NameSet(boolean isAll, Set<String> names) {
+public record NameSet(@Stored("allExcept") boolean isAll, Set<String> names) {
     public static final NameSet NONE = new NameSet(false, Set.of());
     public static final NameSet ALL = new NameSet(true, Set.of());
 

@@ -1,5 +1,6 @@
 package io.millrace.catalog.access;
 
+import io.millrace.coordination.codec.Stored;
 import io.millrace.sql.syntax.AccessStatement;
 import io.millrace.sql.syntax.AccessStatement.QuotaInterval;
 import io.millrace.sql.syntax.AccessStatement.QuotaKey;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param intervals the shortest first, each with its limits in the order of {@link QuotaResource}
  */
+@Stored("QUOTA")
 public record Quota(UUID id, String name, QuotaKey key, List<QuotaInterval> intervals,
         NameSet to) implements AccessEntity {
     private static final long MAX_SECONDS = 50 * 366 * 86_400L; // its end must fit a DateTime

@@ -1,5 +1,6 @@
 package io.millrace.catalog.access;
 
+import io.millrace.coordination.codec.Stored;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.SqlText;
@@ -12,6 +13,7 @@ import java.util.UUID;
  * @param table     empty for all tables of the database
  * @param condition a policy without one counts for nothing
  */
+@Stored("ROW_POLICY")
 public record RowPolicy(UUID id, String name, String database, String table, boolean isRestrictive,
         Optional<Expression> condition, PolicyDefiner definer, NameSet to) implements AccessEntity {
 

@@ -1,12 +1,15 @@
 package io.millrace.catalog.access;
 
+import io.millrace.coordination.codec.Stored;
 import io.millrace.sql.syntax.AccessStatement;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Settings and constraints under a name, as CREATE SETTINGS PROFILE makes them. */
-public record SettingsProfile(UUID id, String name, ProfileElements settings, NameSet to) implements AccessEntity {
+@Stored("SETTINGS_PROFILE")
+public record SettingsProfile(UUID id, String name, @Stored(inline = true) ProfileElements settings,
+        NameSet to) implements AccessEntity {
 
     public static SettingsProfile empty(UUID id, String name) {
         return new SettingsProfile(id, name, ProfileElements.NONE, NameSet.NONE);

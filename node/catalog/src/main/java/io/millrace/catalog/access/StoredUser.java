@@ -1,5 +1,6 @@
 package io.millrace.catalog.access;
 
+import io.millrace.coordination.codec.Stored;
 import io.millrace.sql.syntax.UserClauses.Host;
 import io.millrace.sql.syntax.UserClauses.HostKind;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
  * @param defaultDatabase empty for none
  * @param grantees        whom it may pass its rights on to
  */
+@Stored("USER")
 public record StoredUser(UUID id, String name, DirectGrants holdings, List<LoginMethod> methods, List<Host> hosts,
         NameSet defaultRoles, String defaultDatabase, NameSet grantees, ProfileElements settings) implements Grantee {
     public StoredUser {

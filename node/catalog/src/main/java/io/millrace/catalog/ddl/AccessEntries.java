@@ -39,7 +39,7 @@ final class AccessEntries {
                 .with("author", change.author().encode())
                 .with("database", change.database())
                 .with("seed", change.seed().toString())
-                .withObjects("methods", change.logins().methods().stream().map(EntityCodec::encodeMethod).toList())
+                .withObjects("methods", change.logins().methods().stream().map(EntityCodec.METHOD::fields).toList())
                 .withStrings("configuredUsers", outsiders.users().stream().sorted().toList())
                 .withStrings("configuredRoles", outsiders.roles().stream().sorted().toList())
                 .with("hasTokens", outsiders.hasTokens())
@@ -75,7 +75,7 @@ final class AccessEntries {
         }
         return Optional.of(new AccessChange(statement, Principal.decode(fields.string("author")),
                 fields.string("database"), UUID.fromString(fields.string("seed")),
-                new AccessChange.Logins(fields.objects("methods").stream().map(EntityCodec::decodeMethod).toList(),
+                new AccessChange.Logins(fields.objects("methods").stream().map(EntityCodec.METHOD::from).toList(),
                         fields.has("validUntil") ? Optional.of(Instant.ofEpochSecond(fields.longValue("validUntil")))
                                 : Optional.empty()),
                 new AccessChange.Outsiders(Set.copyOf(fields.strings("configuredUsers")),
