@@ -252,7 +252,7 @@ class UpgradeIT {
     }
 
     private void upgradeWithAllStopped(RecordingProducer producer, ProducerRecordBook book) throws Exception {
-        demandRefusedStart(0, newer, "cannot run beside", "stop all nodes", "18418345e");
+        demandRefusedStart(0, newer, "cannot run beside", "stop all nodes", "to release 0.3 first");
         restart(0, older, "is back at the older release");
         makeTables("back");
         send(producer, book, 0.3);

@@ -52,7 +52,7 @@ public final class RetiredLevels {
         if (!running.isEmpty()) {
             throw new CorruptionException("this version cannot run beside " + NodeBehind.text(running)
                     + ". Either stop all nodes, wait until their ZooKeeper sessions have ended, and start them all with this version;"
-                    + " or upgrade all nodes to the release 18418345e first, and then to this version, node by node");
+                    + " or upgrade all nodes to release 0.3 first, and then to this version, node by node");
         }
         Optional<ZnodeOp> closing = retired.isEmpty() ? Optional.empty() : Members.closeToOlderReleases(znodes);
         if (closing.isEmpty()) {
@@ -65,7 +65,7 @@ public final class RetiredLevels {
             throw new RetriableException("older releases may not be locked out yet", e);
         }
         LOG.info(
-                "From now on no release before 18418345e can start in this cluster. Start these nodes with this version: {}",
+                "From now on no release before 0.3 can start in this cluster. Start these nodes with this version: {}",
                 NodeBehind.text(retired.stream().map(NodeBehind::stopped).toList()));
     }
 }

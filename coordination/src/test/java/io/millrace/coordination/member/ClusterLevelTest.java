@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClusterLevelTest {
@@ -88,7 +89,7 @@ final class ClusterLevelTest {
         Map<String, String> before = service.dump();
         assertThatThrownBy(() -> start("new", "other")).isInstanceOf(CorruptionException.class)
                 .hasMessageContainingAll(parts)
-                .hasMessageContainingAll("stop all nodes", "18418345e");
+                .hasMessageContainingAll("stop all nodes", "to release 0.3 first");
         assertThat(service.dump()).isEqualTo(before);
     }
 
@@ -138,6 +139,24 @@ final class ClusterLevelTest {
         // A process that had only lost its session finds its fence taken.
         assertThat(KnownWriter.list(own)).contains(new KnownWriter("old", "inst", "superseded", formatLevel, 1));
         start("old", "inst");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1.0-SNAPSHOT, 1, release 0.1", "0.1.0-SNAPSHOT, 2, a build between 0.1 and 0.2",
+        "0.1.0-SNAPSHOT, 5, a build between 0.1 and 0.2", "0.1.0-SNAPSHOT, 6, release 0.2",
+        "0.1.0-SNAPSHOT, 7, release 0.3", "0.1.0, 7, release 0.1.0", "0.1.0-SNAPSHOT-1, 6, release 0.1.0-SNAPSHOT-1",
+        "0.3.1-SNAPSHOT, 7, release 0.3.1-SNAPSHOT"})
+    void aNodeIsNamedByItsRealRelease(String reported, int formatLevel, String name) {
+        Members members = new Members(own, ephemerals(own));
+        members.register(NodeInfo.of("old", "inst", "run", reported, 0, Map.of(), Map.of())
+                .withFormatLevel(formatLevel));
+        String named = "old (" + name + ", format level " + formatLevel + ")";
+
+        assertThat(NodeBehind.refusal("This", level.behind())).endsWith(named);
+        if (formatLevel < FormatLevel.PREVIOUS) {
+            assertRefused("cannot run beside " + named);
+        }
+        assertThat(service.dump().get("/nodes/old")).contains("\"release\":\"" + reported + "\"");
     }
 
     @Test
