@@ -6,6 +6,7 @@ import io.millrace.sql.syntax.Setting;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.SizeSyntax;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -71,7 +72,7 @@ public final class MergeTreeSettings {
     static Setting inDigits(Setting setting) {
         Known known = ALL.get(setting.name());
         if (known != null && known.type().endsWith("UInt64") && setting.value() instanceof Literal.StringLiteral size
-                && size.value().matches("\\d+[kKMGT]i?")) {
+                && SizeSyntax.TABLE_SETTING.parse(size.value()).isPresent()) {
             SettingType type = new SettingType.Whole(known.type(), BigInteger.ZERO, BigInteger.valueOf(Long.MAX_VALUE));
             return new Setting(setting.name(),
                     new Literal.IntegerLiteral(new BigInteger(type.canonical(setting.name(), size.value()))));

@@ -4,12 +4,10 @@ import io.millrace.api.rpc.proto.RebalanceScope;
 import io.millrace.api.rpc.proto.StartRebalanceRequest;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.client.admin.AdminOptions.TableName;
+import io.millrace.values.text.SizeSyntax;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,9 +15,6 @@ import java.util.stream.Stream;
 record RebalanceArguments(Verb verb, List<String> removed, List<String> kept, List<TableName> tables,
         Optional<String> rate,
         boolean isDetached) {
-    private static final Pattern RATE = Pattern.compile("(\\d{1,9})\\s*(?:([KMG])i?)?B?(?:/s)?",
-            Pattern.CASE_INSENSITIVE);
-
     enum Verb {
         PLAN, START, STOP, STATUS;
 
@@ -50,13 +45,10 @@ record RebalanceArguments(Verb verb, List<String> removed, List<String> kept, Li
     }
 
     static long bytesPerSecond(String text) {
-        Matcher matcher = RATE.matcher(text);
-        if (!matcher.matches()) {
-            throw new UsageException(
-                    "--rate takes bytes a second, such as 500K, 100M or 1G, or 0 for no limit; not '" + text + "'");
-        }
-        int power = matcher.group(2) == null ? 0 : "KMG".indexOf(matcher.group(2).toUpperCase(Locale.ROOT)) + 1;
-        return Long.parseLong(matcher.group(1)) << (10 * power);
+        return SizeSyntax.RATE.parse(text)
+                .orElseThrow(() -> new UsageException(
+                        "--rate takes bytes a second, such as 500K, 100M or 1G, or 0 for no limit; not '" + text + "'"))
+                .longValueExact();
     }
 
     RebalanceScope scope() {

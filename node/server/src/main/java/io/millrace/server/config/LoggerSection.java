@@ -2,6 +2,8 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.values.text.SizeSyntax;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -16,7 +18,6 @@ import java.util.regex.Pattern;
 final class LoggerSection {
     private static final Set<String> KEYS = Set.of("level", "log", "errorlog", "console", "size", "count", "rotation",
             "formatting");
-    private static final Pattern SIZE = Pattern.compile("(\\d{1,12})\\s*([KMG]?)", Pattern.CASE_INSENSITIVE);
     private static final Pattern AGE = Pattern.compile("(\\d{1,6})\\s*(minute|hour|day|week|month)s?",
             Pattern.CASE_INSENSITIVE);
 
@@ -107,17 +108,9 @@ final class LoggerSection {
     }
 
     private static long bytes(String key, String text) {
-        Matcher size = SIZE.matcher(text.strip());
-        if (!size.matches()) {
-            throw new ConfigException(key + " is '" + text + "', but must be a size such as 100M"
-                    + (key.endsWith("rotation") ? ", or an age such as daily or '12 hours'" : ""));
-        }
-        int shift = switch (size.group(2).toUpperCase(Locale.ROOT)) {
-            case "K" -> 10;
-            case "M" -> 20;
-            case "G" -> 30;
-            default -> 0;
-        };
-        return Math.max(1, Long.parseLong(size.group(1)) << shift);
+        BigDecimal size = SizeSyntax.LOG_FILE.parse(text.strip())
+                .orElseThrow(() -> new ConfigException(key + " is '" + text + "', but must be a size such as 100M"
+                        + (key.endsWith("rotation") ? ", or an age such as daily or '12 hours'" : "")));
+        return Math.max(1, size.longValue());
     }
 }

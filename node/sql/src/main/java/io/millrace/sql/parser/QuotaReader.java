@@ -8,6 +8,7 @@ import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.SizeSyntax;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -16,16 +17,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers the key and the intervals of a quota. Used once. */
 final class QuotaReader {
-    /** In quotes a number may have a unit: {@code '10G'}, {@code '1Gi'}. */
-    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,20}(?:\\.\\d{1,20})?)(?:([kKMGT])(i?))?");
-
     private final AccessCursor in;
     private final List<QuotaInterval> intervals = new ArrayList<>();
     private @Nullable QuotaKey key;
@@ -128,13 +124,9 @@ final class QuotaReader {
         if (literal instanceof Literal.FloatLiteral(double value) && value >= 0) {
             return BigDecimal.valueOf(value);
         }
-        Matcher text = AMOUNT.matcher(literal instanceof Literal.StringLiteral(String value) ? value : "");
-        if (!text.matches()) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    what + " must be a number that is not negative, not " + SqlText.literal(literal));
-        }
-        int power = text.group(2) == null ? 0 : "KMGT".indexOf(text.group(2).toUpperCase(Locale.ROOT)) + 1;
-        return new BigDecimal(text.group(1))
-                .multiply(BigDecimal.valueOf("i".equals(text.group(3)) ? 1024 : 1000).pow(power));
+        // In quotes a number may have a unit: '10G', '1Gi'.
+        return SizeSyntax.QUOTA.parse(literal instanceof Literal.StringLiteral(String value) ? value : "")
+                .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
+                        what + " must be a number that is not negative, not " + SqlText.literal(literal)));
     }
 }

@@ -2,14 +2,14 @@ package io.millrace.sql.settings;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.SizeSyntax;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Checks a setting's text and brings it to one spelling. */
@@ -54,7 +54,6 @@ public sealed interface SettingType {
      */
     record Whole(String text, BigInteger min, BigInteger max) implements SettingType {
         static final BigInteger UINT64_MAX = BigInteger.TWO.pow(64).subtract(BigInteger.ONE);
-        private static final Pattern WITH_FACTOR = Pattern.compile("([0-9]+)([KMGTP])(I?)");
         /** No setting is as long; more digits of a decimal number are not written out. */
         private static final int MAX_DIGITS = 40;
 
@@ -84,11 +83,9 @@ public sealed interface SettingType {
         }
 
         private static BigInteger read(String value) {
-            Matcher factor = WITH_FACTOR.matcher(value);
-            if (factor.matches()) {
-                int power = "KMGTP".indexOf(factor.group(2)) + 1;
-                return new BigInteger(factor.group(1))
-                        .multiply(BigInteger.valueOf(factor.group(3).isEmpty() ? 1000 : 1024).pow(power));
+            Optional<BigDecimal> size = SizeSyntax.SETTING.parse(value);
+            if (size.isPresent()) {
+                return size.get().toBigInteger();
             }
             BigDecimal decimal = new BigDecimal(value);
             return decimal.precision() - decimal.scale() > MAX_DIGITS

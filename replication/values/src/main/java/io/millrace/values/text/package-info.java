@@ -1,4 +1,4 @@
-/** What readers and writers of all types share: their base classes, scanning, escapes and the format settings. */
+/** What readers and writers of all types share: their base classes, scanning, escapes, sizes and the format settings. */
 @NullMarked
 package io.millrace.values.text;
 
