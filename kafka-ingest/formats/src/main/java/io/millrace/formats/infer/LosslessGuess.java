@@ -66,6 +66,14 @@ public final class LosslessGuess {
         return Optional.empty();
     }
 
+    /** As {@link #lossAsNumbers}, for a column of Float64. */
+    public static Optional<String> lossAsFloats(Collection<String> texts, boolean isJson) {
+        return lossAsNumbers(texts, isJson).or(() -> texts.stream()
+                .filter(text -> !fitsFloat64(text))
+                .findFirst()
+                .map(text -> text + " has more digits than Float64 keeps. A Decimal or Int128 may suit it"));
+    }
+
     /** In digits, perhaps with a sign, a point and an exponent. */
     public static boolean isNumber(String text) {
         return text.length() <= MOST_CHARS && NUMBER.matcher(text).matches();

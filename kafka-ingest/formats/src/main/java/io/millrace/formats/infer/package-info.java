@@ -7,6 +7,7 @@
  * <li>{@link GuessMerger} joins the guesses of a column, which {@link FoundColumns} keeps.
  * <li>{@link GuessedTypes} makes a type of each.
  * </ol>
+ * A load and a proposed pipeline choose their types by other rules, which they share: {@link LosslessGuess} and {@link ColumnRules}.
  */
 @NullMarked
 package io.millrace.formats.infer;

@@ -6,6 +6,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.TimeOfDayType;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,7 @@ final class CellWriter {
         this.position = position;
         this.role = reading.role();
         this.isPlain = reading.isPlain();
-        this.isTimeOfDay = ColumnRole.inner(reading.field().type()) instanceof TimeOfDayType;
+        this.isTimeOfDay = TypeTraits.plain(reading.field().type()) instanceof TimeOfDayType;
         this.nullWords = nullWords;
         this.block = block;
         this.reader = reading.field().type().newReader(context, block.column(position));
@@ -143,12 +144,12 @@ final class CellWriter {
     }
 
     private String doesNotFit() {
-        return "is no value of type " + ColumnRole.inner(reading.field().type()).text();
+        return "is no value of type " + TypeTraits.plain(reading.field().type()).text();
     }
 
     /** The reader of a float would take it for infinity. */
     private boolean isTooLarge(String number) {
-        return Double.isInfinite(ColumnRole.inner(reading.field().type()).equals(NumberType.FLOAT32)
+        return Double.isInfinite(TypeTraits.plain(reading.field().type()).equals(NumberType.FLOAT32)
                 ? Float.parseFloat(number)
                 : Double.parseDouble(number));
     }

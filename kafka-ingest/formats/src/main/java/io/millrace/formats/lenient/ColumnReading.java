@@ -1,6 +1,7 @@
 package io.millrace.formats.lenient;
 
 import io.millrace.values.type.Field;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberType;
@@ -50,7 +51,7 @@ record ColumnReading(ColumnSurvey survey, Field field, boolean hasDecimalComma, 
             findings.add("no value", FileFindings.counted(rowCount - survey.filledCount, "empty cell"),
                     "Column " + field.name() + " cannot hold NULL, so they become its default");
         }
-        int cutDigits = switch (ColumnRole.inner(field.type())) {
+        int cutDigits = switch (TypeTraits.plain(field.type())) {
             case DecimalType decimal -> survey.numbers.digits(hasDecimalComma).scale - decimal.scale();
             case DateTime64Type time -> survey.dates.fractionDigits - time.precision();
             case DateTimeType _ -> survey.dates.fractionDigits;
@@ -82,7 +83,7 @@ record ColumnReading(ColumnSurvey survey, Field field, boolean hasDecimalComma, 
     /** Whether the survey shows that no cell can fail. */
     boolean isSure() {
         int wholeDigits = survey.numbers.digits(false).whole;
-        return switch (ColumnRole.inner(field.type())) {
+        return switch (TypeTraits.plain(field.type())) {
             case StringType _ -> true;
             case BoolType _ -> survey.boolCount + survey.nothingCount == survey.filledCount;
             case NumberType number when number.isFloating() -> isPlain();

@@ -1,8 +1,7 @@
 package io.millrace.formats.lenient;
 
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.LowCardinalityType;
-import io.millrace.values.type.NullableType;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberType;
@@ -19,7 +18,7 @@ enum ColumnRole {
     OTHER;
 
     static ColumnRole of(DataType type) {
-        return switch (inner(type)) {
+        return switch (TypeTraits.plain(type)) {
             case StringType _ -> TEXT;
             case BoolType _ -> BOOL;
             case NumberType number -> number.isFloating() ? FLOAT : INTEGER;
@@ -28,15 +27,6 @@ enum ColumnRole {
             case DateType _ -> DATE;
             case TimeType _ -> TIME;
             default -> OTHER;
-        };
-    }
-
-    /** Without Nullable and LowCardinality. */
-    static DataType inner(DataType type) {
-        return switch (type) {
-            case LowCardinalityType wrapped -> inner(wrapped.inner());
-            case NullableType wrapped -> inner(wrapped.inner());
-            default -> type;
         };
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.formats.lenient;
 
+import io.millrace.formats.infer.ColumnRules;
 import io.millrace.values.type.Field;
 import java.util.HashSet;
 import java.util.List;
@@ -11,6 +12,7 @@ final class ColumnSurvey {
     /** After so many texts the column is one of texts, and the rest is not looked at. */
     private static final int ENOUGH_TEXTS = 100;
     private static final int SAMPLED_ROWS = 10_000;
+    private static final ColumnRules.Repetition REPETITION = new ColumnRules.Repetition(1000, 10);
 
     final int cell;
     final String name;
@@ -118,6 +120,6 @@ final class ColumnSurvey {
 
     /** Whether it has many rows and few different values. */
     boolean isRepetitive() {
-        return distinct != null && filledCount >= 1000 && distinct.size() * 10L <= filledCount;
+        return distinct != null && REPETITION.isReachedBy(filledCount, distinct.size());
     }
 }

@@ -1,18 +1,17 @@
 package io.millrace.formats.lenient;
 
+import io.millrace.formats.infer.ColumnRules;
 import io.millrace.formats.infer.LosslessGuess;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.Field;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Chooses types and a sorting key for a table that is to hold a file. */
 final class NewTable {
     private static final int MAX_DECIMAL_DIGITS = 38;
-    private static final Pattern ID_NAME = Pattern.compile("(?i)(.*[_ ])?(id|key)|.*(?-i:[a-z]I[dD])");
 
     private NewTable() {}
 
@@ -44,11 +43,12 @@ final class NewTable {
             case OTHER -> survey.nested.type();
             case TEXT -> "String";
         };
+        boolean hasMissing = survey.filledCount < rowCount || survey.nothing != null
+                || survey.notFinite != null && !type.equals("Float64");
         if (type.equals("String")) {
             explainText(survey, findings);
             type = survey.isRepetitive() ? "LowCardinality(String)" : type;
-        } else if (role != ColumnRole.OTHER && (survey.filledCount < rowCount || survey.nothing != null
-                || survey.notFinite != null && !type.equals("Float64"))) {
+        } else if (hasMissing && ColumnRules.needsNullForMissing(DataTypes.parse(type))) {
             type = "Nullable(" + type + ")";
         }
         return new Field(survey.name, DataTypes.parse(type));
@@ -104,7 +104,7 @@ final class NewTable {
         return Stream
                 .concat(filled.stream().filter(column -> ColumnRole.of(column.type()).isTime()),
                         filled.stream()
-                                .filter(column -> ID_NAME.matcher(column.name()).matches()
+                                .filter(column -> ColumnRules.isKeyName(column.name())
                                         && Set.of(ColumnRole.INTEGER, ColumnRole.TEXT)
                                                 .contains(ColumnRole.of(column.type()))))
                 .map(Field::name)

@@ -1,5 +1,6 @@
 package io.millrace.pipelines.proposal;
 
+import io.millrace.formats.infer.ColumnRules;
 import io.millrace.formats.infer.LosslessGuess;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.registry.DataTypes;
@@ -37,15 +38,10 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
         Map<String, ConnectField> declared) {
     private static final String GIVEN = "As given";
     private static final Pattern UUID_TEXT = Pattern.compile("[\\da-f]{8}(-[\\da-f]{4}){3}-[\\da-f]{12}");
-    private static final Pattern MEASURE = Pattern
-            .compile("price|amount|total|cost|fee|tax|revenue|balance|discount|rate|ratio"
-                    + "|percent|score|value|weight|temp|temperature|humidity|speed|lat|latitude|lon|lng|longitude");
-    private static final Pattern IDENTITY = Pattern.compile("id|uuid|guid|key|ip|email|url|token|hash");
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_]\\w*");
     /** Fewer values say nothing of their kind. */
     private static final int TELLING_VALUES = 10;
-    /** How often a value must occur on average for a dictionary to pay. */
-    private static final int REPEATS = 5;
+    private static final ColumnRules.Repetition REPETITION = new ColumnRules.Repetition(TELLING_VALUES, 5);
     private static final int MAX_TYPED_PATHS = 16;
     private static final int WIDEST_DECIMAL = 76;
 
@@ -57,8 +53,7 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
                         : TimeFields.recognise(field))
                 .or(() -> connect.flatMap(ConnectField::numberType).map(type -> ofSchema(field, type)))
                 .orElseGet(() -> ofValues(field));
-        DataType plain = TypeTraits.plain(choice.type());
-        if (isKey || !plain.canBeNullable() || !plain.innerTypes().isEmpty() || plain instanceof JsonType) {
+        if (isKey || !ColumnRules.mayBeNullable(choice.type())) {
             return choice;
         }
         int nullCount = field.nullCount();
@@ -70,7 +65,7 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
         if (isCopy) {
             return choice.nullable("No schema says that the source has no NULL here");
         }
-        return nullCount == 0 || plain == StringType.STRING ? choice
+        return nullCount == 0 || !ColumnRules.needsNullForMissing(choice.type()) ? choice
                 : choice.nullable("Missing in " + nullCount + " of " + field.values().rowCount() + " rows");
     }
 
@@ -165,7 +160,7 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
     }
 
     private static boolean isMeasure(FieldSample numbers) {
-        return MEASURE.matcher(numbers.words().getLast()).matches() && fitsFloat(numbers);
+        return ColumnRules.isMeasureName(numbers.name()) && fitsFloat(numbers);
     }
 
     private static boolean fitsFloat(FieldSample numbers) {
@@ -185,12 +180,11 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
         }
         long distinct = texts.stream().distinct().count();
         // The newest messages may well come from a few users, of whom there are millions.
-        boolean repeats = texts.size() >= TELLING_VALUES && distinct * REPEATS <= texts.size()
-                && !IDENTITY.matcher(field.words().getLast()).matches();
+        boolean repeats = REPETITION.isReachedBy(texts.size(), distinct) && !ColumnRules.isIdentityName(field.name());
         return ColumnChoice.plain(field.name(), repeats ? new LowCardinalityType(StringType.STRING) : StringType.STRING,
                 "Text, with " + (repeats ? "only " : "") + distinct + " different of " + texts.size() + " values"
                         + (!hasSchema && texts.stream().allMatch(LosslessGuess::isNumber)
-                                ? new NumberFields(isJson).loss(texts, true).map(why -> ". " + why).orElse("")
+                                ? LosslessGuess.lossAsFloats(texts, isJson).map(why -> ". " + why).orElse("")
                                 : ""));
     }
 

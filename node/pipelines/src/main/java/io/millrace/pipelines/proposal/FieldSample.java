@@ -1,5 +1,6 @@
 package io.millrace.pipelines.proposal;
 
+import io.millrace.formats.infer.ColumnRules;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.TupleColumn;
@@ -15,11 +16,9 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.tuple.TupleType;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -28,7 +27,6 @@ import java.util.stream.IntStream;
  * @param type as it was inferred
  */
 record FieldSample(String name, DataType type, Column values) {
-    private static final Pattern BETWEEN_WORDS = Pattern.compile("[^\\p{L}\\d]+|(?<=[\\p{Ll}\\d])(?=\\p{Lu})");
     private static final FormatSettings TEXTS = FormatSettings.defaults(ZoneOffset.UTC);
 
     static List<FieldSample> of(Schema columns, Block rows) {
@@ -50,13 +48,8 @@ record FieldSample(String name, DataType type, Column values) {
         return new FieldSample(other, type, values);
     }
 
-    /** The words of its name in lower case: {@code createdAt} and {@code created_at} have the same. */
     List<String> words() {
-        List<String> words = BETWEEN_WORDS.splitAsStream(name)
-                .filter(word -> !word.isEmpty())
-                .map(word -> word.toLowerCase(Locale.ROOT))
-                .toList();
-        return words.isEmpty() ? List.of(name) : words;
+        return ColumnRules.words(name);
     }
 
     int nullCount() {

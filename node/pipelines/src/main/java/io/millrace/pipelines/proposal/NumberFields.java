@@ -26,15 +26,6 @@ record NumberFields(boolean isJson) {
                 .toList());
     }
 
-    /** Why such texts, none of them empty, cannot be numbers; empty if they can. */
-    Optional<String> loss(List<String> texts, boolean asFloats) {
-        return LosslessGuess.lossAsNumbers(texts, isJson)
-                .or(() -> texts.stream()
-                        .filter(text -> asFloats && !LosslessGuess.fitsFloat64(text))
-                        .findFirst()
-                        .map(text -> text + " has more digits than Float64 keeps. A Decimal or Int128 may suit it"));
-    }
-
     /** Only JSON lets a number inside another value be read as a String. */
     private DataType asText(DataType type) {
         return switch (type) {
@@ -50,8 +41,12 @@ record NumberFields(boolean isJson) {
     private DataType lossless(DataType type, FieldSample texts) {
         List<FieldSample> members = texts.members();
         return switch (type) {
-            case NumberType number -> loss(texts.texts().stream().filter(text -> !text.isEmpty()).toList(),
-                    number.isFloating()).isPresent() ? StringType.STRING : type;
+            case NumberType number -> {
+                List<String> filled = texts.texts().stream().filter(text -> !text.isEmpty()).toList();
+                Optional<String> loss = number.isFloating() ? LosslessGuess.lossAsFloats(filled, isJson)
+                        : LosslessGuess.lossAsNumbers(filled, isJson);
+                yield loss.isPresent() ? StringType.STRING : type;
+            }
             case NullableType nullable -> new NullableType(lossless(nullable.inner(), texts));
             case ArrayType array when isJson ->
                 texts.elements().<DataType> map(each -> new ArrayType(lossless(array.element(), each))).orElse(type);
