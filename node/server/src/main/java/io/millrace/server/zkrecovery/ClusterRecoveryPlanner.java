@@ -47,14 +47,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Makes a {@link ClusterRecoveryPlan} of the reports that were gathered last. It asks nobody. */
-record ClusterRecoveryPlanner(MemberCalls gathering, String clusterId) {
+record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
     private static final int MAX_NAMED = 20;
 
     ClusterRecoveryPlan move(SavedTree old, String from) {
         Optional<String> topology = old.text(TopologyNode.TOPOLOGY);
         // The topology may still have nodes that were dropped.
         List<TopologyNode> seats = seats(topology).stream()
-                .filter(seat -> gathering.member(seat.node()).isPresent()
+                .filter(seat -> memberCalls.member(seat.node()).isPresent()
                         || old.text(KnownWriter.path(seat.node())).isPresent())
                 .toList();
         return new ClusterRecoveryPlan(seats, topology,
@@ -73,7 +73,7 @@ record ClusterRecoveryPlanner(MemberCalls gathering, String clusterId) {
      * @param isOutdated whether nodes may have gone on with an older copy of ZooKeeper
      */
     ClusterRecoveryPlan rebuild(SavedTree witness, boolean isOutdated) {
-        Member furthest = gathering.members()
+        Member furthest = memberCalls.members()
                 .stream()
                 .max(Comparator.comparingLong(member -> member.report().ddlIndex()))
                 .orElseThrow();
@@ -93,7 +93,7 @@ record ClusterRecoveryPlanner(MemberCalls gathering, String clusterId) {
                 tables.remove(id);
             }
         });
-        ZkRecoveryPlan plan = ZkRecoveryPlanner.plan(gathering.members().stream().map(Member::disk).toList(),
+        ZkRecoveryPlan plan = ZkRecoveryPlanner.plan(memberCalls.members().stream().map(Member::disk).toList(),
                 witness.znodes(), tables);
 
         Optional<String> topology = Optional.ofNullable(plan.znodes().get(TopologyNode.TOPOLOGY));
@@ -128,7 +128,7 @@ record ClusterRecoveryPlanner(MemberCalls gathering, String clusterId) {
         }
         String absent = seats.stream()
                 .map(TopologyNode::node)
-                .filter(name -> gathering.member(name).isEmpty())
+                .filter(name -> memberCalls.member(name).isEmpty())
                 .collect(Collectors.joining(" or "));
         if (!absent.isEmpty() && !catalog.directory().isEmpty()) {
             warnings.add("A REVOKE or DROP USER that only " + absent
@@ -165,7 +165,7 @@ record ClusterRecoveryPlanner(MemberCalls gathering, String clusterId) {
 
     /** Those of which some disk has a trace. */
     private Set<UUID> usedLogs() {
-        return gathering.members()
+        return memberCalls.members()
                 .stream()
                 .map(Member::disk)
                 .flatMap(disk -> disk.replicas()
@@ -179,13 +179,13 @@ record ClusterRecoveryPlanner(MemberCalls gathering, String clusterId) {
     }
 
     private List<String> names() {
-        return gathering.members().stream().map(Member::name).toList();
+        return memberCalls.members().stream().map(Member::name).toList();
     }
 
     private List<TopologyNode> seats(Optional<String> topology) {
         SortedMap<String, TopologyNode> seats = new TreeMap<>();
         // A node has a fence before it enters the topology.
-        gathering.members()
+        memberCalls.members()
                 .stream()
                 .flatMap(member -> member.disk().mirror().stream())
                 .max(Comparator.<Mirror, Boolean> comparing(mirror -> mirror.clusterId().equals(clusterId))
@@ -196,18 +196,18 @@ record ClusterRecoveryPlanner(MemberCalls gathering, String clusterId) {
                 .forEach(
                         seen -> seats.put(seen.name(), new TopologyNode(seen.name(), seen.shard(), seen.installationId())));
         topology.map(TopologyNode::in).orElse(List.of()).forEach(seat -> seats.put(seat.node(), seat));
-        Set<String> disks = gathering.members()
+        Set<String> disks = memberCalls.members()
                 .stream()
                 .map(member -> member.report().installationId())
                 .collect(Collectors.toSet());
         seats.values().removeIf(seat -> disks.contains(seat.installationId())); // it may run under another name now
-        gathering.members().forEach(member -> seats.put(member.name(), member.report().seat()));
+        memberCalls.members().forEach(member -> seats.put(member.name(), member.report().seat()));
         return List.copyOf(seats.values());
     }
 
     /** A node that is behind has tables that were dropped since. After a rollback they may be of another history instead. */
     private List<String> lostTables(Set<UUID> kept, String source) {
-        return gathering.members()
+        return memberCalls.members()
                 .stream()
                 .flatMap(member -> ShardRemains
                         .named(CatalogLogs.of(member.report().decodeCatalog())
@@ -223,7 +223,7 @@ record ClusterRecoveryPlanner(MemberCalls gathering, String clusterId) {
 
     /** Of the nodes that have applied any statement. */
     private List<Directory> directories() {
-        return gathering.members()
+        return memberCalls.members()
                 .stream()
                 .filter(member -> member.report().ddlIndex() != DdlLog.START)
                 .map(member -> member.report().decodeCatalog().directory())
@@ -233,7 +233,7 @@ record ClusterRecoveryPlanner(MemberCalls gathering, String clusterId) {
     /** A node that is behind differs too. After a rollback, what it has may be of another history, and newer. */
     private List<String> otherRights(Directory kept, String source) {
         List<String> warnings = new ArrayList<>();
-        for (Member member : gathering.members()) {
+        for (Member member : memberCalls.members()) {
             Directory own = member.report().decodeCatalog().directory();
             List<String> titles = Stream.concat(unlike(own, kept), unlike(kept, own)).distinct().toList();
             if (!titles.isEmpty()) {
@@ -257,9 +257,9 @@ record ClusterRecoveryPlanner(MemberCalls gathering, String clusterId) {
     private Map<String, Map<String, String>> replicas(TableEntry table, List<TopologyNode> seats) {
         Map<String, Map<String, String>> byPath = new HashMap<>();
         for (TopologyNode node : seats) {
-            gathering.member(node.node())
+            memberCalls.member(node.node())
                     .map(member -> member.report().macros())
-                    .or(() -> gathering.lastSeen(node.node()).map(NodeInfo::macros))
+                    .or(() -> memberCalls.lastSeen(node.node()).map(NodeInfo::macros))
                     .flatMap(macros -> CatalogLogs.seat(table, new Macros(macros)))
                     .ifPresent(seat -> byPath.computeIfAbsent(seat.path().path(), _ -> new TreeMap<>())
                             .putIfAbsent(seat.replica(), node.node()));
@@ -281,7 +281,7 @@ record ClusterRecoveryPlanner(MemberCalls gathering, String clusterId) {
     /** For each table, the consumer groups whose messages reach it. */
     private Map<QualifiedName, Set<String>> groups(Catalog catalog) {
         Map<String, String> ofKafka = new HashMap<>();
-        gathering.members().forEach(member -> ofKafka.putAll(member.report().groups()));
+        memberCalls.members().forEach(member -> ofKafka.putAll(member.report().groups()));
         Map<QualifiedName, List<QualifiedName>> next = new HashMap<>();
         catalog.tables().forEach(table -> {
             ViewSources.of(table)

@@ -4,17 +4,16 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.coordination.time.Ticker;
-import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.call.Replies;
+import io.millrace.storage.call.TypedCall;
 import io.millrace.storage.journal.DiskReport;
 import io.millrace.storage.journal.RememberedNode;
 import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.RescueAcceptor;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,19 +35,15 @@ import java.util.stream.Stream;
 
 /** The leader's calls to the nodes, which stay open until it is closed. Owned by the leader's thread; it asks all nodes at once. */
 final class MemberCalls implements AutoCloseable {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final ZkRecoveryCall REPORT = new ZkRecoveryCall(ZkRecoveryCall.Kind.REPORT, "");
     /** A node that starts has its port open a moment before it answers. */
     private static final Duration START_PATIENCE = Duration.ofSeconds(10);
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(5);
 
     /** A node that has answered, with its latest reports. */
-    record Member(NodeReport report, DiskReport disk, PeerCall call) {
+    record Member(NodeReport report, DiskReport disk, TypedCall<ZkRecoveryCall, MemberAnswer> call) {
         String name() {
             return report.name();
-        }
-
-        String ask(ZkRecoveryCall.Kind kind, String argument) {
-            return MemberCalls.ask(call, kind, argument);
         }
     }
 
@@ -56,7 +51,7 @@ final class MemberCalls implements AutoCloseable {
 
     private final ZkRecoveryNode node;
     private final PeerCalls calls;
-    private final Queue<PeerCall> open = new ConcurrentLinkedQueue<>();
+    private final Queue<TypedCall<ZkRecoveryCall, MemberAnswer>> open = new ConcurrentLinkedQueue<>();
     private final NavigableMap<String, Member> members = new TreeMap<>();
     private final NavigableMap<String, NodeInfo> lastSeen = new TreeMap<>();
     private final NavigableMap<String, String> failures = new TreeMap<>();
@@ -122,48 +117,59 @@ final class MemberCalls implements AutoCloseable {
     }
 
     private Attempt attempt(NodeInfo callee) {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, START_PATIENCE);
+        Deadline deadline = Deadline.after(calls.ticker(), START_PATIENCE);
         Retry retry = Retry.every(Duration.ofMillis(100));
         while (true) {
             try {
-                return new Attempt(callee, Optional.of(report(call(callee))), "");
+                TypedCall<ZkRecoveryCall, MemberAnswer> call = ZkRecoveryCall.SERVICE.open(calls, withRescuePass(callee), REPORT);
+                open.add(call);
+                return new Attempt(callee, Optional.of(receiveReports(call)), "");
             } catch (PeerLostException e) {
                 return new Attempt(callee, Optional.empty(), String.valueOf(e.getMessage()));
             } catch (RetriableException e) {
                 if (!retry.pause(deadline)) {
-                    return new Attempt(callee, Optional.empty(), String.valueOf(e.getMessage()));
+                    // A node of an older release refuses the service just as one that is still starting.
+                    return new Attempt(callee, Optional.empty(),
+                            e.getMessage() + " (if it runs an older release, upgrade it)");
                 }
             }
         }
     }
 
-    /** At its rescue door. */
-    PeerCall call(NodeInfo callee) {
+    private NodeInfo withRescuePass(NodeInfo callee) {
         List<String> keys = Stream
                 .concat(Stream.of(callee.installationId()),
                         node.catalog().get().tables().map(table -> table.uuid().toString()))
                 .toList();
-        PeerCall call = calls.open(NodeInfo.of(callee.name(), callee.installationId(),
+        return NodeInfo.of(callee.name(), callee.installationId(),
                 RescueAcceptor.pass(String.join(",", callee.addresses().values()), keys), "", 0, callee.addresses(),
-                Map.of()),
-                ZkRecoveryCall.SERVICE, Deadline.after(Ticker.SYSTEM, CONNECT_TIMEOUT));
-        open.add(call);
-        return call;
+                Map.of());
     }
 
-    static String ask(PeerCall call, ZkRecoveryCall.Kind kind, String argument) {
-        call.send(new ZkRecoveryCall(kind, argument).encode());
-        return new String(call.receive(Deadline.after(Ticker.SYSTEM, ANSWER_TIMEOUT)), StandardCharsets.UTF_8);
+    /** For the kinds whose answer is a text. */
+    String ask(Member member, ZkRecoveryCall.Kind kind, String argument) {
+        member.call().send(new ZkRecoveryCall(kind, argument));
+        return receive(member.call(), MemberAnswer.Text.class).text();
     }
 
-    private static Member report(PeerCall call) {
-        NodeReport report = NodeReport.decode(ask(call, ZkRecoveryCall.Kind.REPORT, ""));
-        return new Member(report, DiskReport.decode(call.receive(Deadline.after(Ticker.SYSTEM, ANSWER_TIMEOUT))), call);
+    /** Asks these nodes in calls of their own; they need not be members. */
+    Replies<MemberAnswer> askProgress(List<NodeInfo> nodes, String clusterId) {
+        return ZkRecoveryCall.SERVICE.askAll(calls, nodes.stream().map(this::withRescuePass).toList(),
+                new ZkRecoveryCall(ZkRecoveryCall.Kind.PROGRESS, clusterId), ANSWER_TIMEOUT, () -> {});
+    }
+
+    private Member receiveReports(TypedCall<ZkRecoveryCall, MemberAnswer> call) {
+        return new Member(receive(call, NodeReport.class), receive(call, MemberAnswer.Disk.class).report(), call);
+    }
+
+    private <T> T receive(TypedCall<ZkRecoveryCall, MemberAnswer> call, Class<T> expected) {
+        return expected.cast(call.receive(Deadline.after(calls.ticker(), ANSWER_TIMEOUT)));
     }
 
     /** @throws PeerLostException a member is gone */
     void reportAgain() {
-        onAll(members(), member -> report(member.call())).forEach(member -> members.put(member.name(), member));
+        members().forEach(member -> member.call().send(REPORT));
+        onAll(members(), member -> receiveReports(member.call())).forEach(member -> members.put(member.name(), member));
     }
 
     /** By name. */
@@ -202,6 +208,6 @@ final class MemberCalls implements AutoCloseable {
 
     @Override
     public void close() {
-        open.forEach(PeerCall::close);
+        open.forEach(TypedCall::close);
     }
 }

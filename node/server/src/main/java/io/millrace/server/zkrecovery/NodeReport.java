@@ -2,15 +2,12 @@ package io.millrace.server.zkrecovery;
 
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.CatalogCodec;
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.shard.TopologyNode;
 import io.millrace.database.table.definition.Macros;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * What a node tells the leader beside the report of its disk.
@@ -25,9 +22,7 @@ import java.util.TreeMap;
  */
 record NodeReport(String name, String installationId, Map<String, String> macros, String clusterId,
         List<String> formerIds, String finding, String leader,
-        String zooKeeper, Map<String, String> groups, long ddlIndex, String catalog) {
-    private static final ValueFormat FORMAT = new ValueFormat("rebuild-report", 1);
-
+        String zooKeeper, Map<String, String> groups, long ddlIndex, String catalog) implements MemberAnswer {
     NodeReport {
         macros = Map.copyOf(macros);
         formerIds = List.copyOf(formerIds);
@@ -51,28 +46,5 @@ record NodeReport(String name, String installationId, Map<String, String> macros
     @Override
     public String toString() {
         return "NodeReport[" + name + "]";
-    }
-
-    String encode() {
-        return FORMAT.encode(new Fields().with("name", name)
-                .with("installation", installationId)
-                .withMap("macros", new TreeMap<>(macros))
-                .with("cluster", clusterId)
-                .withStrings("former", formerIds)
-                .with("finding", finding)
-                .with("leader", leader)
-                .with("zooKeeper", zooKeeper)
-                .withMap("groups", new TreeMap<>(groups))
-                .with("ddlIndex", ddlIndex)
-                .with("catalog", catalog));
-    }
-
-    static NodeReport decode(String text) {
-        Fields fields = FORMAT.decode(text, "report of a node");
-        return new NodeReport(fields.string("name"), fields.string("installation"), fields.map("macros"),
-                fields.string("cluster"),
-                fields.strings("former"), fields.string("finding"), fields.string("leader"), fields.string("zooKeeper"),
-                fields.map("groups"),
-                fields.longValue("ddlIndex"), fields.string("catalog"));
     }
 }

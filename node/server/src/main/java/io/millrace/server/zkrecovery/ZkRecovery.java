@@ -10,16 +10,14 @@ import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.call.Replies;
 import io.millrace.storage.zkrecovery.ClusterSuccessor;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** The recoveries that this node leads, one at a time. For any thread. */
 public final class ZkRecovery {
@@ -38,7 +36,7 @@ public final class ZkRecovery {
     private final PeerCalls calls;
     private final AtomicBoolean isRunning = new AtomicBoolean();
 
-    /** @param calls to the rescue doors */
+    /** @param calls to the nodes' {@code RescueAcceptor}s */
     public ZkRecovery(ZkRecoveryNode node, PeerCalls calls) {
         this.node = node;
         this.calls = calls;
@@ -60,10 +58,10 @@ public final class ZkRecovery {
         if (isRunning.getAndSet(true)) {
             throw busy(node.name());
         }
-        try (Znodes znodes = node.connect(); MemberCalls gathering = new MemberCalls(node, calls)) {
+        try (Znodes znodes = node.connect(); MemberCalls memberCalls = new MemberCalls(node, calls)) {
             ConfirmedRead.passThroughLeader(znodes);
 
-            gathering.callAll(request.addresses(), idIfKnownIn(znodes).isPresent() ? Members.live(znodes) : List.of(),
+            memberCalls.callAll(request.addresses(), idIfKnownIn(znodes).isPresent() ? Members.live(znodes) : List.of(),
                     request.leftOut());
             // Another server gets the identity of this node only while a move can be under way.
             try (FormerZooKeeper former = request.from()
@@ -72,14 +70,14 @@ public final class ZkRecovery {
                     .orElse(null)) {
                 String clusterId = node.memory()
                         .clusterId()
-                        .or(() -> gathering.members()
+                        .or(() -> memberCalls.members()
                                 .stream()
                                 .map(member -> member.report().clusterId())
                                 .filter(id -> !id.isEmpty())
                                 .findFirst())
                         .or(() -> idIfKnownIn(former == null ? znodes : former.znodes()))
                         .orElseGet(() -> UUID.randomUUID().toString());
-                return new ZkRecoveryRun(node, request, listener, znodes, gathering, clusterId)
+                return new ZkRecoveryRun(node, request, listener, znodes, memberCalls, clusterId)
                         .run(Optional.ofNullable(former));
             }
         } catch (PeerLostException | ConflictException e) {
@@ -127,20 +125,19 @@ public final class ZkRecovery {
                 .stream()
                 .filter(known::contains)
                 .toList();
-        Map<String, NodeInfo> live = Members.live(node.session())
-                .stream()
-                .collect(Collectors.toMap(NodeInfo::name, Function.identity()));
-        try (MemberCalls gathering = new MemberCalls(node, calls)) {
-            return MemberCalls.onAll(names, name -> {
-                NodeInfo callee = live.get(name);
-                try {
-                    return callee == null ? new NodeProgress(name, "it has not joined the cluster yet", List.of())
-                            : NodeProgress
-                                    .decode(MemberCalls.ask(gathering.call(callee), ZkRecoveryCall.Kind.PROGRESS, clusterId));
-                } catch (PeerLostException | RetriableException e) {
-                    return new NodeProgress(name, String.valueOf(e.getMessage()), List.of());
-                }
-            });
+        List<NodeInfo> live = Members.live(node.session()).stream().filter(each -> names.contains(each.name())).toList();
+        try (MemberCalls members = new MemberCalls(node, calls)) {
+            Replies<MemberAnswer> replies = members.askProgress(live, clusterId).requireNoUserError();
+            return names.stream().map(name -> progressOf(name, replies)).toList();
         }
+    }
+
+    private static NodeProgress progressOf(String name, Replies<MemberAnswer> replies) {
+        if (replies.answers().get(name) instanceof NodeProgress progress) {
+            return progress;
+        }
+        RuntimeException failure = replies.failures().get(name);
+        return new NodeProgress(name,
+                failure == null ? "it has not joined the cluster yet" : String.valueOf(failure.getMessage()), List.of());
     }
 }

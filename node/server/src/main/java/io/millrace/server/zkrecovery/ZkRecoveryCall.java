@@ -1,17 +1,17 @@
 package io.millrace.server.zkrecovery;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
-import java.nio.charset.StandardCharsets;
+import io.millrace.storage.call.Service;
+import io.millrace.storage.part.BinaryCodec;
+import java.time.Duration;
 
-/** What the leader asks of a node. One call carries many, and each has an answer, which is a text in UTF-8 unless the kind says more. */
+/** What the leader asks of a node. One call carries many. The answer is a {@link MemberAnswer.Text} unless the kind names another. */
 record ZkRecoveryCall(Kind kind, String argument) {
-    static final String SERVICE = "rebuild";
-    private static final ValueFormat FORMAT = new ValueFormat("rebuild-ask", 1);
+    static final Service<ZkRecoveryCall, MemberAnswer> SERVICE = new Service<>("recovery-2",
+            BinaryCodec.of(ZkRecoveryCall.class).withVersion(1), MemberAnswer.CODEC, Duration.ofSeconds(5));
 
     /** The names go over the network. */
     enum Kind {
-        /** Two messages: a {@link NodeReport}, and the bytes of its disk's report. */
+        /** Two messages: a {@link NodeReport}, and a {@link MemberAnswer.Disk}. */
         REPORT,
         /** Whether its ZooKeeper has this znode. The answer is empty if so. */
         PROBE,
@@ -23,15 +23,5 @@ record ZkRecoveryCall(Kind kind, String argument) {
         ADOPT,
         /** A {@link NodeProgress} towards the cluster of this id. */
         PROGRESS
-    }
-
-    byte[] encode() {
-        return FORMAT.encode(new Fields().with("kind", kind.name()).with("argument", argument))
-                .getBytes(StandardCharsets.UTF_8);
-    }
-
-    static ZkRecoveryCall decode(byte[] bytes) {
-        Fields fields = FORMAT.decode(new String(bytes, StandardCharsets.UTF_8), "request of a recovery");
-        return new ZkRecoveryCall(Kind.valueOf(fields.string("kind")), fields.string("argument"));
     }
 }

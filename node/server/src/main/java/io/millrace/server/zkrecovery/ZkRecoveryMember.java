@@ -15,8 +15,8 @@ import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.call.TypedCall;
 import io.millrace.storage.zkrecovery.DiskSurvey;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -51,39 +51,40 @@ public final class ZkRecoveryMember implements AutoCloseable {
 
     /** @param calls those of the rescue door */
     public void start(NodeCalls calls) {
-        calls.serve(ZkRecoveryCall.SERVICE, this::serve);
+        ZkRecoveryCall.SERVICE.serve(calls, (first, call) -> serve(first, call, calls.ticker()));
         node.fence().rescue().whenEntered(this::startWatch);
     }
 
-    private void serve(PeerCall call) {
+    private void serve(ZkRecoveryCall first, TypedCall<MemberAnswer, ZkRecoveryCall> call, Ticker ticker) {
         try {
-            while (true) {
-                ZkRecoveryCall ask = ZkRecoveryCall.decode(call.receive(Deadline.after(Ticker.SYSTEM, LONGEST_SILENCE)));
+            for (ZkRecoveryCall ask = first;; ask = call.receive(Deadline.after(ticker, LONGEST_SILENCE))) {
                 Catalog catalog = node.catalog().get();
-                call.send(answer(ask, catalog, call).getBytes(StandardCharsets.UTF_8));
+                call.send(answer(ask, catalog, call.raw()));
                 if (ask.kind() == ZkRecoveryCall.Kind.REPORT) {
-                    call.send(DiskSurvey.read(node.store(), node.name(), node.fence().installationId(),
-                            CatalogLogs.seats(catalog, new Macros(node.config().macros()))).encode());
+                    call.send(new MemberAnswer.Disk(DiskSurvey.read(node.store(), node.name(),
+                            node.fence().installationId(),
+                            CatalogLogs.seats(catalog, new Macros(node.config().macros())))));
                 } else if (ask.kind() == ZkRecoveryCall.Kind.ADOPT) {
                     return;
                 }
             }
         } finally {
-            leader.compareAndSet(call, null);
+            leader.compareAndSet(call.raw(), null);
         }
     }
 
-    private String answer(ZkRecoveryCall ask, Catalog catalog, PeerCall call) {
+    private MemberAnswer answer(ZkRecoveryCall ask, Catalog catalog, PeerCall call) {
         return switch (ask.kind()) {
-            case REPORT -> report(catalog).encode();
-            case PROBE -> probe(ask.argument());
-            case STOP -> stop(call, ask.argument());
-            case SAVED_TREE -> new SavedTrees(node.config().path()).text(UUID.fromString(ask.argument()));
+            case REPORT -> report(catalog);
+            case PROBE -> new MemberAnswer.Text(probe(ask.argument()));
+            case STOP -> new MemberAnswer.Text(stop(call, ask.argument()));
+            case SAVED_TREE ->
+                new MemberAnswer.Text(new SavedTrees(node.config().path()).text(UUID.fromString(ask.argument())));
             case ADOPT -> {
                 node.restart().begin();
-                yield "";
+                yield new MemberAnswer.Text("");
             }
-            case PROGRESS -> progress(ask.argument()).encode();
+            case PROGRESS -> progress(ask.argument());
         };
     }
 

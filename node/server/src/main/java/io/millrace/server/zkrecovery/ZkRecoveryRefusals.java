@@ -44,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What a recovery makes sure of. Each check throws a {@link UserException} that says what to do. Used by the leader's thread. */
-record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, MemberCalls gathering, String clusterId) {
+record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, MemberCalls memberCalls, String clusterId) {
     private static final Logger LOG = LoggerFactory.getLogger(ZkRecoveryRefusals.class);
     private static final Pattern REPLICA = Pattern.compile("(/([^/]+)/.+)/replicas/[^/]+");
     private static final String PROBE = "probe-";
@@ -52,7 +52,7 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
 
     /** How ZooKeeper differs from what a member has applied; empty if it has all of that. */
     Optional<String> lack(Znodes znodes) {
-        return gathering.members()
+        return memberCalls.members()
                 .stream()
                 .filter(member -> member.report().belongsTo(clusterId))
                 .flatMap(member -> lack(znodes, member.disk(), member.report().ddlIndex()).stream())
@@ -86,7 +86,7 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
     /** A report has its paths from the macros. With other macros, a replica would be taken for one of another log. */
     void requireSameMacros(SavedTree witness) {
         Map<String, Set<TablePath>> logs = logsByNodeAndTable(witness);
-        for (Member member : gathering.members()) {
+        for (Member member : memberCalls.members()) {
             changeOfMacros(member.disk(), member.report().seat().shard(), logs).ifPresent(change -> {
                 throw refusal("Node " + member.name() + " " + change + ". Set its macros back, and restart it");
             });
@@ -136,7 +136,7 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
     }
 
     void requireOneCluster() {
-        for (Member member : gathering.members()) {
+        for (Member member : memberCalls.members()) {
             String other = member.report().clusterId();
             if (other.isEmpty() && !member.report().belongsTo(clusterId)) {
                 throw refusal("Node " + member.name()
@@ -214,7 +214,7 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
 
     /** Addresses cannot tell: each node may reach ZooKeeper by another name. */
     void requireOneZooKeeper(Znodes znodes) {
-        List<Member> others = gathering.members()
+        List<Member> others = memberCalls.members()
                 .stream()
                 .filter(member -> !member.name().equals(node.name()))
                 .toList();
@@ -223,7 +223,8 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
         }
         String probe = "/" + PROBE + UUID.randomUUID();
         znodes.multi(List.of(new ZnodeOp.Create(probe, "", ZnodeOp.CreateMode.EPHEMERAL)));
-        List<String> answers = MemberCalls.onAll(others, member -> member.ask(ZkRecoveryCall.Kind.PROBE, probe));
+        List<String> answers = MemberCalls.onAll(others,
+                member -> memberCalls.ask(member, ZkRecoveryCall.Kind.PROBE, probe));
         for (int i = 0; i < others.size(); i++) {
             if (!answers.get(i).isEmpty()) {
                 throw refusal("Node " + others.get(i).name() + " " + answers.get(i)
@@ -253,17 +254,17 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
                 .toList();
         request.leftOut()
                 .stream()
-                .filter(name -> !names.contains(name) && gathering.lastSeen(name).isEmpty())
+                .filter(name -> !names.contains(name) && memberCalls.lastSeen(name).isEmpty())
                 .findFirst()
                 .ifPresent(name -> {
                     throw new UserException(ErrorCode.BAD_ARGUMENTS,
                             "--without names " + name + ", but the nodes are " + String.join(", ", names));
                 });
         List<String> missing = names.stream()
-                .filter(name -> gathering.member(name).isEmpty() && !request.leftOut().contains(name))
+                .filter(name -> memberCalls.member(name).isEmpty() && !request.leftOut().contains(name))
                 .toList();
         for (String name : missing) {
-            gathering.lastSeen(name).filter(seen -> seen.formatLevel() < FormatLevel.PREVIOUS).ifPresent(seen -> {
+            memberCalls.lastSeen(name).filter(seen -> seen.formatLevel() < FormatLevel.PREVIOUS).ifPresent(seen -> {
                 throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
                         "Node " + name + " runs release " + seen.release()
                                 + ", which cannot take part in a recovery. Stop it, and leave it out with --without "
@@ -272,14 +273,14 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
         }
         if (!missing.isEmpty()) {
             throw new UserException(ErrorCode.TOO_FEW_LIVE_REPLICAS, "Not all nodes answer: "
-                    + missing.stream().map(gathering::whySilent).collect(Collectors.joining("; "))
+                    + missing.stream().map(memberCalls::whySilent).collect(Collectors.joining("; "))
                     + ". Start them. With millrace admin recover, give a changed address with --node HOST:PORT, or go on without them: "
                     + missing.stream().map(name -> "--without " + name).collect(Collectors.joining(" ")));
         }
         if (request.from().isPresent()) {
             return; // the logs of all shards are copied
         }
-        Set<String> withDisk = gathering.members()
+        Set<String> withDisk = memberCalls.members()
                 .stream()
                 .map(member -> member.report().seat().shard())
                 .collect(Collectors.toSet());
@@ -303,7 +304,7 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
             Optional<String> other = Members.live(znodes)
                     .stream()
                     .map(NodeInfo::name)
-                    .filter(name -> gathering.member(name).isEmpty())
+                    .filter(name -> memberCalls.member(name).isEmpty())
                     .findFirst();
             if (other.isEmpty()) {
                 return;

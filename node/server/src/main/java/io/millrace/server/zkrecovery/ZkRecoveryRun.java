@@ -37,21 +37,21 @@ final class ZkRecoveryRun {
     private final ZkRecoveryRequest request;
     private final ZkRecoveryListener listener;
     private final Znodes znodes;
-    private final MemberCalls gathering;
+    private final MemberCalls memberCalls;
     private final String clusterId;
     private final ZkRecoveryRefusals refusals;
     private final Set<String> told = new HashSet<>();
 
     /** @param znodes a session of its own with the ZooKeeper that is to be written */
-    ZkRecoveryRun(ZkRecoveryNode node, ZkRecoveryRequest request, ZkRecoveryListener listener, Znodes znodes, MemberCalls gathering,
+    ZkRecoveryRun(ZkRecoveryNode node, ZkRecoveryRequest request, ZkRecoveryListener listener, Znodes znodes, MemberCalls memberCalls,
             String clusterId) {
         this.node = node;
         this.request = request;
         this.listener = listener;
         this.znodes = znodes;
-        this.gathering = gathering;
+        this.memberCalls = memberCalls;
         this.clusterId = clusterId;
-        this.refusals = new ZkRecoveryRefusals(node, request, gathering, clusterId);
+        this.refusals = new ZkRecoveryRefusals(node, request, memberCalls, clusterId);
     }
 
     /** @param former present in a move */
@@ -63,7 +63,7 @@ final class ZkRecoveryRun {
             return Outcome.REBUILT_BEFORE;
         }
         boolean isOwn = root.equals(Optional.of(new ClusterRoot.Live(clusterId)));
-        gathering.members()
+        memberCalls.members()
                 .stream()
                 .map(member -> member.report().leader())
                 .filter(leader -> !leader.isEmpty() && !leader.equals(node.name()))
@@ -71,7 +71,7 @@ final class ZkRecoveryRun {
                 .ifPresent(leader -> {
                     throw ZkRecovery.busy(leader);
                 });
-        Optional<String> finding = gathering.members()
+        Optional<String> finding = memberCalls.members()
                 .stream()
                 .filter(member -> member.report().belongsTo(clusterId) && !member.report().finding().isEmpty())
                 .findFirst()
@@ -95,7 +95,7 @@ final class ZkRecoveryRun {
     }
 
     private Outcome sound() {
-        if (node.adopted().isPresent() || gathering.members()
+        if (node.adopted().isPresent() || memberCalls.members()
                 .stream()
                 .anyMatch(member -> !ClusterSuccessor.between(znodes, member.report().clusterId(), clusterId).isEmpty())) {
             return Outcome.REBUILT_BEFORE;
@@ -103,10 +103,10 @@ final class ZkRecoveryRun {
         if (request.from().isPresent()) {
             throw notMoving();
         }
-        tell(gathering.members().stream().map(member -> member.report().seat()).toList(), List.of(),
-                gathering.silent()
+        tell(memberCalls.members().stream().map(member -> member.report().seat()).toList(), List.of(),
+                memberCalls.silent()
                         .stream()
-                        .map(name -> "Node " + name + " was not asked: " + gathering.whySilent(name))
+                        .map(name -> "Node " + name + " was not asked: " + memberCalls.whySilent(name))
                         .toList());
         return Outcome.SOUND;
     }
@@ -119,20 +119,20 @@ final class ZkRecoveryRun {
                 .filter(mark -> mark.formerId().equals(clusterId) && !mark.savedOn().isEmpty());
         SavedTree earlier = begun.map(this::savedTree).orElse(SavedTree.EMPTY);
         boolean isOutdated = isOwn || begun.isPresent();
-        ClusterRecoveryPlanner remedies = new ClusterRecoveryPlanner(gathering, clusterId);
+        ClusterRecoveryPlanner planner = new ClusterRecoveryPlanner(memberCalls, clusterId);
 
         SavedTree found = SavedTree.read(znodes);
         refusals.requireNoOtherClusterIn(found);
         refusals.requireSameMacros(isOwn ? found : earlier);
-        ClusterRecoveryPlan remedy = remedies.rebuild(isOwn ? found : earlier, isOutdated);
-        refusals.requireAllNodes(remedy.seats(), remedy.topology(), List.of());
-        List<String> warnings = new ArrayList<>(remedy.warnings());
+        ClusterRecoveryPlan plan = planner.rebuild(isOwn ? found : earlier, isOutdated);
+        refusals.requireAllNodes(plan.seats(), plan.topology(), List.of());
+        List<String> warnings = new ArrayList<>(plan.warnings());
         if (!isOutdated && node.config().zooKeeper() != null
                 && Files.isDirectory(FormerZooKeeper.embeddedDirectory(node))) {
             warnings.add("Node " + node.name()
                     + " has the directory of an embedded ZooKeeper. If the cluster has used that until now, add --from embedded. Otherwise it can be deleted.");
         }
-        tell(remedy.seats(), Stream.concat(Stream.of(finding), remedy.lines().stream()).toList(), warnings);
+        tell(plan.seats(), Stream.concat(Stream.of(finding), plan.lines().stream()).toList(), warnings);
         if (!request.isApplied()) {
             return Outcome.PLANNED;
         }
@@ -140,20 +140,20 @@ final class ZkRecoveryRun {
         do {
             found = SavedTree.read(znodes);
         } while (haveDisksChanged());
-        remedy = remedies.rebuild(isOwn ? found : earlier, isOutdated);
-        refusals.requireAllNodes(remedy.seats(), remedy.topology(), List.of());
-        tell(List.of(), List.of(), remedy.warnings());
+        plan = planner.rebuild(isOwn ? found : earlier, isOutdated);
+        refusals.requireAllNodes(plan.seats(), plan.topology(), List.of());
+        tell(List.of(), List.of(), plan.warnings());
 
         Optional<UUID> saved = save(found, root);
         ClusterRoot.Rebuilding mark = isOwn
                 ? new ClusterRoot.Rebuilding(clusterId, node.name(), saved.orElseThrow().toString())
                 : begun.orElse(new ClusterRoot.Rebuilding(clusterId, "", ""));
-        return replace(seen, mark, remedy);
+        return replace(seen, mark, plan);
     }
 
     private SavedTree savedTree(ClusterRoot.Rebuilding mark) {
-        String text = gathering.member(mark.savedOn())
-                .map(member -> member.ask(ZkRecoveryCall.Kind.SAVED_TREE, mark.savedAs()))
+        String text = memberCalls.member(mark.savedOn())
+                .map(member -> memberCalls.ask(member, ZkRecoveryCall.Kind.SAVED_TREE, mark.savedAs()))
                 .orElse("");
         if (text.isEmpty()) {
             tell(List.of(), List.of(),
@@ -183,10 +183,10 @@ final class ZkRecoveryRun {
         SavedTree source = SavedTree.read(old);
         refusals.requireNoOtherClusterIn(source);
         refusals.requireSameMacros(source);
-        ClusterRecoveryPlanner remedies = new ClusterRecoveryPlanner(gathering, clusterId);
-        ClusterRecoveryPlan remedy = remedies.move(source, former.text());
-        refusals.requireAllNodes(remedy.seats(), remedy.topology(), KnownWriter.names(old));
-        tell(remedy.seats(), remedy.lines(), remedy.warnings());
+        ClusterRecoveryPlanner planner = new ClusterRecoveryPlanner(memberCalls, clusterId);
+        ClusterRecoveryPlan plan = planner.move(source, former.text());
+        refusals.requireAllNodes(plan.seats(), plan.topology(), KnownWriter.names(old));
+        tell(plan.seats(), plan.lines(), plan.warnings());
         if (!request.isApplied()) {
             return Outcome.PLANNED;
         }
@@ -196,20 +196,20 @@ final class ZkRecoveryRun {
         done("Closed " + former.text() + ".", ZkRecoveryFailpoints.AFTER_CLOSING_OLD);
         var _ = save(found, seen.map(Versioned::value));
         return replace(seen, new ClusterRoot.Rebuilding(clusterId, "", ""),
-                remedies.move(SavedTree.read(old), former.text()));
+                planner.move(SavedTree.read(old), former.text()));
     }
 
     // step 2
     private void stopNodes(Znodes inUse) {
         node.failpoints().reach(ZkRecoveryFailpoints.AFTER_PLAN);
         refusals.awaitNoOtherSession(inUse);
-        for (Member member : gathering.members()) {
-            String other = member.ask(ZkRecoveryCall.Kind.STOP, clusterId);
+        for (Member member : memberCalls.members()) {
+            String other = memberCalls.ask(member, ZkRecoveryCall.Kind.STOP, clusterId);
             if (!other.isEmpty()) {
                 throw ZkRecovery.busy(other);
             }
         }
-        gathering.reportAgain();
+        memberCalls.reportAgain();
         refusals.requireOneCluster(); // another recovery may have ended meanwhile
         done("All nodes have stopped writing.", ZkRecoveryFailpoints.AFTER_STOP);
     }
@@ -217,12 +217,12 @@ final class ZkRecoveryRun {
     /** What a replica had read before it lost its session, it still applies. */
     private boolean haveDisksChanged() {
         List<Long> before = appliedIndexes();
-        gathering.reportAgain();
+        memberCalls.reportAgain();
         return !before.equals(appliedIndexes());
     }
 
     private List<Long> appliedIndexes() {
-        return gathering.members()
+        return memberCalls.members()
                 .stream()
                 .flatMap(member -> Stream.concat(Stream.of(member.report().ddlIndex()),
                         member.disk().replicas().stream().map(replica -> replica.appliedIndex()).sorted()))
@@ -243,9 +243,9 @@ final class ZkRecoveryRun {
         return name;
     }
 
-    private Outcome replace(Optional<Versioned<ClusterRoot>> seen, ClusterRoot.Rebuilding mark, ClusterRecoveryPlan remedy) {
+    private Outcome replace(Optional<Versioned<ClusterRoot>> seen, ClusterRoot.Rebuilding mark, ClusterRecoveryPlan plan) {
         String nextId = UUID.randomUUID().toString();
-        NewTree tree = remedy.tree().apply(nextId);
+        NewTree tree = plan.tree().apply(nextId);
         TreeWriter writer = TreeWriter.claim(znodes, seen, mark); // step 4
         refusals.awaitNoOtherSession(znodes);
         node.failpoints().reach(ZkRecoveryFailpoints.AFTER_CLAIM);
@@ -257,16 +257,16 @@ final class ZkRecoveryRun {
         writer.finish(nextId); // step 7
         node.failpoints().reach(ZkRecoveryFailpoints.AFTER_ID);
         // This node comes last, because its restart ends the calls.
-        gathering.members()
+        memberCalls.members()
                 .stream()
                 .sorted(Comparator.comparing(member -> member.name().equals(node.name())))
-                .forEach(ZkRecoveryRun::tellToAdopt);
+                .forEach(this::tellToAdopt);
         return Outcome.REBUILT;
     }
 
-    private static void tellToAdopt(Member member) {
+    private void tellToAdopt(Member member) {
         try {
-            var _ = member.ask(ZkRecoveryCall.Kind.ADOPT, "");
+            var _ = memberCalls.ask(member, ZkRecoveryCall.Kind.ADOPT, "");
         } catch (PeerLostException | RetriableException e) {
             LOG.info("Node {} finds the rebuilt ZooKeeper by itself: {}", member.name(), e.getMessage());
         }
@@ -285,7 +285,7 @@ final class ZkRecoveryRun {
             fresh.forEach(warning -> LOG.warn("Recovery of ZooKeeper: {}", warning));
         }
         listener.plan(seats.stream()
-                .map(seat -> new NodeState(seat.node(), seat.shard(), gathering.member(seat.node())
+                .map(seat -> new NodeState(seat.node(), seat.shard(), memberCalls.member(seat.node())
                         .map(member -> member.report().finding().isEmpty() ? "running" : "in rescue mode")
                         .orElse("left out")))
                 .toList(), lines, fresh);

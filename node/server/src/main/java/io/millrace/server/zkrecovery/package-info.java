@@ -18,7 +18,8 @@
  *
  * <h2>Steps</h2>
  * <ol>
- * <li>The leader calls all nodes at their {@code RescueAcceptor}, gets their reports, and plans. Nearly all refusals come here.</li>
+ * <li>The leader calls all nodes at their {@code RescueAcceptor}, gets their reports, and plans. Nearly all refusals come here. A node
+ * of an older release does not serve these calls, and counts as one that does not answer.</li>
  * <li>It puts the members into rescue mode, in the order of their names. Each obeys one leader while its call lasts. The leader gathers
  * until the disks stand still, and plans again.</li>
  * <li>It saves the old tree to a file. In a move it first marks the old tree as moved.</li>

@@ -3,14 +3,17 @@ package io.millrace.server.zkrecovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.coordination.codec.Codec;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
+import io.millrace.storage.journal.DiskReport;
+import io.millrace.storage.part.ByteWriter;
 import io.millrace.storage.part.GoldenFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,12 +30,17 @@ final class RebuildMessagesTest {
                 "ZooKeeper at zk:2181", Map.of("uuid", "group"), 7, "{}");
         NodeProgress progress = new NodeProgress("a", "parts", List.of("detached"));
 
-        GoldenFile.check("rebuild-messages-1.txt",
-                String.join("\n", new String(ask.encode(), StandardCharsets.UTF_8), report.encode(), progress.encode(),
-                        "").getBytes(StandardCharsets.UTF_8));
-        assertThat(ZkRecoveryCall.decode(ask.encode())).isEqualTo(ask);
-        assertThat(NodeReport.decode(report.encode())).isEqualTo(report);
-        assertThat(NodeProgress.decode(progress.encode())).isEqualTo(progress);
+        Codec<ZkRecoveryCall> questions = ZkRecoveryCall.SERVICE.questions();
+        ByteWriter all = new ByteWriter(0);
+        all.sized(questions.encode(ask));
+        assertThat(questions.decode(questions.encode(ask))).isEqualTo(ask);
+        for (MemberAnswer answer : List.of(report, progress, new MemberAnswer.Text("b"),
+                new MemberAnswer.Disk(
+                        new DiskReport("a", "disk", List.of(), List.of(), new TreeMap<>(), Optional.empty())))) {
+            all.sized(MemberAnswer.CODEC.encode(answer));
+            assertThat(MemberAnswer.CODEC.decode(MemberAnswer.CODEC.encode(answer))).isEqualTo(answer);
+        }
+        GoldenFile.check("recovery-messages-2.bin", all.copyBytes());
     }
 
     @ParameterizedTest

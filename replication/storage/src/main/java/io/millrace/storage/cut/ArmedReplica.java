@@ -18,7 +18,7 @@ final class ArmedReplica implements LogStop {
     private final MarkerWatch marker;
     private final CapturedFiles files;
     private final Signal ends;
-    private final LedgerHistory trail = new LedgerHistory();
+    private final LedgerHistory history = new LedgerHistory();
     /** Of the replica's owner: whether the marker was seen before the last reading of the log began. */
     private boolean hadSeenMarker;
     /** Of the replica's owner. */
@@ -56,7 +56,7 @@ final class ArmedReplica implements LogStop {
             return read;
         }
         for (IndexedEntry entry : before) {
-            trail.note(entry);
+            history.note(entry);
             lastAdmittedTxn = entry.txn();
         }
         hadSeenMarker = cut.isPresent();
@@ -93,8 +93,8 @@ final class ArmedReplica implements LogStop {
     }
 
     /** Only after {@link #capture} has given one. */
-    LedgerHistory trail() {
-        return trail;
+    LedgerHistory history() {
+        return history;
     }
 
     /** Why there is no capture; it follows the node's name. */

@@ -10,9 +10,9 @@ import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.call.TypedCall;
 import io.millrace.storage.replica.ReplicaContext;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CutAttempt implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CutAttempt.class);
-    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration ANSWER_TIMEOUT = NodeCuts.CAPTURE_PATIENCE.multipliedBy(2);
     private static final Duration CHECK_EVERY = Duration.ofMillis(200);
 
@@ -49,12 +48,12 @@ public final class CutAttempt implements AutoCloseable {
     private final String id;
     private final Map<WantedLog, LogCut> logs = new HashMap<>();
     private final List<Callee> callees = new CopyOnWriteArrayList<>();
-    private final LedgerHistory trail = new LedgerHistory();
+    private final LedgerHistory history = new LedgerHistory();
     private final AtomicBoolean mayHaveMarker = new AtomicBoolean();
     private @Nullable Marked marked;
 
     /** @param logs by the id of the node's replica */
-    private record Callee(String node, PeerCall call, Map<UUID, LogCut> logs) {}
+    private record Callee(String node, TypedCall<CutMessage, CutMessage> call, Map<UUID, LogCut> logs) {}
 
     private record Marked(long txn, LedgerReading before, LedgerReading after) {}
 
@@ -84,18 +83,19 @@ public final class CutAttempt implements AutoCloseable {
             }
         }
         nodes.forEach((name, node) -> open(node, shares.getOrDefault(name, Map.of())));
-        withEach(callee -> callee.call().send(new CutMessage.Arm(id, List.copyOf(callee.logs().keySet())).encode()));
         withEach(this::receive);
         context.failpoints().reach(CutFailpoints.AFTER_ARMING);
     }
 
     private void open(NodeInfo node, Map<UUID, LogCut> share) {
         checkCancelled.run();
+        CutMessage arm = new CutMessage.Arm(id, List.copyOf(share.keySet()));
         try {
-            callees.add(new Callee(node.name(),
-                    calls.open(node, CutMessage.SERVICE, Deadline.after(context.ticker(), OPEN_TIMEOUT)), share));
+            callees.add(new Callee(node.name(), CutMessage.SERVICE.open(calls, node, arm), share));
         } catch (PeerLostException e) {
             share.values().forEach(log -> log.missed(node.name(), "cannot be reached: " + e.getMessage()));
+        } catch (RetriableException e) {
+            share.values().forEach(log -> log.missed(node.name(), "did not take part: " + e.getMessage()));
         }
     }
 
@@ -124,12 +124,12 @@ public final class CutAttempt implements AutoCloseable {
         }
         context.failpoints().reach(CutFailpoints.AFTER_MARKER);
         Znode marker = znodes.read(path).orElseThrow(() -> new RetriableException("the ZooKeeper session was lost"));
-        withEach(callee -> callee.call().send(new CutMessage.Collect().encode()));
+        withEach(callee -> callee.call().send(new CutMessage.Collect()));
         marked = new Marked(marker.writtenTxn(), before, LedgerReading.of(znodes, ledgers));
         return marker;
     }
 
-    /** Takes the captures of step 4. Those of a node count only when its trail has come too. */
+    /** Takes the captures of step 4. Those of a node count only when its history has come too. */
     public void collect() {
         withEach(callee -> {
             List<Capture> captures = new ArrayList<>();
@@ -145,7 +145,7 @@ public final class CutAttempt implements AutoCloseable {
                     }
                     case CutMessage.Missed missed -> logOf(callee, missed.table()).missed(callee.node(), missed.why());
                     case CutMessage.Done done -> {
-                        trail.addAll(done.trail());
+                        history.addAll(done.history());
                         captures.forEach(capture -> logOf(callee, capture.table()).add(callee.node(), capture));
                         return;
                     }
@@ -171,7 +171,7 @@ public final class CutAttempt implements AutoCloseable {
     public Map<LedgerKey, LedgerState> ledgers() {
         Marked at = Objects.requireNonNull(marked, "the marker");
         boolean isAnyLater = at.after().ledgers().values().stream().anyMatch(seen -> seen.writtenTxn() > at.txn());
-        Map<LedgerKey, LedgerHistory.Step> steps = isAnyLater ? trail.lastSteps(context.znodes()) : Map.of();
+        Map<LedgerKey, LedgerHistory.Step> steps = isAnyLater ? history.lastSteps(context.znodes()) : Map.of();
         Map<LedgerKey, LedgerState> ledgers = new LinkedHashMap<>();
         at.after()
                 .ledgers()
@@ -199,9 +199,9 @@ public final class CutAttempt implements AutoCloseable {
         Deadline deadline = Deadline.after(context.ticker(), ANSWER_TIMEOUT);
         while (!deadline.isPassed()) {
             checkCancelled.run();
-            Optional<byte[]> message = callee.call().poll(Deadline.after(context.ticker(), CHECK_EVERY));
+            Optional<CutMessage> message = callee.call().poll(Deadline.after(context.ticker(), CHECK_EVERY));
             if (message.isPresent()) {
-                return CutMessage.decode(message.get());
+                return message.get();
             }
         }
         throw new RetriableException("it has not answered within " + ANSWER_TIMEOUT.toSeconds() + " s");

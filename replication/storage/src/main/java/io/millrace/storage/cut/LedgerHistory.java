@@ -1,10 +1,9 @@
 package io.millrace.storage.cut;
 
-import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.StoredAs;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerPosition;
-import io.millrace.coordination.ledger.PositionCodec;
 import io.millrace.coordination.log.IndexedEntry;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.LogTruncatedException;
@@ -12,8 +11,6 @@ import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.storage.part.ByteReader;
-import io.millrace.storage.part.ByteWriter;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,21 +22,26 @@ import java.util.TreeSet;
 
 /** What a run of log entries says about the ledgers. Owned by one thread at a time. */
 final class LedgerHistory {
+    static final StoredAs<LedgerHistory, Sent> STORED_AS = new StoredAs<>(LedgerHistory.class, Sent.class,
+            LedgerHistory::toSent, LedgerHistory::of);
     private static final int FIRST_LOOK_BACK = 256;
 
     /** @param txn that wrote it. Versions would not do: they begin again when ZooKeeper is rebuilt */
     record Step(LedgerPosition position, long txn) {}
 
+    /** The form in which it goes to the coordinator. */
+    record Sent(List<Step> latest, Map<TablePath, SortedSet<Long>> elsewhere, boolean lacksPositions) {}
+
     private final Map<LedgerKey, Step> latest = new LinkedHashMap<>();
     /** For other logs: the transactions whose positions only they have. */
     private final Map<TablePath, SortedSet<Long>> elsewhere = new TreeMap<>();
-    private boolean hasUntold;
+    private boolean lacksPositions;
 
     void note(IndexedEntry indexed) {
         if (indexed.entry() instanceof LogEntry.PartsAdded entry) {
             entry.scope().positions().forEach(position -> advance(new Step(position, indexed.txn())));
             entry.scope().positionsIn().ifPresent(log -> lookUp(log, indexed.txn()));
-            hasUntold |= entry.lacksPositions();
+            lacksPositions |= entry.lacksPositions();
         }
     }
 
@@ -52,9 +54,13 @@ final class LedgerHistory {
     }
 
     void addAll(LedgerHistory other) {
-        other.latest.values().forEach(this::advance);
-        other.elsewhere.forEach((log, txns) -> txns.forEach(txn -> lookUp(log, txn)));
-        hasUntold |= other.hasUntold;
+        addAll(other.toSent());
+    }
+
+    private void addAll(Sent other) {
+        other.latest().forEach(this::advance);
+        other.elsewhere().forEach((log, txns) -> txns.forEach(txn -> lookUp(log, txn)));
+        lacksPositions |= other.lacksPositions();
     }
 
     /**
@@ -63,7 +69,7 @@ final class LedgerHistory {
      * @throws RetriableException some positions are not known
      */
     Map<LedgerKey, Step> lastSteps(Znodes znodes) {
-        if (hasUntold) {
+        if (lacksPositions) {
             throw new RetriableException(
                     "a block was committed without its offsets, by an older release or in a very large request");
         }
@@ -98,33 +104,13 @@ final class LedgerHistory {
         }
     }
 
-    void write(ByteWriter out) {
-        out.i32(latest.size());
-        for (Step step : latest.values()) {
-            out.text(PositionCodec.encode(List.of(step.position())).getFirst().toJson());
-            out.i64(step.txn());
-        }
-        out.i32(elsewhere.size());
-        elsewhere.forEach((log, txns) -> {
-            out.text(log.path());
-            out.i32(txns.size());
-            txns.forEach(out::i64);
-        });
-        out.u8(hasUntold ? 1 : 0);
+    private Sent toSent() {
+        return new Sent(List.copyOf(latest.values()), elsewhere, lacksPositions);
     }
 
-    static LedgerHistory read(ByteReader in) {
-        LedgerHistory trail = new LedgerHistory();
-        for (int steps = in.count(); steps > 0; steps--) {
-            trail.advance(new Step(PositionCodec.decode(List.of(Fields.ofJson(in.text()))).getFirst(), in.i64()));
-        }
-        for (int logs = in.count(); logs > 0; logs--) {
-            TablePath log = new TablePath(in.text());
-            for (int txns = in.count(); txns > 0; txns--) {
-                trail.lookUp(log, in.i64());
-            }
-        }
-        trail.hasUntold = in.u8() != 0;
-        return trail;
+    private static LedgerHistory of(Sent sent) {
+        LedgerHistory history = new LedgerHistory();
+        history.addAll(sent);
+        return history;
     }
 }

@@ -4,9 +4,9 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.call.TypedCall;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.TableReplica;
@@ -44,9 +44,9 @@ public final class NodeCuts implements HeldCuts {
     }
 
     public void serve(PeerCalls calls) {
-        calls.serve(CutMessage.SERVICE, call -> {
+        CutMessage.SERVICE.serve(calls, (first, call) -> {
             try {
-                takePart(call);
+                takePart(first, call);
             } catch (PeerLostException e) {
                 LOG.debug("A cut of node {} has ended: {}", call.peer(), e.getMessage());
             }
@@ -62,8 +62,8 @@ public final class NodeCuts implements HeldCuts {
                         "node " + context.fence().node() + " does not hold part " + part + " for the cut"));
     }
 
-    private void takePart(PeerCall call) {
-        if (!(next(call, () -> {}) instanceof CutMessage.Arm(String cutId, List<UUID> tables))) {
+    private void takePart(CutMessage first, TypedCall<CutMessage, CutMessage> call) {
+        if (!(first instanceof CutMessage.Arm(String cutId, List<UUID> tables))) {
             throw new RetriableException("a cut must begin with its tables");
         }
         MarkerWatch marker = new MarkerWatch(context.znodes(), cutId);
@@ -76,7 +76,7 @@ public final class NodeCuts implements HeldCuts {
         try {
             held.put(cutId, files);
             armed.forEach(each -> each.replica().addStop(each)); // step 1
-            call.send(new CutMessage.Done(new LedgerHistory()).encode());
+            call.send(new CutMessage.Done(new LedgerHistory()));
             if (next(call, () -> {}) instanceof CutMessage.Collect) {
                 context.failpoints().reach(CutFailpoints.BEFORE_CAPTURES);
                 awaitCaptures(armed, ends); // step 4
@@ -121,11 +121,11 @@ public final class NodeCuts implements HeldCuts {
     }
 
     /** Waits as long as the call lasts. */
-    private CutMessage next(PeerCall call, Runnable meanwhile) {
+    private CutMessage next(TypedCall<CutMessage, CutMessage> call, Runnable meanwhile) {
         while (true) {
-            Optional<byte[]> message = call.poll(Deadline.after(context.ticker(), LOOK_EVERY));
+            Optional<CutMessage> message = call.poll(Deadline.after(context.ticker(), LOOK_EVERY));
             if (message.isPresent()) {
-                return CutMessage.decode(message.get());
+                return message.get();
             }
             meanwhile.run();
         }
@@ -146,26 +146,26 @@ public final class NodeCuts implements HeldCuts {
         }
     }
 
-    private static void report(List<ArmedReplica> armed, PeerCall call) {
-        LedgerHistory trail = new LedgerHistory();
+    private static void report(List<ArmedReplica> armed, TypedCall<CutMessage, CutMessage> call) {
+        LedgerHistory history = new LedgerHistory();
         for (ArmedReplica each : armed) {
             each.capture().ifPresentOrElse(capture -> {
-                trail.addAll(each.trail());
+                history.addAll(each.history());
                 send(capture, call);
             }, () -> {
                 each.disarm();
-                call.send(new CutMessage.Missed(each.replica().tableId(), each.whyNot()).encode());
+                call.send(new CutMessage.Missed(each.replica().tableId(), each.whyNot()));
             });
         }
-        call.send(new CutMessage.Done(trail).encode());
+        call.send(new CutMessage.Done(history));
     }
 
-    private static void send(Capture capture, PeerCall call) {
+    private static void send(Capture capture, TypedCall<CutMessage, CutMessage> call) {
         List<Capture.Part> parts = capture.parts();
         int from = 0;
         do {
             int end = Math.min(parts.size(), from + PARTS_PER_PIECE);
-            call.send(new CutMessage.Piece(capture.with(parts.subList(from, end)), end == parts.size()).encode());
+            call.send(new CutMessage.Piece(capture.with(parts.subList(from, end)), end == parts.size()));
             from = end;
         } while (from < parts.size());
     }

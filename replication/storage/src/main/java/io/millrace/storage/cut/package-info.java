@@ -10,7 +10,7 @@
  * <pre>
  * /cluster/cuts/&lt;id&gt;   ephemeral, empty   the marker; deleted when the captures are in
  * </pre>
- * Nothing is on disk. {@link io.millrace.storage.cut.CutMessage} has the bytes of the calls.
+ * Nothing is on disk. {@link io.millrace.storage.cut.CutMessage} has the messages.
  *
  * <h2>Steps</h2>
  * <ol>

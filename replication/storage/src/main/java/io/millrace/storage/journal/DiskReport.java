@@ -1,5 +1,6 @@
 package io.millrace.storage.journal;
 
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.storage.part.ByteReader;
 import java.util.Collections;
@@ -31,7 +32,7 @@ public record DiskReport(String node, String installationId, List<ReplicaReport>
         return FORMAT.encode(out -> {
             out.text(node);
             out.text(installationId);
-            RecordFormat.writeAll(out, replicas, replica -> replica.write(out));
+            RecordFormat.writeAll(out, replicas, replica -> ReplicaReport.CODEC.write(replica, out));
             RecordFormat.writeAll(out, intents, intent -> {
                 out.sized(intent.encode());
                 out.sized(intent.isApplied() ? Intent.encodeOutcome(intent.logIndexes()) : new byte[0]);
@@ -44,7 +45,8 @@ public record DiskReport(String node, String installationId, List<ReplicaReport>
     /** @throws CorruptionException the bytes are damaged, or of a later release */
     public static DiskReport decode(byte[] bytes) {
         return FORMAT.decode(bytes,
-                in -> new DiskReport(in.text(), in.text(), RecordFormat.readAll(in, () -> ReplicaReport.read(in)),
+                in -> new DiskReport(in.text(), in.text(),
+                        RecordFormat.readAll(in, () -> ReplicaReport.CODEC.read(in)),
                         RecordFormat.readAll(in, () -> Intent.decode(in.sized(), unlessEmpty(in))),
                         LedgerStates.decode(in.sized()), unlessEmpty(in).map(Mirror::decode)));
     }

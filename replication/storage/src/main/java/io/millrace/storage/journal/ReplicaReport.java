@@ -1,8 +1,8 @@
 package io.millrace.storage.journal;
 
+import io.millrace.coordination.codec.StoredAs;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.storage.part.ByteReader;
-import io.millrace.storage.part.ByteWriter;
+import io.millrace.storage.part.BinaryCodec;
 import io.millrace.storage.store.PartRecord;
 import java.util.List;
 import java.util.UUID;
@@ -18,25 +18,12 @@ import java.util.UUID;
 public record ReplicaReport(UUID tableId, TablePath path, String replica, long appliedIndex, String stateHash,
         long publishedIndex, List<PartRecord> parts, List<TailPiece> tail) {
 
+    static final BinaryCodec<ReplicaReport> CODEC = BinaryCodec.of(ReplicaReport.class,
+            new StoredAs<>(PartRecord.class, byte[].class, PartRecord::encode, PartRecord::decode),
+            new StoredAs<>(TailPiece.class, byte[].class, TailPiece::encode, TailPiece::decode));
+
     public ReplicaReport {
         parts = List.copyOf(parts);
         tail = List.copyOf(tail);
-    }
-
-    void write(ByteWriter out) {
-        out.text(tableId.toString());
-        out.text(path.path());
-        out.text(replica);
-        out.i64(appliedIndex);
-        out.text(stateHash);
-        out.i64(publishedIndex);
-        RecordFormat.writeAll(out, parts, part -> out.sized(part.encode()));
-        RecordFormat.writeAll(out, tail, piece -> out.sized(piece.encode()));
-    }
-
-    static ReplicaReport read(ByteReader in) {
-        return new ReplicaReport(UUID.fromString(in.text()), new TablePath(in.text()), in.text(), in.i64(), in.text(),
-                in.i64(), RecordFormat.readAll(in, () -> PartRecord.decode(in.sized())),
-                RecordFormat.readAll(in, () -> TailPiece.decode(in.sized())));
     }
 }

@@ -1,11 +1,12 @@
 package io.millrace.storage.journal;
 
+import io.millrace.coordination.codec.StoredAs;
 import io.millrace.coordination.log.IndexedEntry;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.LogEntryCodec;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.storage.part.ByteReader;
+import io.millrace.storage.part.BinaryCodec;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,6 +25,9 @@ public record TailPiece(UUID tableId, TablePath path, long atMs, long fromIndexE
         SortedMap<Long, LogEntry> entries, List<PartId> preparedParts) {
 
     private static final RecordFormat FORMAT = new RecordFormat("MJTP", 1);
+    private static final BinaryCodec<TailPiece> BODY = BinaryCodec.of(TailPiece.class,
+            StoredAs.text(LogEntry.class, LogEntryCodec::encode, text -> LogEntryCodec.decode(text, "in the journal")),
+            StoredAs.text(PartId.class, PartId::toString, PartId::parse));
 
     public TailPiece {
         entries = Collections.unmodifiableSortedMap(new TreeMap<>(entries));
@@ -48,30 +52,10 @@ public record TailPiece(UUID tableId, TablePath path, long atMs, long fromIndexE
     }
 
     byte[] encode() {
-        return FORMAT.encode(out -> {
-            out.text(tableId.toString());
-            out.text(path.path());
-            out.i64(atMs);
-            out.i64(fromIndexExclusive);
-            out.i64(toIndex);
-            RecordFormat.writeAll(out, entries.entrySet(), each -> {
-                out.i64(each.getKey());
-                out.text(LogEntryCodec.encode(each.getValue()));
-            });
-            RecordFormat.writeAll(out, preparedParts, part -> out.text(part.toString()));
-        });
+        return FORMAT.encode(out -> BODY.write(this, out));
     }
 
     static TailPiece decode(byte[] bytes) {
-        return FORMAT.decode(bytes, in -> new TailPiece(UUID.fromString(in.text()), new TablePath(in.text()), in.i64(),
-                in.i64(), in.i64(), readEntries(in), RecordFormat.readAll(in, () -> PartId.parse(in.text()))));
-    }
-
-    private static SortedMap<Long, LogEntry> readEntries(ByteReader in) {
-        SortedMap<Long, LogEntry> entries = new TreeMap<>();
-        for (int left = in.count(); left > 0; left--) {
-            entries.put(in.i64(), LogEntryCodec.decode(in.text(), "in the journal"));
-        }
-        return entries;
+        return FORMAT.decode(bytes, BODY::read);
     }
 }

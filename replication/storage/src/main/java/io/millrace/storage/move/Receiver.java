@@ -6,7 +6,7 @@ import io.millrace.coordination.fence.FenceToken;
 import io.millrace.coordination.log.ColdPlace;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.call.TypedCall;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergeProgress;
@@ -45,14 +45,15 @@ final class Receiver {
 
     private final MoveContext context;
     private final ReplicaContext node;
-    private final PeerCall call;
+    private final TypedCall<MoveMessage, MoveMessage> call;
     private final MovedTable table;
     private final String token;
     private final Allowance allowance;
     private final Set<PartId> copies = new HashSet<>();
     private boolean hasPledged;
 
-    private Receiver(MoveContext context, PeerCall call, MovedTable table, String token, Allowance allowance) {
+    private Receiver(MoveContext context, TypedCall<MoveMessage, MoveMessage> call, MovedTable table, String token,
+            Allowance allowance) {
         this.context = context;
         this.node = context.node();
         this.call = call;
@@ -61,8 +62,8 @@ final class Receiver {
         this.allowance = allowance;
     }
 
-    static void serve(MoveContext context, PeerCall call, Function<UUID, MovedTable> tables) {
-        MoveMessage.Open open = MoveMessage.decode(call.receive(context.patience())).as(MoveMessage.Open.class);
+    static void serve(MoveContext context, MoveMessage.Open open, TypedCall<MoveMessage, MoveMessage> call,
+            Function<UUID, MovedTable> tables) {
         MovedTable table = tables.apply(open.table());
         try (Allowance allowance = context.allowances().get()) {
             Receiver receiver = new Receiver(context, call, table, open.token(), allowance);
@@ -84,7 +85,7 @@ final class Receiver {
         }
         requireRoom(open.neededBytes());
         context.reach(MoveFailpoints.RECEIVER_AGREES);
-        call.send(new MoveMessage.Agreed(table.replica().path(), table.replica().replica()).encode());
+        call.send(new MoveMessage.Agreed(table.replica().path(), table.replica().replica()));
     }
 
     private void requireRoom(long bytes) {
@@ -112,7 +113,7 @@ final class Receiver {
                 message.as(MoveMessage.Apply.class);
                 context.reach(MoveFailpoints.RECEIVER_BEFORE_APPLY);
                 table.sync(context.limits().patience()); // step 6
-                call.send(new MoveMessage.End().encode());
+                call.send(new MoveMessage.End());
                 return;
             }
         }
@@ -121,10 +122,10 @@ final class Receiver {
     /** A mover whose rate is limited may be silent for hours. The call ends if it dies. */
     private MoveMessage next() {
         while (true) {
-            Optional<byte[]> message = call.poll(context.patience());
+            Optional<MoveMessage> message = call.poll(context.patience());
             table.requireAsBefore();
             if (message.isPresent()) {
-                return MoveMessage.decode(message.get());
+                return message.get();
             }
         }
     }
@@ -142,7 +143,7 @@ final class Receiver {
                     .writeNew(preparation, spec, List.of(new IncomingRows()));
             adopt(preparation.ingest().getFirst());
         }
-        call.send(new MoveMessage.Written(recordOf(fact)).encode());
+        call.send(new MoveMessage.Written(recordOf(fact)));
     }
 
     private final class IncomingRows implements SortedRows {
@@ -233,7 +234,7 @@ final class Receiver {
         FenceToken pledge = node.fence().pledge();
         table.requireAsBefore(); // a table that is opened again raises the fence, and then deletes what was prepared
         hasPledged = true;
-        call.send(new MoveMessage.Pledged(pledge).encode());
+        call.send(new MoveMessage.Pledged(pledge));
         context.reach(MoveFailpoints.RECEIVER_AFTER_PLEDGE);
     }
 

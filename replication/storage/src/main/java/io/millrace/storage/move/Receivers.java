@@ -6,8 +6,8 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.call.TypedCall;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -32,8 +32,8 @@ final class Receivers implements AutoCloseable {
     private final MoveRoute route;
     private final MoveMessage.Open opening;
     private final Runnable checkpoint;
-    private final PeerCall holder;
-    private final Map<String, PeerCall> others = new TreeMap<>();
+    private final TypedCall<MoveMessage, MoveMessage> holder;
+    private final Map<String, TypedCall<MoveMessage, MoveMessage>> others = new TreeMap<>();
     /** Why one of the others was last lost, or could not be called. */
     private @Nullable RuntimeException lastLoss;
 
@@ -47,16 +47,11 @@ final class Receivers implements AutoCloseable {
         if (live.isEmpty()) {
             throw new RetriableException("no replica of shard " + route.toShard() + " is running");
         }
-        this.holder = call(live.getFirst());
-    }
-
-    private PeerCall call(NodeInfo node) {
-        return context.calls().open(node, ShardMoves.SERVICE, context.patience());
+        this.holder = context.service().open(context.calls(), live.getFirst(), opening);
     }
 
     /** Step 1. Returns the holder's answer. */
     MoveMessage.Agreed open() {
-        holder.send(opening.encode());
         MoveMessage.Agreed agreed = answerOfHolder().as(MoveMessage.Agreed.class);
         uncalled().forEach(node -> add(node, opening.neededBytes()));
         if (lastLoss != null) {
@@ -74,15 +69,15 @@ final class Receivers implements AutoCloseable {
     }
 
     private void add(NodeInfo node, long neededBytes) {
-        PeerCall call;
+        MoveMessage open = new MoveMessage.Open(opening.table(), opening.token(), opening.schemaVersion(), neededBytes);
+        TypedCall<MoveMessage, MoveMessage> call;
         try {
-            call = call(node);
-        } catch (PeerLostException e) {
+            call = context.service().open(context.calls(), node, open);
+        } catch (PeerLostException | RetriableException e) {
             lastLoss = e;
             return;
         }
         others.put(node.name(), call);
-        tell(call, new MoveMessage.Open(opening.table(), opening.token(), opening.schemaVersion(), neededBytes));
         answerOf(call).ifPresent(answer -> answer.as(MoveMessage.Agreed.class));
     }
 
@@ -92,27 +87,26 @@ final class Receivers implements AutoCloseable {
     }
 
     void begin(String partition, long neededBytes, Optional<String> coldDisk) {
-        holder.send(new MoveMessage.Begin(partition, neededBytes, coldDisk).encode());
+        holder.send(new MoveMessage.Begin(partition, neededBytes, coldDisk));
     }
 
     void send(Block rows) {
         int step = (int) Math.max(1, rows.rowCount() / (1 + rows.sizeBytes() / MESSAGE_BYTES));
         for (int from = 0; from < rows.rowCount(); from += step) {
-            holder.send(
-                    new MoveMessage.Rows(rows.slice(from, Math.min(rows.rowCount(), from + step)).columns()).encode());
+            holder.send(new MoveMessage.Rows(rows.slice(from, Math.min(rows.rowCount(), from + step)).columns()));
         }
     }
 
     /** Ends the copy. The other receivers fetch it while the mover goes on. */
     PartRecord end() {
-        holder.send(new MoveMessage.End().encode());
+        holder.send(new MoveMessage.End());
         PartRecord copy = answerOfHolder().as(MoveMessage.Written.class).copy();
         tellOthers(new MoveMessage.Fetch(holder.peer(), copy));
         return copy;
     }
 
     void drop(PartId copy) {
-        holder.send(new MoveMessage.Drop(copy).encode());
+        holder.send(new MoveMessage.Drop(copy));
         tellOthers(new MoveMessage.Drop(copy));
     }
 
@@ -123,7 +117,7 @@ final class Receivers implements AutoCloseable {
         Deadline deadline = null;
         lastLoss = null;
         while (true) {
-            holder.send(hold.encode());
+            holder.send(hold);
             tellOthers(hold);
             List<FenceToken> pledges = Stream
                     .concat(List.copyOf(others.values()).stream().flatMap(call -> answerOf(call).stream()),
@@ -149,9 +143,9 @@ final class Receivers implements AutoCloseable {
     /** Step 6. A receiver that does not answer finds the entries in its log. */
     void apply() {
         Deadline deadline = context.deadline(APPLY_TIMEOUT);
-        for (PeerCall call : Stream.concat(Stream.of(holder), others.values().stream()).toList()) {
+        for (var call : Stream.concat(Stream.of(holder), others.values().stream()).toList()) {
             try {
-                call.send(new MoveMessage.Apply().encode());
+                call.send(new MoveMessage.Apply());
                 var _ = call.receive(deadline);
             } catch (PeerLostException | RetriableException | UserException e) {
                 LOG.info("Node {} may not show the rows of {} yet: {}", call.peer(), opening.token(), e.getMessage());
@@ -163,9 +157,9 @@ final class Receivers implements AutoCloseable {
         List.copyOf(others.values()).forEach(call -> tell(call, message));
     }
 
-    private void tell(PeerCall other, MoveMessage message) {
+    private void tell(TypedCall<MoveMessage, MoveMessage> other, MoveMessage message) {
         try {
-            other.send(message.encode());
+            other.send(message);
         } catch (PeerLostException | RetriableException e) {
             lose(other, e);
         }
@@ -174,21 +168,21 @@ final class Receivers implements AutoCloseable {
     /** A large copy takes any time to write or fetch. The call ends if the receiver dies. */
     private MoveMessage answerOfHolder() {
         while (true) {
-            Optional<byte[]> message = holder.poll(context.deadline(POLL));
+            Optional<MoveMessage> message = holder.poll(context.deadline(POLL));
             if (message.isPresent()) {
-                return MoveMessage.decode(message.get());
+                return message.get();
             }
             checkpoint.run();
         }
     }
 
     /** Empty if the receiver is lost. */
-    private Optional<MoveMessage> answerOf(PeerCall other) {
+    private Optional<MoveMessage> answerOf(TypedCall<MoveMessage, MoveMessage> other) {
         while (others.containsKey(other.peer())) {
             try {
-                Optional<byte[]> message = other.poll(context.deadline(POLL));
+                Optional<MoveMessage> message = other.poll(context.deadline(POLL));
                 if (message.isPresent()) {
-                    return message.map(MoveMessage::decode);
+                    return message;
                 }
             } catch (PeerLostException | RetriableException e) {
                 lose(other, e);
@@ -198,7 +192,7 @@ final class Receivers implements AutoCloseable {
         return Optional.empty();
     }
 
-    private void lose(PeerCall other, RuntimeException cause) {
+    private void lose(TypedCall<MoveMessage, MoveMessage> other, RuntimeException cause) {
         LOG.info("Node {} has left {}, and is called again if it is alive: {}", other.peer(), opening.token(),
                 cause.getMessage());
         lastLoss = cause;
@@ -208,7 +202,7 @@ final class Receivers implements AutoCloseable {
 
     @Override
     public void close() {
-        others.values().forEach(PeerCall::close);
+        others.values().forEach(TypedCall::close);
         holder.close();
     }
 }

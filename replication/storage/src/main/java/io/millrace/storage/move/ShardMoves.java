@@ -21,8 +21,6 @@ import java.util.function.Supplier;
 
 /** The moves of one node: it runs them, and receives those of other shards. For any thread. */
 public final class ShardMoves {
-    static final String SERVICE = "move";
-
     private final MoveContext context;
 
     /** @param allowances gives the memory for one side of one move */
@@ -37,7 +35,9 @@ public final class ShardMoves {
      * @param tables throws if the table is not open here
      */
     public void serve(Function<UUID, MovedTable> tables) {
-        context.calls().serve(SERVICE, call -> Receiver.serve(context, call, tables));
+        context.service()
+                .serve(context.calls(),
+                        (first, call) -> Receiver.serve(context, first.as(MoveMessage.Open.class), call, tables));
     }
 
     /**

@@ -1,11 +1,7 @@
 package io.millrace.storage.sweep;
 
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.part.ByteReader;
-import io.millrace.storage.part.ByteWriter;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
+import io.millrace.storage.part.BinaryCodec;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -18,33 +14,5 @@ import java.util.UUID;
  * @param doubts  for people: why it does not vouch for the others
  */
 record NeedsAnswer(String node, Set<PartId> needed, Map<UUID, String> vouched, Map<UUID, String> doubts) {
-    byte[] encode() {
-        ByteWriter out = new ByteWriter(256);
-        out.text(node);
-        NeedsQuestion.writeParts(needed, out);
-        for (Map<UUID, String> texts : List.of(vouched, doubts)) {
-            out.i32(texts.size());
-            texts.forEach((table, text) -> {
-                out.text(table.toString());
-                out.text(text);
-            });
-        }
-        return out.copyBytes();
-    }
-
-    static NeedsAnswer decode(byte[] bytes) {
-        ByteReader in = new ByteReader(bytes);
-        NeedsAnswer answer = new NeedsAnswer(in.text(), new HashSet<>(NeedsQuestion.readParts(in)), readTexts(in),
-                readTexts(in));
-        in.expectEnd();
-        return answer;
-    }
-
-    private static Map<UUID, String> readTexts(ByteReader in) {
-        Map<UUID, String> texts = new HashMap<>();
-        for (int left = in.count(); left > 0; left--) {
-            texts.put(UUID.fromString(in.text()), in.text());
-        }
-        return texts;
-    }
+    static final BinaryCodec<NeedsAnswer> CODEC = BinaryCodec.of(NeedsAnswer.class);
 }

@@ -6,17 +6,17 @@ import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.member.NodeInfo;
-import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ConfirmedRead;
-import io.millrace.storage.call.PeerCall;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.call.Replies;
+import io.millrace.storage.call.Service;
 import io.millrace.storage.replica.ReplicaContext;
-import io.millrace.values.error.UserException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,21 +24,21 @@ import org.slf4j.LoggerFactory;
 /** Puts a sweeper's questions to the nodes, its own too. For any thread. */
 record NeedsPoll(ReplicaContext context, PeerCalls calls) {
     private static final Logger LOG = LoggerFactory.getLogger(NeedsPoll.class);
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Service<NeedsQuestion, NeedsAnswer> SERVICE = new Service<>(NodeNeeds.SERVICE,
+            NeedsQuestion.CODEC, NeedsAnswer.CODEC, Duration.ofSeconds(5));
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);
 
     /** Step 1: those that no live node is known to need. */
     List<ColdObject> withoutNeeded(List<ColdObject> objects) {
-        List<ColdObject> left = new ArrayList<>(objects);
-        for (NodeInfo node : left.isEmpty() ? List.<NodeInfo> of() : context.members().live()) {
-            try {
-                Set<PartId> needed = left.isEmpty() ? Set.of() : ask(node, NeedsQuestion.about(left, false)).needed();
-                left.removeIf(object -> needed.contains(object.part()));
-            } catch (RetriableException e) {
-                LOG.debug("Step 2 will ask again: {}", e.getMessage());
-            }
+        if (objects.isEmpty()) {
+            return List.of();
         }
-        return left;
+        List<NodeInfo> nodes = context.members().live().stream().filter(node -> !isBehind(node)).toList();
+        Replies<NeedsAnswer> replies = ask(nodes, NeedsQuestion.about(objects, false));
+        replies.failures().forEach((node, e) -> LOG.debug("Step 2 will ask node {} again: {}", node, e.getMessage()));
+        Set<PartId> needed = new HashSet<>();
+        replies.answers().values().forEach(answer -> needed.addAll(answer.needed()));
+        return objects.stream().filter(object -> !needed.contains(object.part())).toList();
     }
 
     /**
@@ -54,8 +54,12 @@ record NeedsPoll(ReplicaContext context, PeerCalls calls) {
                         .orElseThrow(() -> new RetriableException("node " + name + " is stopped or in rescue mode."
                                 + " Start it, or remove it with SYSTEM DROP REPLICA if it will not return")))
                 .toList();
-        NeedsQuestion question = NeedsQuestion.about(objects, true);
-        List<NeedsAnswer> answers = nodes.stream().map(node -> ask(node, question)).toList();
+        List<NodeBehind> behind = nodes.stream().filter(NeedsPoll::isBehind).map(NodeBehind::running).toList();
+        if (!behind.isEmpty()) {
+            throw new RetriableException(NodeBehind.refusal("The sweep of S3", behind));
+        }
+        Replies<NeedsAnswer> replies = ask(nodes, NeedsQuestion.about(objects, true));
+        List<NeedsAnswer> answers = registered.stream().map(node -> answerOf(node, replies)).toList();
         if (!registered().equals(registered)) {
             throw new RetriableException("a node has joined or was removed just now");
         }
@@ -69,19 +73,21 @@ record NeedsPoll(ReplicaContext context, PeerCalls calls) {
         });
     }
 
-    private NeedsAnswer ask(NodeInfo node, NeedsQuestion question) {
-        if (node.formatLevel() < FormatLevel.CURRENT) {
-            throw new RetriableException(NodeBehind.refusal("The sweep of S3", List.of(NodeBehind.running(node))));
-        }
-        try (PeerCall call = calls.open(node, NodeNeeds.SERVICE, Deadline.after(context.ticker(), CONNECT_TIMEOUT))) {
-            call.send(question.encode());
-            NeedsAnswer answer = NeedsAnswer.decode(call.receive(Deadline.after(context.ticker(), ANSWER_TIMEOUT)));
-            if (!answer.node().equals(node.name())) {
-                throw new PeerLostException("its address is that of node " + answer.node());
-            }
+    private static boolean isBehind(NodeInfo node) {
+        return node.formatLevel() < FormatLevel.CURRENT;
+    }
+
+    private Replies<NeedsAnswer> ask(List<NodeInfo> nodes, NeedsQuestion question) {
+        return SERVICE.askAll(calls, nodes, question, ANSWER_TIMEOUT, () -> {});
+    }
+
+    private static NeedsAnswer answerOf(String node, Replies<NeedsAnswer> replies) {
+        NeedsAnswer answer = replies.answers().get(node);
+        if (answer != null && answer.node().equals(node)) {
             return answer;
-        } catch (PeerLostException | RetriableException | UserException e) {
-            throw new RetriableException("node " + node.name() + " does not say what it needs: " + e.getMessage(), e);
         }
+        RuntimeException cause = answer == null ? Objects.requireNonNull(replies.failures().get(node))
+                : new PeerLostException("its address is that of node " + answer.node());
+        throw new RetriableException("node " + node + " does not say what it needs: " + cause.getMessage(), cause);
     }
 }

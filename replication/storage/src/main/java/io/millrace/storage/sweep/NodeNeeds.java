@@ -3,6 +3,8 @@ package io.millrace.storage.sweep;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ConfirmedRead;
+import io.millrace.storage.call.PeerCalls;
+import io.millrace.storage.call.Service;
 import io.millrace.storage.detached.DetachedParts;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.ReplicaPhase;
@@ -20,11 +22,16 @@ import java.util.stream.Collectors;
 
 /** This node's answers to sweepers. For any thread. */
 record NodeNeeds(ReplicaContext context, Replicas replicas, SweptTables tables) {
-    static final String SERVICE = "sweep";
+    static final String SERVICE = "sweep-2";
     /** For all logs together. A replica that takes longer is asked again in the next round. */
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
+    private static final Duration QUESTION_TIMEOUT = Duration.ofMinutes(1);
 
-    NeedsAnswer answer(NeedsQuestion question) {
+    void serve(PeerCalls calls) {
+        new Service<>(SERVICE, NeedsQuestion.CODEC, NeedsAnswer.CODEC, QUESTION_TIMEOUT).serve(calls, this::answer);
+    }
+
+    private NeedsAnswer answer(NeedsQuestion question) {
         Map<UUID, String> vouched = new HashMap<>();
         Map<UUID, String> doubts = new HashMap<>();
         List<TableReplica> open = new ArrayList<>();

@@ -4,7 +4,6 @@ import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.ephemeral.HoldState;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.cold.ColdDisk;
 import io.millrace.storage.replica.PeriodicTask;
@@ -39,11 +38,7 @@ public final class Sweeps implements AutoCloseable {
             Meters meters) {
         this.context = context;
         this.grace = grace;
-        NodeNeeds needs = new NodeNeeds(context, replicas, tables);
-        calls.serve(NodeNeeds.SERVICE, call -> call.send(
-                needs.answer(
-                        NeedsQuestion.decode(call.receive(Deadline.after(context.ticker(), Duration.ofMinutes(1)))))
-                        .encode()));
+        new NodeNeeds(context, replicas, tables).serve(calls);
         for (ColdDisk disk : context.store().coldParts().disks()) {
             disks.put(disk.name(), new DiskSweep(disk, new NeedsPoll(context, calls), tables, grace, meters));
         }

@@ -41,11 +41,11 @@ class CutMessageTest {
 
     @Test
     void messagesAreThoseOfTheGoldenFile() throws IOException {
-        LedgerHistory trail = new LedgerHistory();
-        trail.note(
+        LedgerHistory history = new LedgerHistory();
+        history.note(
                 entry(40, new CommitScope(2, List.of(new LedgerPosition(new LedgerKey("g", "t", 1), 3, "id", 12, 0, 1,
                         new Counters(12, 12, 0, 0, 0, 0), "01", 5)), Optional.empty())));
-        trail.note(entry(41, new CommitScope(2, List.of(), Optional.of(PATH))));
+        history.note(entry(41, new CommitScope(2, List.of(), Optional.of(PATH))));
         MutationList mutations = new MutationList(
                 List.of(new Mutation(10, 1000, new MutationCommand(List.of("DELETE"), List.of(), 0, true, "p"))), 0);
         Capture capture = new Capture(TABLE, PATH, "0a", mutations,
@@ -55,17 +55,19 @@ class CutMessageTest {
 
         for (CutMessage message : List.of(new CutMessage.Arm("id", List.of(TABLE)), new CutMessage.Collect(),
                 new CutMessage.Piece(capture, true), new CutMessage.Missed(TABLE, "lags"),
-                new CutMessage.Done(trail))) {
-            assertThat(CutMessage.decode(message.encode()).encode()).isEqualTo(message.encode());
-            all.sized(message.encode());
+                new CutMessage.Done(history))) {
+            byte[] bytes = CutMessage.CODEC.encode(message);
+            assertThat(CutMessage.CODEC.encode(CutMessage.CODEC.decode(bytes))).isEqualTo(bytes);
+            all.sized(bytes);
         }
 
-        GoldenFile.check("cut-messages-1.bin", all.copyBytes());
+        GoldenFile.check("cut-messages-2.bin", all.copyBytes());
     }
 
     @Test
     void aLaterVersionIsRefused() {
-        assertThatThrownBy(() -> CutMessage.decode(new byte[] {2, 2})).isInstanceOf(CorruptionException.class)
+        assertThatThrownBy(() -> CutMessage.CODEC.decode(new byte[] {2, 2}))
+                .isInstanceOf(CorruptionException.class)
                 .hasMessageContaining("upgrade");
     }
 }

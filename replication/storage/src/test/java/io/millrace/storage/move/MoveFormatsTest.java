@@ -47,18 +47,18 @@ final class MoveFormatsTest {
                 new MoveMessage.Drop(copy.partId()), new MoveMessage.Hold("n1", List.of(copy)),
                 new MoveMessage.Pledged(new FenceToken("n1", 6)), new MoveMessage.Apply(),
                 new MoveMessage.Begin("all", 5, Optional.of("s3"))).forEach(message -> {
-                    byte[] bytes = message.encode();
-                    assertThat(MoveMessage.decode(bytes).encode()).isEqualTo(bytes);
+                    byte[] bytes = MoveMessage.CODEC.encode(message);
+                    assertThat(MoveMessage.CODEC.encode(MoveMessage.CODEC.decode(bytes))).isEqualTo(bytes);
                     all.sized(bytes);
                 });
-        GoldenFile.check("move-messages-1.bin", all.copyBytes());
+        GoldenFile.check("move-messages-2.bin", all.copyBytes());
     }
 
     @Test
     void damagedRowsAreRefused() {
-        byte[] bytes = new MoveMessage.Rows(List.of(new ByteColumn(new byte[] {7}, 0, 1))).encode();
+        byte[] bytes = MoveMessage.CODEC.encode(new MoveMessage.Rows(List.of(new ByteColumn(new byte[] {7}, 0, 1))));
         bytes[bytes.length - 1] ^= 1;
-        assertThatThrownBy(() -> MoveMessage.decode(bytes)).isInstanceOf(CorruptionException.class);
+        assertThatThrownBy(() -> MoveMessage.CODEC.decode(bytes)).isInstanceOf(CorruptionException.class);
     }
 
     @Test

@@ -16,15 +16,15 @@ final class SweepMessagesTest {
     void aQuestionKeepsItsBytes() throws IOException {
         NeedsQuestion question = new NeedsQuestion(true,
                 Map.of(new UUID(1, 2), List.of(new PartId(3, 4), new PartId(-5, 6))));
-        GoldenFile.check("sweep-question-1.bin", question.encode());
-        assertThat(NeedsQuestion.decode(GoldenFile.read("sweep-question-1.bin"))).isEqualTo(question);
+        GoldenFile.check("sweep-question-2.bin", NeedsQuestion.CODEC.encode(question));
+        assertThat(NeedsQuestion.CODEC.decode(GoldenFile.read("sweep-question-2.bin"))).isEqualTo(question);
     }
 
     @Test
     void anAnswerKeepsItsBytes() throws IOException {
         NeedsAnswer answer = new NeedsAnswer("n1", Set.of(new PartId(3, 4)), Map.of(new UUID(1, 2), "/tables/t/01"),
                 Map.of(new UUID(7, 8), "it is detached"));
-        GoldenFile.check("sweep-answer-1.bin", answer.encode());
-        assertThat(NeedsAnswer.decode(GoldenFile.read("sweep-answer-1.bin"))).isEqualTo(answer);
+        GoldenFile.check("sweep-answer-2.bin", NeedsAnswer.CODEC.encode(answer));
+        assertThat(NeedsAnswer.CODEC.decode(GoldenFile.read("sweep-answer-2.bin"))).isEqualTo(answer);
     }
 }
