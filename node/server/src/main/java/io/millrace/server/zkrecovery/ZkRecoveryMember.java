@@ -5,8 +5,10 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.thread.Task;
-import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.Loops;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ConfirmedRead;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,18 +44,26 @@ public final class ZkRecoveryMember implements AutoCloseable {
 
     private final ZkRecoveryNode node;
     private final AtomicReference<@Nullable PeerCall> leader = new AtomicReference<>();
-    // Guarded by this.
-    private @Nullable Task watch;
-    private boolean isClosed;
+    private final Loop watch;
+    /** The watch's, from its first step on. */
+    private final AtomicReference<@Nullable Znodes> session = new AtomicReference<>();
 
+    /** For the wiring, until it uses the other constructor. */
     public ZkRecoveryMember(ZkRecoveryNode node) {
-        this.node = node;
+        this(node, node.tables().services().storage().context().loops());
     }
 
-    /** @param calls those of the rescue door */
+    public ZkRecoveryMember(ZkRecoveryNode node, Loops loops) {
+        this.node = node;
+        this.watch = loops.create(
+                LoopSpec.of("rebuild-watch", "waiting for a recovery of ZooKeeper", OnFailure.STOP_NODE, WATCH_INTERVAL),
+                this::watch);
+    }
+
+    /** @param calls those of the {@code RescueAcceptor} */
     public void start(NodeCalls calls) {
         ZkRecoveryCall.SERVICE.serve(calls, (first, call) -> serve(first, call, calls.ticker()));
-        node.fence().rescue().whenEntered(this::startWatch);
+        node.fence().rescue().whenEntered(watch::start);
     }
 
     private void serve(ZkRecoveryCall first, TypedCall<MemberAnswer, ZkRecoveryCall> call, Ticker ticker) {
@@ -133,51 +144,32 @@ public final class ZkRecoveryMember implements AutoCloseable {
                 node.adopted().orElse(List.of()));
     }
 
-    private synchronized void startWatch() {
-        if (!isClosed) {
-            watch = Threads.PLATFORM.start("rebuild-watch", this::watch);
-        }
-    }
-
-    private void watch() {
-        if (!pause()) {
-            return;
-        }
-        try (Znodes znodes = node.connect()) {
-            while (leader.get() != null || !isRebuilt(znodes)) {
-                if (!pause()) {
-                    return;
-                }
+    private void watch(Loop loop) {
+        Znodes znodes = Objects.requireNonNullElseGet(session.get(), node::connect);
+        session.set(znodes);
+        try {
+            if (leader.get() == null && node.isToAdopt(znodes)) {
+                loop.signalStop();
+                node.restart().begin();
             }
-            node.restart().begin();
         } catch (CorruptionException e) {
             LOG.warn("This node will not notice a recovery of ZooKeeper until it is restarted: {}", e.getMessage());
+            loop.signalStop();
+        } finally {
+            if (loop.isStopping()) {
+                closeSession();
+            }
         }
     }
 
-    private boolean isRebuilt(Znodes znodes) {
-        try {
-            return node.isToAdopt(znodes);
-        } catch (RetriableException e) {
-            LOG.debug("ZooKeeper cannot be asked whether it was rebuilt: {}", e.getMessage());
-            return false;
-        }
-    }
-
-    private static boolean pause() {
-        return Deadline.after(Ticker.SYSTEM, WATCH_INTERVAL).sleep(WATCH_INTERVAL);
+    private void closeSession() {
+        Optional.ofNullable(session.getAndSet(null)).ifPresent(Znodes::close);
     }
 
     @Override
-    public void close() throws InterruptedException {
-        Task running;
-        synchronized (this) {
-            isClosed = true;
-            running = watch;
-        }
-        if (running != null) {
-            running.interrupt();
-            var _ = running.join(STOP_PATIENCE);
-        }
+    public void close() {
+        watch.interrupt();
+        watch.stop(STOP_PATIENCE);
+        closeSession();
     }
 }

@@ -6,10 +6,12 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.Loops;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.shard.Topologies;
-import io.millrace.coordination.thread.Signal;
-import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -50,8 +52,6 @@ public final class JournalKeeper implements AutoCloseable {
     private final InstantSource clock;
     private final JournalLimits limits;
     private final Supplier<Set<String>> ownZnodes;
-    private final Threads threads;
-    private final Signal wakes;
     private final MirrorReader reader;
     private Mirror mirror;
     /** Of the mirror, and of later looks. */
@@ -68,16 +68,20 @@ public final class JournalKeeper implements AutoCloseable {
     private long wholeSinceMs = Long.MAX_VALUE;
     private long trimmedAtMs;
     private long complainedAtMs;
-    private volatile @Nullable Task thread;
-    private volatile boolean isStopping;
+    private volatile @Nullable Loop loop;
+
+    /** For the wiring, until it uses the other constructor and {@link #start(Loops)}. */
+    public JournalKeeper(Journal journal, Znodes znodes, WriterFence fence, String clusterId, Threads unused,
+            InstantSource clock, JournalLimits limits, Supplier<Set<String>> ownZnodes) {
+        this(journal, znodes, fence, clusterId, clock, limits, ownZnodes);
+    }
 
     /**
      * From now on the fence's transactions are noted.
      *
-     * @param ownZnodes      more paths for the mirror, of znodes that never change: the schemas of outboxes
+     * @param ownZnodes more paths for the mirror, of znodes that never change: the schemas of outboxes
      */
-    public JournalKeeper(Journal journal, Znodes znodes, WriterFence fence, String clusterId, Threads threads,
-            InstantSource clock,
+    public JournalKeeper(Journal journal, Znodes znodes, WriterFence fence, String clusterId, InstantSource clock,
             JournalLimits limits, Supplier<Set<String>> ownZnodes) {
         this.ownZnodes = ownZnodes;
         this.journal = journal;
@@ -85,9 +89,7 @@ public final class JournalKeeper implements AutoCloseable {
         this.fence = fence;
         this.clock = clock;
         this.limits = limits;
-        this.threads = threads;
-        this.wakes = threads.newSignal();
-        this.reader = new MirrorReader(znodes, wakes::raise);
+        this.reader = new MirrorReader(znodes, () -> Optional.ofNullable(loop).ifPresent(Loop::wake));
         Optional<Mirror> last = journal.mirror();
         this.isAfterRebuild = last.filter(old -> !old.clusterId().equals(clusterId)).isPresent();
         this.mirror = new Mirror(clusterId, last.map(old -> formerIds(old, clusterId)).orElse(List.of()), 0,
@@ -109,20 +111,17 @@ public final class JournalKeeper implements AutoCloseable {
                 .toList();
     }
 
+    /** For the wiring, until it uses {@link #start(Loops)}. */
     public void start(FaultHandler faults) {
-        thread = threads.start("journal", () -> {
-            try {
-                while (!isStopping && !fence.rescue().isOn()) {
-                    long rings = wakes.count();
-                    doWork();
-                    var _ = isStopping || wakes.awaitBeyond(rings, limits.look());
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } catch (RuntimeException | Error e) {
-                faults.fault("keeping the journal", e);
-            }
-        });
+        start(new Loops(Threads.PLATFORM, clock, faults));
+    }
+
+    public void start(Loops loops) {
+        Loop created = loops.create(LoopSpec.of("journal", "keeping the journal", OnFailure.STOP_NODE, limits.look())
+                .startingAtOnce()
+                .endingWhen(fence.rescue()::isOn), _ -> doWork());
+        loop = created; // before its first step, which sets watches that wake it
+        created.start();
     }
 
     /** One round. */
@@ -251,15 +250,9 @@ public final class JournalKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        isStopping = true;
-        wakes.raise();
-        Task running = thread;
-        try {
-            if (running == null || running.join(STOP_TIMEOUT)) {
-                reader.close();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        Loop running = loop;
+        if (running == null || running.stop(STOP_TIMEOUT)) {
+            reader.close();
         }
     }
 }

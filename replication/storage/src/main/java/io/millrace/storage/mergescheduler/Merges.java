@@ -42,7 +42,7 @@ public final class Merges implements AutoCloseable {
                 new MergeQueue(replicas.ticker(), replicas.threads().newSignal()), new MergeHistory(),
                 new InsertLoad(replicas.ticker().nanoTime()), new Semaphore(Math.max(1, limits.threadCount() - 1)),
                 new MergeMemory(limits));
-        threads.add(replicas.store().deletion().start(replicas.threads(), replicas.faults()));
+        replicas.store().deletion().start(replicas.loops());
         for (int i = 0; i < limits.threadCount(); i++) {
             threads.add(replicas.threads().start("merge-" + i, () -> run(context.agenda())));
         }
@@ -114,9 +114,9 @@ public final class Merges implements AutoCloseable {
     public void close() {
         context.agenda().close();
         context.coldAgenda().close();
-        context.replicas().store().deletion().stop();
         all().forEach(TableMerges::cancel);
         Deadline deadline = context.deadline(STOP_TIMEOUT);
+        context.replicas().store().deletion().stop(STOP_TIMEOUT);
         try {
             for (Task thread : threads) {
                 if (!thread.join(Duration.ofNanos(Math.max(1, deadline.remainingNs())))) {

@@ -5,6 +5,9 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
@@ -12,7 +15,6 @@ import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.mergescheduler.SourcesGoneException;
 import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.replica.Fetch;
-import io.millrace.storage.replica.PeriodicTask;
 import io.millrace.storage.replica.ReplicaChanges;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
@@ -24,7 +26,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,7 @@ public final class LostPartRepair implements AutoCloseable {
     private final Merges merges;
     private final Map<Fetch, PartRepair> recoveries = new HashMap<>();
     private final Map<Fetch, Deadline> pauses = new HashMap<>();
-    private final PeriodicTask task;
+    private final Loop loop;
 
     /** @param patience how long a merged part is left to a repair, and a loss is doubted; other waits are fractions of it */
     public LostPartRepair(ReplicaContext node, Replicas replicas, Merges merges, BlockReplay replay, Duration patience,
@@ -50,16 +51,17 @@ public final class LostPartRepair implements AutoCloseable {
                         "Parts that this node has read from Kafka again, because no replica had them."));
         this.replicas = replicas;
         this.merges = merges;
-        this.task = new PeriodicTask(node, "recovery", "recovering parts", INTERVAL, this::doRound);
+        this.loop = node.fencedLoop(LoopSpec.of("recovery", "recovering parts", OnFailure.STOP_NODE, INTERVAL),
+                this::doRound).start();
     }
 
-    private void doRound(BooleanSupplier isStopping) {
+    private void doRound(Loop running) {
         Set<Fetch> fetches = new LinkedHashSet<>(replicas.fetches());
         recoveries.keySet().retainAll(fetches);
         pauses.values().removeIf(Deadline::isPassed);
         Map<TableReplica, PartHistory> histories = new HashMap<>();
         for (Fetch fetch : fetches) {
-            if (isStopping.getAsBoolean()) {
+            if (running.isStopping()) {
                 return;
             }
             try {
@@ -112,6 +114,6 @@ public final class LostPartRepair implements AutoCloseable {
 
     @Override
     public void close() {
-        task.stop(STOP_TIMEOUT);
+        loop.stop(STOP_TIMEOUT);
     }
 }

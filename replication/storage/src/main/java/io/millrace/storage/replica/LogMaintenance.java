@@ -9,6 +9,9 @@ import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.log.TableLog;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.time.RoundRobin;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,10 +37,10 @@ public final class LogMaintenance implements AutoCloseable {
     private final Runnable clusterChore;
     private final Hold lease;
     private final Map<UUID, BlockWindow> windows = new HashMap<>();
-    private final RoundRobin rota = new RoundRobin(IDLE_TABLES_PER_ROUND);
+    private final RoundRobin roundRobin = new RoundRobin(IDLE_TABLES_PER_ROUND);
     /** The applied index at which each table was tidied last. */
     private final Map<UUID, Long> tidiedAt = new HashMap<>();
-    private final PeriodicTask task;
+    private final Loop loop;
 
     public LogMaintenance(Replicas replicas, ReplicaContext context, Leases leases, MaintenanceLimits limits) {
         this(replicas, context, leases, "", limits, () -> {});
@@ -45,7 +48,7 @@ public final class LogMaintenance implements AutoCloseable {
 
     /**
      * @param shard of this node: whoever holds the lease tidies the tables that it has replicas of, so each shard has a lease of its own
-     * @param clusterChore what is of no table; may fail as the chores of a table do, and several nodes may do it at once
+     * @param clusterChore maintenance that belongs to no table; may fail as the chores of a table do, and several nodes may do it at once
      */
     public LogMaintenance(Replicas replicas, ReplicaContext context, Leases leases, String shard, MaintenanceLimits limits,
             Runnable clusterChore) {
@@ -54,7 +57,8 @@ public final class LogMaintenance implements AutoCloseable {
         this.replicas = replicas;
         this.context = context;
         this.lease = leases.contend(shard.isEmpty() ? LEASE : LEASE + "-" + shard, context.fence().node());
-        this.task = new PeriodicTask(context, "chores", "doing chores", limits.interval(), _ -> doRound());
+        this.loop = context.fencedLoop(LoopSpec.of("chores", "doing chores", OnFailure.STOP_NODE, limits.interval()),
+                _ -> doRound()).start();
     }
 
     private void doRound() {
@@ -62,7 +66,7 @@ public final class LogMaintenance implements AutoCloseable {
         replicas.finishDrops();
         if (lease.state() == HoldState.HELD) {
             tidiedAt.keySet().removeIf(table -> replicas.find(table).isEmpty());
-            rota.next(replicas.all(), this::mayHaveWork)
+            roundRobin.next(replicas.all(), this::mayHaveWork)
                     .forEach(replica -> attempt(String.valueOf(replica.path()), () -> tidy(replica)));
             attempt("the cluster", clusterChore);
         }
@@ -110,7 +114,7 @@ public final class LogMaintenance implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        loop.close();
         lease.close();
     }
 }

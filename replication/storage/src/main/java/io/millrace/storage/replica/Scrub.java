@@ -3,13 +3,15 @@ package io.millrace.storage.replica;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +26,7 @@ public final class Scrub implements AutoCloseable {
     private final Replicas replicas;
     private final ReplicaContext context;
     private final ScrubLimits limits;
-    private final PeriodicTask task;
+    private final Loop loop;
     /** The part that was checked last; null at the beginning of a pass. */
     private @Nullable PartId last;
 
@@ -32,11 +34,12 @@ public final class Scrub implements AutoCloseable {
         this.replicas = replicas;
         this.context = context;
         this.limits = limits;
-        this.task = new PeriodicTask(context, "scrub", "checking parts", limits.interval(), this::checkSome);
+        this.loop = context.fencedLoop(LoopSpec.of("scrub", "checking parts", OnFailure.STOP_NODE, limits.interval()),
+                this::checkSome).start();
     }
 
     /** The parts after the last one, until the round's bytes are read or a pass is done. */
-    private void checkSome(BooleanSupplier isStopping) {
+    private void checkSome(Loop running) {
         NavigableSet<PartId> parts = new TreeSet<>();
         for (TableReplica replica : replicas.all()) {
             try (PartSnapshot snapshot = replica.storage().snapshot()) {
@@ -51,7 +54,7 @@ public final class Scrub implements AutoCloseable {
             if (from != null && part.compareTo(from) <= 0) {
                 continue;
             }
-            if (left <= 0 || isStopping.getAsBoolean()) {
+            if (left <= 0 || running.isStopping()) {
                 return;
             }
             left -= check(part);
@@ -87,6 +90,6 @@ public final class Scrub implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        loop.close();
     }
 }

@@ -1,11 +1,11 @@
 package io.millrace.storage.store;
 
-import io.millrace.coordination.failure.FaultHandler;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.thread.Signal;
-import io.millrace.coordination.thread.Task;
-import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.Loops;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.storage.medium.PartDirectory;
 import java.time.Duration;
 import java.util.List;
@@ -32,50 +32,34 @@ public final class PartDeletion {
     /** No more than the store has parts. */
     private final Queue<StoredPart> waiting = new ConcurrentLinkedQueue<>();
     /** Null while no thread runs. */
-    private volatile @Nullable Signal work;
+    private volatile @Nullable Loop loop;
 
     PartDeletion(PartStore store) {
         this.store = store;
     }
 
-    /** Starts the thread. It ends after {@link #stop}. */
-    public Task start(Threads threads, FaultHandler faults) {
-        Signal signal = threads.newSignal();
-        work = signal;
-        return threads.start("delete-parts", () -> {
-            try {
-                run(signal);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } catch (RuntimeException | Error e) {
-                faults.fault("deleting parts", e);
-            }
-        });
+    public void start(Loops loops) {
+        loop = loops.create(LoopSpec.of("delete-parts", "deleting parts", OnFailure.STOP_NODE, IDLE).startingAtOnce(),
+                running -> running.pauseFor(deleteWaiting() ? IDLE : RETRY_PAUSE)).start();
     }
 
-    public void stop() {
-        Signal signal = work;
-        work = null;
-        if (signal != null) {
-            signal.raise();
+    /** Ends the thread, and deletes what has come since its last batch. What it leaves, the next start of the node deletes. */
+    public void stop(Duration timeout) {
+        Loop running = loop;
+        loop = null;
+        if (running != null && running.stop(timeout) && running.status().failureCount() == 0) {
+            deleteWaiting();
         }
-    }
-
-    private void run(Signal signal) throws InterruptedException {
-        for (long seen = signal.count(); work != null; seen = signal.count()) {
-            signal.awaitBeyond(seen, deleteWaiting() ? IDLE : RETRY_PAUSE);
-        }
-        deleteWaiting();
     }
 
     /** Hands the part to the thread. Returns false if there is none. */
     boolean defer(StoredPart part) {
-        Signal signal = work;
-        if (signal != null) {
+        Loop running = loop;
+        if (running != null) {
             waiting.add(part);
-            signal.raise();
+            running.wake();
         }
-        return signal != null;
+        return running != null;
     }
 
     private boolean deleteWaiting() {

@@ -3,10 +3,12 @@ package io.millrace.storage.sweep;
 import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.ephemeral.HoldState;
 import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.storage.call.PeerCalls;
 import io.millrace.storage.cold.ColdDisk;
-import io.millrace.storage.replica.PeriodicTask;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
 import java.time.Duration;
@@ -61,16 +63,16 @@ public final class Sweeps implements AutoCloseable {
                 return;
             }
             Hold lease = leases.contend("sweep-" + name, context.fence().node());
-            PeriodicTask task = new PeriodicTask(context, "sweep-" + name, "deleting objects of disk " + name, look,
-                    isStopping -> {
-                        if (lease.state() == HoldState.HELD) {
-                            disk.doRoundIfDue(interval, isStopping);
-                        } else {
-                            disk.rest();
-                        }
-                    });
+            LoopSpec spec = LoopSpec.of("sweep-" + name, "deleting objects of disk " + name, OnFailure.STOP_NODE, look);
+            Loop loop = context.fencedLoop(spec, running -> {
+                if (lease.state() == HoldState.HELD) {
+                    disk.doRoundIfDue(interval, running::isStopping);
+                } else {
+                    disk.rest();
+                }
+            }).start();
             stops.put(name, () -> {
-                task.stop(STOP_TIMEOUT);
+                loop.stop(STOP_TIMEOUT);
                 lease.close();
             });
         });

@@ -1,9 +1,10 @@
 package io.millrace.storage.tier;
 
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.thread.Signal;
-import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.mergescheduler.TableMerges;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,11 +37,9 @@ public final class Tiers implements AutoCloseable {
     private final DiskMoves moves;
     private final Map<UUID, TieredTable> tables = new ConcurrentHashMap<>();
     private final Set<UUID> stopped = ConcurrentHashMap.newKeySet();
-    private final Signal closing;
+    private final Loop loop;
     /** Owned by the thread. */
     private Deadline nextCrowding;
-    private volatile boolean isClosed;
-    private volatile @Nullable Task thread;
 
     /** @param context its clock decides what is due */
     public Tiers(ReplicaContext context, Merges merges, StoragePolicies policies, Meters meters) {
@@ -49,7 +47,9 @@ public final class Tiers implements AutoCloseable {
         this.merges = merges;
         this.policies = policies;
         this.moves = new DiskMoves(context, policies.maxBytesPerSecond(), meters);
-        this.closing = context.threads().newSignal();
+        this.loop = context.fencedLoop(
+                LoopSpec.of("move", "moving parts to another disk", OnFailure.STOP_NODE, INTERVAL).startingAtOnce(),
+                running -> running.pauseFor(doWork() ? Duration.ZERO : INTERVAL));
         this.nextCrowding = Deadline.after(context.ticker(), Duration.ZERO);
     }
 
@@ -97,7 +97,7 @@ public final class Tiers implements AutoCloseable {
     }
 
     boolean isStopped(UUID table) {
-        return isClosed || stopped.contains(table);
+        return loop.isStopping() || stopped.contains(table);
     }
 
     boolean isRunning(TieredTable table) {
@@ -119,22 +119,7 @@ public final class Tiers implements AutoCloseable {
     /** Starts the thread, if there is a cold disk. */
     public void start() {
         if (!policies.coldDisks().isEmpty()) {
-            thread = context.threads().start("move", this::run);
-        }
-    }
-
-    private void run() {
-        try {
-            long seen = closing.count();
-            while (!isClosed) {
-                if (!doWork()) {
-                    closing.awaitBeyond(seen, INTERVAL);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error e) {
-            context.faults().fault("moving parts to another disk", e);
+            loop.start();
         }
     }
 
@@ -143,7 +128,7 @@ public final class Tiers implements AutoCloseable {
         boolean hasMoved = false;
         for (TieredTable table : tables.values()) {
             TableMerges open = table.needsVisit(nowSeconds()) ? merges.find(table.id()).orElse(null) : null;
-            if (open != null && !isClosed) {
+            if (open != null && !loop.isStopping()) {
                 try (Allowance allowance = merges.newAllowance()) {
                     hasMoved |= table.visit(open, allowance);
                 }
@@ -173,15 +158,8 @@ public final class Tiers implements AutoCloseable {
     /** Cancels the running moves and waits briefly for the thread. */
     @Override
     public void close() {
-        isClosed = true;
-        closing.raise();
-        Task running = thread;
-        try {
-            if (running != null && !running.join(STOP_TIMEOUT)) {
-                LOG.info("A move still waits for another server; it will end in the background");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!loop.stop(STOP_TIMEOUT)) {
+            LOG.info("A move still waits for another server; it will end in the background");
         }
     }
 }

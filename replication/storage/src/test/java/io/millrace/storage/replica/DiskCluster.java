@@ -123,7 +123,7 @@ final class DiskCluster {
             ledgers = new Ledgers(znodes, fence, TIMEOUT, DiskCluster.this::token);
             Ephemerals ephemerals = new Ephemerals(znodes, TIMEOUT, threads);
             Members members = new Members(znodes, ephemerals);
-            keeper = new JournalKeeper(new Journal(store), znodes, fence, members.clusterId(token()), threads, clock,
+            keeper = new JournalKeeper(new Journal(store), znodes, fence, members.clusterId(token()), clock,
                     JournalLimits.DEFAULT, Set::of);
             context = new ReplicaContext(store, znodes, fence, new Committer(znodes, fence, TIMEOUT, Failpoints.NONE),
                     ephemerals, members, new Wire(),

@@ -174,7 +174,7 @@ final class JournalKeepingTest {
         String refresh = "/refreshes/view";
         JournalLimits usual = JournalLimits.DEFAULT;
         try (JournalKeeper small = new JournalKeeper(journal, writer.znodes, writer.context.fence(),
-                journal.mirror().orElseThrow().clusterId(), writer.threads, cluster.clock,
+                journal.mirror().orElseThrow().clusterId(), cluster.clock,
                 new JournalLimits(usual.look(), usual.mirror(), usual.kept(), 1), Set::of)) {
             writer.znodes.ensurePath(refresh);
             small.doWork();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.ZnodeCall;
@@ -12,6 +14,7 @@ import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.storage.memory.MemoryDisk;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
@@ -115,6 +118,16 @@ final class LogMaintenanceTest {
         LogMaintenance chores = a.chores(1000);
         a.threads.run("chores", 1);
         assertThat(a.faults).isEmpty();
+        chores.close();
+    }
+
+    @Test
+    void anIdleNodeStopsWhenAnotherProcessHasTakenItsName() {
+        ReplicaRig a = following(zooKeeper, "a");
+        LogMaintenance chores = a.chores(1000);
+        WriterFence.open(zooKeeper.connect(), a.ticker, "a", a.fence.installationId(), "other", Duration.ofSeconds(5));
+        a.threads.run("chores", 3);
+        assertThat(a.faults).singleElement().isInstanceOf(SupersededException.class);
         chores.close();
     }
 }
