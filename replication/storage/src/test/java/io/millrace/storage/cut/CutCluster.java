@@ -4,13 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.commit.BlockCommit;
 import io.millrace.coordination.commit.CommitOutcome;
-import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.commit.TargetCommit;
-import io.millrace.coordination.ephemeral.Ephemerals;
-import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RequestTooLargeException;
-import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
@@ -20,20 +16,10 @@ import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.coordination.member.Members;
-import io.millrace.coordination.member.NodeInfo;
-import io.millrace.coordination.memory.MemoryZnodes;
-import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.coordination.thread.Threads;
-import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.cut.MessageRecipe.Message;
-import io.millrace.storage.medium.IncomingFile;
-import io.millrace.storage.medium.PartFile;
-import io.millrace.storage.memory.MemoryCalls;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergeRule;
@@ -41,29 +27,18 @@ import io.millrace.storage.mergescheduler.MergeLimits;
 import io.millrace.storage.mergescheduler.Merges;
 import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.part.SortKey;
-import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.MemoryCluster;
+import io.millrace.storage.replica.MemoryNode;
 import io.millrace.storage.replica.ReplicaSpec;
-import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
-import io.millrace.storage.store.PartStore;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.RowPartitions;
-import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.table.VisiblePart;
-import io.millrace.storage.transfer.PartTransfers;
-import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.ServedFile;
-import io.millrace.storage.transfer.TableState;
-import io.millrace.storage.transfer.TransferSource;
 import io.millrace.values.allowance.Allowance;
-import io.millrace.values.allowance.MemoryBudget;
-import java.io.IOException;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,10 +46,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -83,63 +55,34 @@ import java.util.stream.Stream;
  * Two tables on the shards a and b, all in memory, fed by one topic. {@link #ALL} gets every message and {@link #SOME} every fifth; even
  * offsets go to a. Each topic partition is consumed by one thread at a time.
  */
-final class CutCluster implements AutoCloseable {
+final class CutCluster extends MemoryCluster<CutCluster.Node> {
     static final UUID ALL = new UUID(1, 1);
     static final UUID SOME = new UUID(2, 2);
     static final List<String> SHARDS = List.of("a", "b");
-    static final Duration PATIENCE = Duration.ofSeconds(30);
     static final MessageRecipe RECIPE = new MessageRecipe();
 
-    final MemoryZooKeeper zooKeeper = new MemoryZooKeeper(InstantSource.system());
-    final MemoryCalls calls = new MemoryCalls();
     final Ledgers ledgers = new Ledgers(zooKeeper.connect(), Ticker.SYSTEM, PATIENCE,
             () -> UUID.randomUUID().toString());
-    /** Is told the failpoints of all nodes, on their threads. */
-    volatile Failpoints failpoints = Failpoints.NONE;
-    volatile boolean canFetch = true;
     /** How many tries of each commit are refused as too large. */
     volatile int refusalCount;
-    private final Map<String, Node> nodes = new ConcurrentHashMap<>();
-    private final List<Throwable> faults = new CopyOnWriteArrayList<>();
-
     /** @param names each begins with the letter of its shard; the node with the number 1 writes */
     CutCluster(String... names) {
-        Stream.of(names).forEach(name -> nodes.put(name, new Node(name)));
+        Stream.of(names).forEach(name -> live.put(name, new Node(name)));
         sync();
     }
 
-    final class Node {
-        final MemoryZnodes znodes = zooKeeper.connect();
-        final ReplicaContext context;
-        final Replicas replicas;
-        final NodeCuts cuts;
+    final class Node extends MemoryNode {
+        final NodeCuts cuts = new NodeCuts(context, replicas);
         final Map<UUID, TableMerges> merges = new HashMap<>();
-        private final Merges allMerges;
-        private final NodeCalls ownCalls;
-        private final NodeInfo info;
 
         private Node(String name) {
-            WriterFence fence = WriterFence.open(znodes, Ticker.SYSTEM, name, name, name, PATIENCE);
-            Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(20), Threads.PLATFORM);
-            ephemerals.start();
-            context = new ReplicaContext(
-                    PartStore.open(new MemoryDisk().open(), Failpoints.NONE, InstantSource.system()), znodes, fence,
-                    new Committer(znodes, fence, PATIENCE, Failpoints.NONE), ephemerals,
-                    new Members(znodes, ephemerals), new Wire(),
-                    Ticker.SYSTEM, Threads.PLATFORM, InstantSource.system(), TableStorage.randomPartIds(),
-                    point -> failpoints.reach(point),
-                    (_, failure) -> faults.add(failure));
-            info = NodeInfo.of(name, name, fence.instanceId(), "test", 0, Map.of("transfer", name + ":1"), Map.of());
-            context.members().register(info);
-            replicas = new Replicas(context);
-            allMerges = new Merges(context, MergeLimits.of(1, 1 << 28), new MemoryBudget(1 << 30));
+            super(CutCluster.this, name, new MemoryDisk());
+            Merges allMerges = startMerges(MergeLimits.of(1, 1 << 28));
             for (UUID table : List.of(ALL, SOME)) {
-                ReplicaSpec spec = new ReplicaSpec(table, TablePath.of(table, name.substring(0, 1)), name,
+                ReplicaSpec spec = new ReplicaSpec(table, TablePath.of(table, shard()), name,
                         MessageRecipe.LAYOUT, "p, o");
                 merges.put(table, allMerges.register(replicas.open(spec), () -> RECIPE));
             }
-            ownCalls = calls.start(name);
-            cuts = new NodeCuts(context, replicas);
             cuts.serve(ownCalls);
         }
 
@@ -163,62 +106,16 @@ final class CutCluster implements AutoCloseable {
             mergesOf(table).mutations()
                     .submit(new MutationCommand(List.of("DELETE"), List.of(), 0, true, "sevens"), PATIENCE);
         }
-
-        private void close() {
-            ownCalls.close();
-            allMerges.close();
-            replicas.close();
-            context.ephemerals().close();
-            znodes.close();
-            context.store().close();
-        }
-    }
-
-    private final class Wire implements PartTransfers {
-        @Override
-        public PartHeader fetchPart(PeerAddress peer, PartId part, IncomingFile file, HeaderCheck check)
-                throws IOException {
-            try (ServedFile served = source(peer).part(canFetch ? part : new PartId(0, 0))
-                    .orElseThrow(() -> new IOException("no part " + part));
-                    PartFile opened = served.open()) {
-                byte[] bytes = new byte[(int) (served.sizeBytes() - file.sizeBytes())];
-                file.append(bytes, 0, opened.read(file.sizeBytes(), bytes, 0, bytes.length));
-                file.force();
-                return new PartHeader(served.sizeBytes(), served.fileChecksum());
-            }
-        }
-
-        @Override
-        public TableState fetchState(PeerAddress peer, UUID table) throws IOException {
-            return source(peer).state(table).orElseThrow(() -> new IOException("no state now"));
-        }
-
-        private TransferSource source(PeerAddress peer) throws IOException {
-            return Optional.ofNullable(nodes.get(peer.host()))
-
-                    .orElseThrow(() -> new IOException("away")).replicas.source();
-        }
-    }
-
-    Node node(String name) {
-        return Objects.requireNonNull(nodes.get(name), name);
-    }
-
-    void kill(String name) {
-        Node node = Objects.requireNonNull(nodes.remove(name));
-        node.znodes.disconnect();
-        calls.cutOff(name);
-        node.close();
     }
 
     /** Every replica applies its log to the end. */
     void sync() {
-        nodes.values().forEach(node -> node.merges.values().forEach(table -> table.sync(PATIENCE)));
+        live.values().forEach(node -> node.merges.values().forEach(table -> table.sync(PATIENCE)));
     }
 
     void awaitFetched() {
         sync();
-        await(() -> nodes.values()
+        await(() -> live.values()
                 .stream()
                 .flatMap(node -> node.replicas.all().stream())
                 .allMatch(table -> table.storage().knownPartCount() == 0));
@@ -270,12 +167,8 @@ final class CutCluster implements AutoCloseable {
     }
 
     WantedLog log(UUID table, String shard) {
-        return new WantedLog(table, "table " + table + " in shard " + shard, nodes.values()
-                .stream()
-                .map(node -> node.info)
-                .filter(node -> node.name().startsWith(shard))
-                .sorted(Comparator.comparing(NodeInfo::name))
-                .toList(), false);
+        return new WantedLog(table, "table " + table + " in shard " + shard,
+                of(shard).stream().map(node -> node.info).toList(), false);
     }
 
     /** Steps 1 to 4, by node a1. */
@@ -317,7 +210,7 @@ final class CutCluster implements AutoCloseable {
             List<Message> rows = new ArrayList<>();
             for (CutPart part : cut.parts()) {
                 Node node = node(Stream.concat(part.nodes().stream(), part.spareNodes().stream())
-                        .filter(nodes::containsKey)
+                        .filter(live::containsKey)
                         .findFirst()
                         .orElseThrow());
                 try (ServedFile file = node.cuts.open(attempt.id(), part.fact().partId())) {
@@ -356,19 +249,5 @@ final class CutCluster implements AutoCloseable {
         public void close() {
             attempt.close();
         }
-    }
-
-    static void await(BooleanSupplier condition) {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
-        while (!condition.getAsBoolean()) {
-            assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(1))).as("the condition holds in time")
-                    .isTrue();
-        }
-    }
-
-    @Override
-    public void close() {
-        failpoints = Failpoints.NONE;
-        nodes.values().forEach(Node::close);
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.storage.replica;
 
-import static io.millrace.storage.replica.ColdCluster.PATIENCE;
-import static io.millrace.storage.replica.ColdCluster.await;
+import static io.millrace.storage.replica.MemoryCluster.PATIENCE;
+import static io.millrace.storage.replica.MemoryCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -2,17 +2,13 @@ package io.millrace.storage.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ddl.DdlSnapshot;
-import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failpoint.Failpoints;
-import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.member.ClusterRoot;
 import io.millrace.coordination.member.Members;
-import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
@@ -29,22 +25,14 @@ import io.millrace.storage.journal.JournalKeeper;
 import io.millrace.storage.journal.JournalLimits;
 import io.millrace.storage.journal.Mirror;
 import io.millrace.storage.journal.RollbackDetector;
-import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.Medium;
-import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.TableStorage;
-import io.millrace.storage.transfer.PartTransfers;
-import io.millrace.storage.transfer.PeerAddress;
-import io.millrace.storage.transfer.RefusedException;
-import io.millrace.storage.transfer.ServedFile;
-import io.millrace.storage.transfer.TableState;
-import io.millrace.storage.transfer.TransferSource;
 import io.millrace.storage.zkrecovery.ClusterSuccessor;
 import io.millrace.storage.zkrecovery.DiskSurvey;
 import io.millrace.storage.zkrecovery.LogAdoption;
@@ -54,7 +42,6 @@ import io.millrace.storage.zkrecovery.TreeWriter;
 import io.millrace.storage.zkrecovery.ZkRecoveryPlan;
 import io.millrace.storage.zkrecovery.ZkRecoveryPlanner;
 import io.millrace.values.type.number.NumberType;
-import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +64,7 @@ import java.util.UUID;
  * Nodes with real replicas, committers and journals on disks in memory, whose ZooKeeper can be lost and rebuilt. Each has two tables. The
  * first letter of its name is its shard. The test steps all threads.
  */
-final class DiskCluster {
+final class DiskCluster extends MemoryCluster<DiskCluster.Node> {
 
     static final List<UUID> TABLES = List.of(new UUID(1, 1), new UUID(2, 2));
     static final String GROUP = "g";
@@ -89,8 +76,6 @@ final class DiskCluster {
     final ManualTicker ticker = new ManualTicker();
     final InstantSource clock = () -> Instant.ofEpochMilli(1_700_000_000_000L + ticker.nanoTime() / 1_000_000);
     final SortedMap<String, MemoryDisk> disks = new TreeMap<>();
-    final SortedMap<String, Node> live = new TreeMap<>();
-    MemoryZooKeeper zooKeeper;
 
     private final Path folder;
     private final Map<String, String> installations = new HashMap<>();
@@ -106,40 +91,27 @@ final class DiskCluster {
         names.forEach(this::start);
     }
 
-    final class Node {
-        final String name;
-        final MemoryZnodes znodes = zooKeeper.connect();
-        final StandingThreads threads = new StandingThreads();
-        final ReplicaContext context;
-        final Replicas replicas;
+    final class Node extends MemoryNode {
+        final StandingThreads threads;
         final JournalKeeper keeper;
         final Ledgers ledgers;
         final List<TableReplica> tables = new ArrayList<>();
 
-        private Node(String name) {
-            this.name = name;
-            PartStore store = open(name);
-            WriterFence fence = WriterFence.open(znodes, ticker, name, installations.get(name), token(), TIMEOUT);
-            ledgers = new Ledgers(znodes, fence, TIMEOUT, DiskCluster.this::token);
-            Ephemerals ephemerals = new Ephemerals(znodes, TIMEOUT, threads);
-            Members members = new Members(znodes, ephemerals);
-            keeper = new JournalKeeper(new Journal(store), znodes, fence, members.clusterId(token()), clock,
-                    JournalLimits.DEFAULT, Set::of);
-            context = new ReplicaContext(store, znodes, fence, new Committer(znodes, fence, TIMEOUT, Failpoints.NONE),
-                    ephemerals, members, new Wire(),
-                    ticker, threads, clock, () -> new PartId(0, ++count), Failpoints.NONE, (where, failure) -> {
-                        throw new AssertionError(where, failure);
-                    });
-            members.register(NodeInfo.of(name, fence.installationId(), fence.instanceId(), "test", clock.millis(),
-                    Map.of("transfer", name + ":1"), Map.of("shard", shard())));
-            Topologies.of(znodes, ticker, fence, shard()).enter();
-            replicas = new Replicas(context);
+        private Node(String name, StandingThreads threads) {
+            super(DiskCluster.this, name, disks.get(name), new Setup(installations.get(name), token(),
+                    Map.of("shard", shardOf(name)), ticker, threads, clock, () -> new PartId(0, ++count), TIMEOUT));
+            this.threads = threads;
+            ledgers = new Ledgers(znodes, context.fence(), TIMEOUT, DiskCluster.this::token);
+            keeper = new JournalKeeper(new Journal(store), znodes, context.fence(), context.members().clusterId(token()),
+                    clock, JournalLimits.DEFAULT, Set::of);
+            Topologies.of(znodes, ticker, context.fence(), shard()).enter();
             TABLES.forEach(table -> tables
                     .add(replicas.open(new ReplicaSpec(table, TablePath.of(table, shard()), name, LAYOUT, "a"))));
         }
 
-        String shard() {
-            return shardOf(name);
+        @Override
+        void fault(String where, Throwable failure) {
+            throw new AssertionError(where, failure);
         }
 
         void follow() {
@@ -172,34 +144,6 @@ final class DiskCluster {
         }
     }
 
-    private final class Wire implements PartTransfers {
-
-        @Override
-        public PartHeader fetchPart(PeerAddress peer, PartId part, IncomingFile file, HeaderCheck check)
-                throws IOException, RefusedException {
-            try (ServedFile served = source(peer).part(part)
-                    .orElseThrow(() -> new RefusedException(RefusedException.Reason.NOT_HERE, "no part " + part));
-                    PartFile opened = served.open()) {
-                PartHeader header = new PartHeader(served.sizeBytes(), served.fileChecksum());
-                check.accept(header);
-                byte[] bytes = new byte[(int) (served.sizeBytes() - file.sizeBytes())];
-                file.append(bytes, 0, opened.read(file.sizeBytes(), bytes, 0, bytes.length));
-                file.force();
-                return header;
-            }
-        }
-
-        @Override
-        public TableState fetchState(PeerAddress peer, UUID table) throws IOException {
-            return source(peer).state(table).orElseThrow(() -> new IOException("no state now"));
-        }
-
-        private TransferSource source(PeerAddress peer) throws IOException {
-            return Optional.ofNullable(live.get(peer.host())).orElseThrow(() -> new IOException("stopped")).replicas
-                    .source();
-        }
-    }
-
     static String shardOf(String node) {
         return node.substring(0, 1);
     }
@@ -218,7 +162,7 @@ final class DiskCluster {
     }
 
     Node start(String name) {
-        Node node = new Node(name);
+        Node node = new Node(name, new StandingThreads());
         live.put(name, node);
         node.keeper.doWork();
         node.register();
@@ -226,10 +170,12 @@ final class DiskCluster {
     }
 
     /** As kill -9: what was written stays, also if it was not synced. */
-    void kill(String name) {
+    @Override
+    public MemoryDisk kill(String name) {
         Node node = live.remove(name);
         node.znodes.close();
-        node.context.store().close();
+        node.store.close();
+        return node.disk;
     }
 
     void cutPower(String name, Random random) {
