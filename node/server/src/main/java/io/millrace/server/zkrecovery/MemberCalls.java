@@ -121,7 +121,8 @@ final class MemberCalls implements AutoCloseable {
         Retry retry = Retry.every(Duration.ofMillis(100));
         while (true) {
             try {
-                TypedCall<ZkRecoveryCall, MemberAnswer> call = ZkRecoveryCall.SERVICE.open(calls, withRescuePass(callee), REPORT);
+                TypedCall<ZkRecoveryCall, MemberAnswer> call = ZkRecoveryCall.SERVICE.open(calls,
+                        withRescuePass(callee), REPORT);
                 open.add(call);
                 return new Attempt(callee, Optional.of(receiveReports(call)), "");
             } catch (PeerLostException e) {

@@ -125,7 +125,10 @@ public final class ZkRecovery {
                 .stream()
                 .filter(known::contains)
                 .toList();
-        List<NodeInfo> live = Members.live(node.session()).stream().filter(each -> names.contains(each.name())).toList();
+        List<NodeInfo> live = Members.live(node.session())
+                .stream()
+                .filter(each -> names.contains(each.name()))
+                .toList();
         try (MemberCalls members = new MemberCalls(node, calls)) {
             Replies<MemberAnswer> replies = members.askProgress(live, clusterId).requireNoUserError();
             return names.stream().map(name -> progressOf(name, replies)).toList();
@@ -138,6 +141,7 @@ public final class ZkRecovery {
         }
         RuntimeException failure = replies.failures().get(name);
         return new NodeProgress(name,
-                failure == null ? "it has not joined the cluster yet" : String.valueOf(failure.getMessage()), List.of());
+                failure == null ? "it has not joined the cluster yet" : String.valueOf(failure.getMessage()),
+                List.of());
     }
 }

@@ -55,9 +55,8 @@ public final class ZkRecoveryMember implements AutoCloseable {
 
     public ZkRecoveryMember(ZkRecoveryNode node, Loops loops) {
         this.node = node;
-        this.watch = loops.create(
-                LoopSpec.of("rebuild-watch", "waiting for a recovery of ZooKeeper", OnFailure.STOP_NODE, WATCH_INTERVAL),
-                this::watch);
+        this.watch = loops.create(LoopSpec.of("rebuild-watch", "waiting for a recovery of ZooKeeper",
+                OnFailure.STOP_NODE, WATCH_INTERVAL), this::watch);
     }
 
     /** @param calls those of the {@code RescueAcceptor} */

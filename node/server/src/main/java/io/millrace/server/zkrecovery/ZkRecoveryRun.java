@@ -43,8 +43,8 @@ final class ZkRecoveryRun {
     private final Set<String> told = new HashSet<>();
 
     /** @param znodes a session of its own with the ZooKeeper that is to be written */
-    ZkRecoveryRun(ZkRecoveryNode node, ZkRecoveryRequest request, ZkRecoveryListener listener, Znodes znodes, MemberCalls memberCalls,
-            String clusterId) {
+    ZkRecoveryRun(ZkRecoveryNode node, ZkRecoveryRequest request, ZkRecoveryListener listener, Znodes znodes,
+            MemberCalls memberCalls, String clusterId) {
         this.node = node;
         this.request = request;
         this.listener = listener;
@@ -243,7 +243,8 @@ final class ZkRecoveryRun {
         return name;
     }
 
-    private Outcome replace(Optional<Versioned<ClusterRoot>> seen, ClusterRoot.Rebuilding mark, ClusterRecoveryPlan plan) {
+    private Outcome replace(Optional<Versioned<ClusterRoot>> seen, ClusterRoot.Rebuilding mark,
+            ClusterRecoveryPlan plan) {
         String nextId = UUID.randomUUID().toString();
         NewTree tree = plan.tree().apply(nextId);
         TreeWriter writer = TreeWriter.claim(znodes, seen, mark); // step 4

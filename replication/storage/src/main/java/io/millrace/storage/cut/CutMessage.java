@@ -11,7 +11,8 @@ import java.util.UUID;
 /** The messages of a cut's call. */
 sealed interface CutMessage {
     BinaryCodec<CutMessage> CODEC = BinaryCodec.of(CutMessage.class,
-            new StoredAs<>(MutationList.class, byte[].class, MutationList::encode, MutationList::decode)).withVersion(1);
+            new StoredAs<>(MutationList.class, byte[].class, MutationList::encode, MutationList::decode))
+            .withVersion(1);
     Service<CutMessage, CutMessage> SERVICE = new Service<>("cut-2", CODEC, CODEC, Duration.ofSeconds(3));
 
     /** Step 1, from the coordinator. */

@@ -102,8 +102,8 @@ final class DiskCluster extends MemoryCluster<DiskCluster.Node> {
                     Map.of("shard", shardOf(name)), ticker, threads, clock, () -> new PartId(0, ++count), TIMEOUT));
             this.threads = threads;
             ledgers = new Ledgers(znodes, context.fence(), TIMEOUT, DiskCluster.this::token);
-            keeper = new JournalKeeper(new Journal(store), znodes, context.fence(), context.members().clusterId(token()),
-                    clock, JournalLimits.DEFAULT, Set::of);
+            keeper = new JournalKeeper(new Journal(store), znodes, context.fence(),
+                    context.members().clusterId(token()), clock, JournalLimits.DEFAULT, Set::of);
             Topologies.of(znodes, ticker, context.fence(), shard()).enter();
             TABLES.forEach(table -> tables
                     .add(replicas.open(new ReplicaSpec(table, TablePath.of(table, shard()), name, LAYOUT, "a"))));

@@ -62,8 +62,9 @@ public abstract class MemoryNode {
     /** With real threads and real time. */
     @SuppressWarnings("this-escape") // the fault handler uses no field of a subclass
     protected MemoryNode(MemoryCluster<?> cluster, String name, MemoryDisk disk) {
-        this(cluster, name, disk, new Setup("installation-" + name, UUID.randomUUID().toString(), Map.of(), Ticker.SYSTEM,
-                Threads.PLATFORM, InstantSource.system(), TableStorage.randomPartIds(), MemoryCluster.PATIENCE));
+        this(cluster, name, disk, new Setup("installation-" + name, UUID.randomUUID().toString(), Map.of(),
+                Ticker.SYSTEM, Threads.PLATFORM, InstantSource.system(), TableStorage.randomPartIds(),
+                MemoryCluster.PATIENCE));
     }
 
     MemoryNode(MemoryCluster<?> cluster, String name, MemoryDisk disk, Setup setup) {
