@@ -5,8 +5,10 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.thread.Task;
-import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.Loops;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ConfirmedRead;
@@ -15,12 +17,13 @@ import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.storage.call.NodeCalls;
 import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.call.TypedCall;
 import io.millrace.storage.zkrecovery.DiskSurvey;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,49 +44,57 @@ public final class ZkRecoveryMember implements AutoCloseable {
 
     private final ZkRecoveryNode node;
     private final AtomicReference<@Nullable PeerCall> leader = new AtomicReference<>();
-    // Guarded by this.
-    private @Nullable Task watch;
-    private boolean isClosed;
+    private final Loop watch;
+    /** The watch's, from its first step on. */
+    private final AtomicReference<@Nullable Znodes> session = new AtomicReference<>();
 
+    /** For the wiring, until it uses the other constructor. */
     public ZkRecoveryMember(ZkRecoveryNode node) {
+        this(node, node.tables().services().storage().context().loops());
+    }
+
+    public ZkRecoveryMember(ZkRecoveryNode node, Loops loops) {
         this.node = node;
+        this.watch = loops.create(LoopSpec.of("rebuild-watch", "waiting for a recovery of ZooKeeper",
+                OnFailure.STOP_NODE, WATCH_INTERVAL), this::watch);
     }
 
-    /** @param calls those of the rescue door */
+    /** @param calls those of the {@code RescueAcceptor} */
     public void start(NodeCalls calls) {
-        calls.serve(ZkRecoveryCall.SERVICE, this::serve);
-        node.fence().rescue().whenEntered(this::startWatch);
+        ZkRecoveryCall.SERVICE.serve(calls, (first, call) -> serve(first, call, calls.ticker()));
+        node.fence().rescue().whenEntered(watch::start);
     }
 
-    private void serve(PeerCall call) {
+    private void serve(ZkRecoveryCall first, TypedCall<MemberAnswer, ZkRecoveryCall> call, Ticker ticker) {
         try {
-            while (true) {
-                ZkRecoveryCall ask = ZkRecoveryCall.decode(call.receive(Deadline.after(Ticker.SYSTEM, LONGEST_SILENCE)));
+            for (ZkRecoveryCall ask = first;; ask = call.receive(Deadline.after(ticker, LONGEST_SILENCE))) {
                 Catalog catalog = node.catalog().get();
-                call.send(answer(ask, catalog, call).getBytes(StandardCharsets.UTF_8));
+                call.send(answer(ask, catalog, call.raw()));
                 if (ask.kind() == ZkRecoveryCall.Kind.REPORT) {
-                    call.send(DiskSurvey.read(node.store(), node.name(), node.fence().installationId(),
-                            CatalogLogs.seats(catalog, new Macros(node.config().macros()))).encode());
+                    call.send(new MemberAnswer.Disk(DiskSurvey.read(node.store(), node.name(),
+                            node.fence().installationId(),
+                            CatalogLogs.seats(catalog, new Macros(node.config().macros())))));
                 } else if (ask.kind() == ZkRecoveryCall.Kind.ADOPT) {
                     return;
                 }
             }
         } finally {
-            leader.compareAndSet(call, null);
+            leader.compareAndSet(call.raw(), null);
         }
     }
 
-    private String answer(ZkRecoveryCall ask, Catalog catalog, PeerCall call) {
+    private MemberAnswer answer(ZkRecoveryCall ask, Catalog catalog, PeerCall call) {
         return switch (ask.kind()) {
-            case REPORT -> report(catalog).encode();
-            case PROBE -> probe(ask.argument());
-            case STOP -> stop(call, ask.argument());
-            case SAVED_TREE -> new SavedTrees(node.config().path()).text(UUID.fromString(ask.argument()));
+            case REPORT -> report(catalog);
+            case PROBE -> new MemberAnswer.Text(probe(ask.argument()));
+            case STOP -> new MemberAnswer.Text(stop(call, ask.argument()));
+            case SAVED_TREE ->
+                new MemberAnswer.Text(new SavedTrees(node.config().path()).text(UUID.fromString(ask.argument())));
             case ADOPT -> {
                 node.restart().begin();
-                yield "";
+                yield new MemberAnswer.Text("");
             }
-            case PROGRESS -> progress(ask.argument()).encode();
+            case PROGRESS -> progress(ask.argument());
         };
     }
 
@@ -132,51 +143,32 @@ public final class ZkRecoveryMember implements AutoCloseable {
                 node.adopted().orElse(List.of()));
     }
 
-    private synchronized void startWatch() {
-        if (!isClosed) {
-            watch = Threads.PLATFORM.start("rebuild-watch", this::watch);
-        }
-    }
-
-    private void watch() {
-        if (!pause()) {
-            return;
-        }
-        try (Znodes znodes = node.connect()) {
-            while (leader.get() != null || !isRebuilt(znodes)) {
-                if (!pause()) {
-                    return;
-                }
+    private void watch(Loop loop) {
+        Znodes znodes = Objects.requireNonNullElseGet(session.get(), node::connect);
+        session.set(znodes);
+        try {
+            if (leader.get() == null && node.isToAdopt(znodes)) {
+                loop.signalStop();
+                node.restart().begin();
             }
-            node.restart().begin();
         } catch (CorruptionException e) {
             LOG.warn("This node will not notice a recovery of ZooKeeper until it is restarted: {}", e.getMessage());
+            loop.signalStop();
+        } finally {
+            if (loop.isStopping()) {
+                closeSession();
+            }
         }
     }
 
-    private boolean isRebuilt(Znodes znodes) {
-        try {
-            return node.isToAdopt(znodes);
-        } catch (RetriableException e) {
-            LOG.debug("ZooKeeper cannot be asked whether it was rebuilt: {}", e.getMessage());
-            return false;
-        }
-    }
-
-    private static boolean pause() {
-        return Deadline.after(Ticker.SYSTEM, WATCH_INTERVAL).sleep(WATCH_INTERVAL);
+    private void closeSession() {
+        Optional.ofNullable(session.getAndSet(null)).ifPresent(Znodes::close);
     }
 
     @Override
-    public void close() throws InterruptedException {
-        Task running;
-        synchronized (this) {
-            isClosed = true;
-            running = watch;
-        }
-        if (running != null) {
-            running.interrupt();
-            var _ = running.join(STOP_PATIENCE);
-        }
+    public void close() {
+        watch.interrupt();
+        watch.stop(STOP_PATIENCE);
+        closeSession();
     }
 }
