@@ -43,7 +43,6 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.table.TruncationMark;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Znodes;
 import java.io.IOException;
@@ -153,7 +152,7 @@ class GoldenTest {
         MemoryZooKeeper service = new MemoryZooKeeper(InstantSource.fixed(Instant.EPOCH));
         Znodes znodes = service.connect();
         WriterFence fence = WriterFence.open(znodes, new ManualTicker(), "n1", "inst", "run", Duration.ofSeconds(1));
-        Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM);
+        Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1));
         Hold lease = new Leases(znodes, ephemerals).contend("truncate", "n1");
         assertThat(lease.state()).isEqualTo(HoldState.HELD);
         Members members = new Members(znodes, ephemerals);

@@ -30,6 +30,7 @@ import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MultiFault;
+import io.millrace.coordination.memory.TestLoops;
 import io.millrace.coordination.replica.ReplicaOwner;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.replica.ReplicaState;
@@ -330,9 +331,9 @@ public abstract class ServicesContract extends ServicesFixture {
     @Test
     void theKeepersThreadRegistersAgainByItself() {
         Znodes client = connect();
-        try (Ephemerals keeper = new Ephemerals(client, Duration.ofMillis(50), Threads.PLATFORM)) {
-            keeper.start();
-            assertThatThrownBy(keeper::start).isInstanceOf(IllegalStateException.class);
+        try (Ephemerals keeper = new Ephemerals(client, Duration.ofMillis(50))) {
+            keeper.start(TestLoops.on(Threads.PLATFORM));
+            assertThatThrownBy(() -> keeper.start(TestLoops.on(Threads.PLATFORM))).isInstanceOf(IllegalStateException.class);
             Hold hold = new Members(client, keeper).register(node("n1", "inst1", "run1"));
             expire(client);
             await(() -> client.read("/nodes/n1").filter(z -> z.ephemeralOwner() == client.sessionId()).isPresent());

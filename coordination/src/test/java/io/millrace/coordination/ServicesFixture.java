@@ -7,7 +7,6 @@ import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.FaultyZnodes;
 import io.millrace.coordination.znode.Znodes;
@@ -73,6 +72,6 @@ abstract class ServicesFixture {
     }
 
     Ephemerals ephemerals(Znodes of) {
-        return new Ephemerals(of, Duration.ofSeconds(1), Threads.PLATFORM);
+        return new Ephemerals(of, Duration.ofSeconds(1));
     }
 }

@@ -145,7 +145,7 @@ final class Auditor {
 
     private void published(TableModel table, String rest, String text) {
         if (rest.startsWith("/replicas/") && rest.indexOf('/', 10) < 0) {
-            ReplicaState state = ReplicaState.decode(text, rest);
+            ReplicaState state = ReplicaState.CODEC.parse(text, rest);
             table.published(rest.substring(10), state.appliedIndex(), state.stateHash());
         }
     }

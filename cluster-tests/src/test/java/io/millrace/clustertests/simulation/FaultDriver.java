@@ -227,7 +227,7 @@ final class FaultDriver {
         logs.addAll(world.shardWork().model().logs());
         TablePath table = logs.get(dice.next31() % logs.size());
         world.zooKeeper().read(table.log()).ifPresent(znode -> {
-            LogHead head = LogHead.decode(znode.text(), table.log());
+            LogHead head = LogHead.CODEC.parse(znode.text(), table.log());
             String directory = head.directory(table);
             if (kind == FaultKind.LOG_ROLL && !halved.add(directory)) {
                 return; // once per generation, or the counter runs over

@@ -19,6 +19,7 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MemoryZnodes;
+import io.millrace.coordination.memory.TestLoops;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.consume.ResetPolicy;
@@ -203,8 +204,8 @@ final class NodeProcess {
         kept.push(znodes);
         WriterFence fence = untilDone(() -> WriterFence.open(znodes, threads, node.name(), "installation-" + node,
                 instance, OPERATION_TIMEOUT, failpoints));
-        Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1), threads);
-        ephemerals.start();
+        Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1));
+        ephemerals.start(TestLoops.on(threads));
         kept.push(ephemerals);
         Members members = new Members(znodes, ephemerals);
         untilDone(() -> members.clusterId("cluster"));

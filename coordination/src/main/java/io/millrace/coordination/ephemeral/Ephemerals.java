@@ -2,9 +2,10 @@ package io.millrace.coordination.ephemeral;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.thread.Signal;
-import io.millrace.coordination.thread.Task;
-import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.Loops;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.time.RoundRobin;
 import io.millrace.coordination.znode.Watch;
 import io.millrace.coordination.znode.Znode;
@@ -38,18 +39,14 @@ public final class Ephemerals implements AutoCloseable {
     private final Map<String, Kept> kept = new ConcurrentHashMap<>();
     /** Released, but perhaps still there: the session that they would end with may live for long. */
     private final Map<String, Kept> leaving = new ConcurrentHashMap<>();
-    private final Threads threads;
-    private final Signal wakeUps;
     private volatile boolean isClosed;
     private volatile boolean isResigned;
-    private @Nullable Task thread;
+    private volatile @Nullable Loop loop;
 
     /** @param interval between rounds when nothing happens */
-    public Ephemerals(Znodes znodes, Duration interval, Threads threads) {
+    public Ephemerals(Znodes znodes, Duration interval) {
         this.znodes = znodes;
         this.interval = interval;
-        this.threads = threads;
-        this.wakeUps = threads.newSignal();
         znodes.addSessionListener(_ -> {
             kept.values().forEach(each -> each.isDoubted = true);
             wakeUp();
@@ -57,11 +54,16 @@ public final class Ephemerals implements AutoCloseable {
     }
 
     /** Starts the thread. Once. */
-    public synchronized void start() {
-        if (thread != null || isClosed) {
+    public synchronized void start(Loops loops) {
+        if (loop != null || isClosed) {
             throw new IllegalStateException("started before or closed");
         }
-        thread = threads.start("ephemerals", this::run);
+        RoundRobin turns = new RoundRobin(CHECKED_PER_ROUND);
+        Loop created = loops.create(
+                LoopSpec.of("ephemerals", "keeping ephemeral znodes", OnFailure.RETRY, interval).startingAtOnce(),
+                _ -> round(turns.next(kept.values(), each -> each.isDoubted || each.state != HoldState.HELD)));
+        loop = created;
+        created.start();
     }
 
     /**
@@ -122,43 +124,14 @@ public final class Ephemerals implements AutoCloseable {
     }
 
     private void wakeUp() {
-        wakeUps.raise();
-    }
-
-    private void run() {
-        RoundRobin rota = new RoundRobin(CHECKED_PER_ROUND);
-        while (!isClosed) {
-            long seen = wakeUps.count();
-            try {
-                round(rota.next(kept.values(), each -> each.isDoubted || each.state != HoldState.HELD));
-            } catch (RuntimeException e) {
-                LOG.error("refreshing ephemeral znodes failed; retrying", e);
-            }
-            try {
-                wakeUps.awaitBeyond(seen, interval);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
-        }
+        Optional.ofNullable(loop).ifPresent(Loop::wake);
     }
 
     /** Releases all and ends the thread. Idempotent. */
     @Override
     public void close() {
         isClosed = true;
-        Task runner;
-        synchronized (this) {
-            runner = thread;
-        }
-        wakeUp();
-        if (runner != null) {
-            try {
-                runner.join(Duration.ofSeconds(10));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        Optional.ofNullable(loop).ifPresent(Loop::close);
         kept.values().forEach(Kept::close);
     }
 

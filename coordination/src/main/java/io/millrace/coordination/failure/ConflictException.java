@@ -15,4 +15,9 @@ public class ConflictException extends RuntimeException {
     public ConflictException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
+
+    /** Whether reading and deciding again cannot help, so that the node must stop. */
+    public boolean isFinal() {
+        return false;
+    }
 }

@@ -9,4 +9,9 @@ public final class SupersededException extends ConflictException {
     SupersededException(String message) {
         super(message);
     }
+
+    @Override
+    public boolean isFinal() {
+        return true;
+    }
 }

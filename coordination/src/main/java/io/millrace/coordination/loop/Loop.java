@@ -64,6 +64,9 @@ public final class Loop implements AutoCloseable {
 
     public Loop start() {
         node.started.add(this);
+        if (isStopping()) {
+            node.started.remove(this);
+        }
         thread = spec.isLight() ? node.threads.startLight(spec.name(), this::run)
                 : node.threads.start(spec.name(), this::run);
         return this;
@@ -163,6 +166,9 @@ public final class Loop implements AutoCloseable {
             status = new LoopStatus(spec.name(), spec.purpose(), spec.onFailure(), LoopStatus.State.SLEEPING,
                     before.stepCount() + 1, node.clock.millis(), 0, before.lastErrorMs(), before.lastError());
         } catch (RetriableException | UnknownOutcomeException | ConflictException e) {
+            if (e instanceof ConflictException conflict && conflict.isFinal()) {
+                throw e;
+            }
             LOG.debug("{} waits: {}", spec.name(), e.getMessage());
             failed(LoopStatus.State.WAITING, Objects.toString(e.getMessage(), e.toString()));
             pause = backOff(spec.interval().compareTo(LONGEST_OUTAGE_PAUSE) < 0 ? spec.interval() : LONGEST_OUTAGE_PAUSE);

@@ -56,9 +56,4 @@ public record NodeInfo(String name, @Stored("installation") String installationI
     public String encode() {
         return CODEC.text(this);
     }
-
-    /** Reads a znode's text. */
-    public static NodeInfo decode(String text, String where) {
-        return CODEC.parse(text, where);
-    }
 }

@@ -7,10 +7,13 @@ import io.millrace.coordination.failure.FaultHandler;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.Loops;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.Topologies;
-import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
@@ -42,7 +45,6 @@ import org.slf4j.LoggerFactory;
  * own. The public methods are for any thread.
  */
 public final class ClusterQueueRunner implements AutoCloseable {
-
     private static final Logger LOG = LoggerFactory.getLogger(ClusterQueueRunner.class);
     private static final Duration BUSY = Duration.ofMillis(100);
     /** A watch may be lost. */
@@ -62,7 +64,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
     private final Threads threads;
     private final Failpoints failpoints;
     private final FaultHandler faults;
-    private final Signal signal;
+    private final Loop loop;
 
     /** Counts the times that ZooKeeper was out of reach. Initiators do not wait for a shard without a session. */
     private final AtomicLong absences = new AtomicLong();
@@ -74,17 +76,16 @@ public final class ClusterQueueRunner implements AutoCloseable {
     private volatile long absencesMadeUp = -1;
     private volatile long backlogEnd;
     private volatile OptionalLong firstDue = OptionalLong.empty();
-    private volatile boolean isClosed;
-    private volatile @Nullable Task thread;
     private volatile @Nullable ClusterWork work;
 
     // Owned by the thread orders.
     private final Map<Long, String> lanes = new HashMap<>();
+    private final Retry retries = Retry.doubling(BUSY, IDLE);
     private long absencesSeen = -1;
     private Runnable afterChanges = () -> {};
 
     public ClusterQueueRunner(ClusterQueue orders, String shard, Topologies topologies, Threads threads,
-            Failpoints failpoints, FaultHandler faults) {
+            Loops loops, Failpoints failpoints, FaultHandler faults) {
         this.orders = orders;
         this.shard = shard;
         this.topologies = topologies;
@@ -92,7 +93,9 @@ public final class ClusterQueueRunner implements AutoCloseable {
         this.threads = threads;
         this.failpoints = failpoints;
         this.faults = faults;
-        this.signal = threads.newSignal();
+        this.loop = loops.create(
+                LoopSpec.of("orders", "running ON CLUSTER statements", OnFailure.STOP_NODE, IDLE).startingAtOnce(),
+                this::run);
     }
 
     /**
@@ -113,9 +116,9 @@ public final class ClusterQueueRunner implements AutoCloseable {
             if (!state.isConnected()) {
                 absences.incrementAndGet();
             }
-            signal.raise();
+            loop.wake();
         });
-        thread = threads.start("orders", this::run);
+        loop.start();
     }
 
     /** Why this node must take no rows and answer no other node now, to follow "node n1 ". */
@@ -161,32 +164,20 @@ public final class ClusterQueueRunner implements AutoCloseable {
         orders.sweep(() -> topologies.fresh().shards().stream().map(Shard::name).collect(Collectors.toSet()));
     }
 
-    private void run() {
-        Retry retry = Retry.doubling(BUSY, IDLE);
+    private void run(Loop running) {
         try {
-            for (long seen = signal.count(); !isClosed; seen = signal.count()) {
-                Duration wait;
-                try {
-                    if (watches.isEmpty()) {
-                        watches.add(orders.znodes().watch(QueueEntry.queuePath(shard), signal::raise));
-                        watches.add(topologies.watch(signal::raise));
-                    }
-                    wait = step();
-                    retry.reset();
-                } catch (SupersededException e) {
-                    throw e;
-                } catch (RetriableException | ConflictException | UnknownOutcomeException e) {
-                    LOG.debug("The orders are looked at again later: {}", e.getMessage());
-                    wait = retry.nextPause();
-                }
-                signal.awaitBeyond(seen, wait);
+            if (watches.isEmpty()) {
+                watches.add(orders.znodes().watch(QueueEntry.queuePath(shard), loop::wake));
+                watches.add(topologies.watch(loop::wake));
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error e) {
-            faults.fault("running ON CLUSTER statements", e);
-        } finally {
-            watches.forEach(Watch::close);
+            running.pauseFor(step());
+            retries.reset();
+        } catch (SupersededException e) {
+            throw e;
+        } catch (RetriableException | ConflictException | UnknownOutcomeException e) {
+            // A client waits, so this tries again sooner than the loop would.
+            running.report(String.valueOf(e.getMessage()));
+            running.pauseFor(retries.nextPause());
         }
     }
 
@@ -307,7 +298,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
         } catch (RuntimeException | StackOverflowError e) { // as in a statement, even a bug fails only the order
             boolean wasCutOff = absences.get() != absencesBefore || !orders.znodes().sessionState().isConnected();
             int maxTries = number <= backlogEnd ? MAX_BACKLOG_TRIES : MAX_TRIES;
-            if (isClosed || wasCutOff || (work().mayPass(e) && failures.merge(number, 1, Integer::sum) < maxTries)) {
+            if (loop.isStopping() || wasCutOff || (work().mayPass(e) && failures.merge(number, 1, Integer::sum) < maxTries)) {
                 throw new RetriableException("order " + number + " was interrupted: " + e.getMessage(), e);
             }
             DdlResult result = work().describe(e);
@@ -350,12 +341,13 @@ public final class ClusterQueueRunner implements AutoCloseable {
     /** What is under way is left to the other replicas, or to the next start. */
     @Override
     public void close() {
-        isClosed = true;
-        signal.raise();
+        loop.signalStop();
         Optional.ofNullable(work).ifPresent(ClusterWork::cancel);
         Deadline deadline = Deadline.after(orders.fence().ticker(), STOP_TIMEOUT);
+        loop.stop(STOP_TIMEOUT);
+        watches.forEach(Watch::close);
         try {
-            for (Task each : Stream.concat(Stream.ofNullable(thread), rests.values().stream()).toList()) {
+            for (Task each : rests.values()) {
                 each.join(Duration.ofNanos(Math.max(1, deadline.remainingNs())));
             }
         } catch (InterruptedException e) {

@@ -29,9 +29,4 @@ public record ReplicaState(String node, long appliedIndex, String stateHash) {
     public String encode() {
         return CODEC.text(this);
     }
-
-    /** Reads a znode's text. */
-    public static ReplicaState decode(String text, String where) {
-        return CODEC.parse(text, where);
-    }
 }

@@ -43,9 +43,4 @@ public record LogHead(String incarnation, int generation, boolean isDropped) {
     public String encode() {
         return CODEC.text(this);
     }
-
-    /** Reads a znode's text. */
-    public static LogHead decode(String text, String where) {
-        return CODEC.parse(text, where);
-    }
 }

@@ -23,9 +23,4 @@ public record TruncationMark(long firstKeptIndex) {
     public String encode() {
         return CODEC.text(this);
     }
-
-    /** Reads a znode's text. */
-    public static TruncationMark decode(String text, String where) {
-        return CODEC.parse(text, where);
-    }
 }

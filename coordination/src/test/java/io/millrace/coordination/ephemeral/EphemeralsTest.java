@@ -7,7 +7,6 @@ import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.MultiFault;
 import io.millrace.coordination.memory.Transit;
 import io.millrace.coordination.memory.ZnodeCall;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.ZnodeOp.CreateMode;
 import java.time.Duration;
@@ -23,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class EphemeralsTest {
     private final MemoryZooKeeper service = new MemoryZooKeeper(InstantSource.fixed(Instant.EPOCH));
     private final MemoryZnodes znodes = service.connect();
-    private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM);
+    private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1));
 
     @ParameterizedTest
     @EnumSource(value = MultiFault.class, names = {"NOT_SENT", "LOST_BEFORE_APPLY", "LOST_AFTER_APPLY"})
@@ -109,7 +108,7 @@ class EphemeralsTest {
                 }
             }
         });
-        Ephemerals own = new Ephemerals(slow, Duration.ofSeconds(1), Threads.PLATFORM);
+        Ephemerals own = new Ephemerals(slow, Duration.ofSeconds(1));
         Hold hold = own.hold("/p/e", "mine", _ -> false);
         assertThat(hold.state()).isEqualTo(HoldState.PENDING);
         znodes.multi(List.of(new ZnodeOp.Create("/p", "", CreateMode.PERSISTENT)));

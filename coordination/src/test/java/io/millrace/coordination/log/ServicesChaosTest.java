@@ -28,7 +28,6 @@ import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znode;
@@ -198,7 +197,7 @@ class ServicesChaosTest {
             this.reader = log.newReader();
             this.ledgers = new Ledgers(znodes, world.ticker, TIMEOUT, () -> "own-" + ++world.tokens);
             this.tables = new Tables(znodes);
-            this.ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM);
+            this.ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1));
             this.lease = ephemerals.hold("/leases/l", "n" + number, _ -> false);
             world.busy.remove(this);
         }

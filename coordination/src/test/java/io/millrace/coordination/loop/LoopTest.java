@@ -146,6 +146,19 @@ final class LoopTest {
         assertThat(loops.statuses()).isEmpty();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aFinalConflictStopsTheNodeUnderEitherPolicy(OnFailure policy) throws InterruptedException {
+        start(spec(policy));
+        work.add(throwing(new ConflictException("superseded") {
+            @Override
+            public boolean isFinal() {
+                return true;
+            }
+        }));
+        assertThat(faults.poll(1, TimeUnit.MINUTES)).hasMessage("superseded");
+    }
+
     @Test
     void anErrorStopsTheNodeAlsoUnderRetry() throws InterruptedException {
         start(spec(OnFailure.RETRY));

@@ -11,7 +11,6 @@ import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.ZnodeOp.CreateMode;
 import io.millrace.coordination.znode.Znodes;
@@ -34,7 +33,7 @@ final class ClusterLevelTest {
     private final ClusterLevel level = new ClusterLevel(own);
 
     private static Ephemerals ephemerals(Znodes znodes) {
-        return new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM);
+        return new Ephemerals(znodes, Duration.ofSeconds(1));
     }
 
     /** As a node of this release starts. */

@@ -17,6 +17,7 @@ import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.MultiFault;
+import io.millrace.coordination.memory.TestLoops;
 import io.millrace.coordination.shard.Topologies;
 import io.millrace.coordination.thread.Signal;
 import io.millrace.coordination.thread.Task;
@@ -66,7 +67,7 @@ final class ClusterQueueRunnerTest {
         final ClusterQueue orders;
         final ClusterQueueRunner runner;
         final List<Runnable> rests = new ArrayList<>();
-        final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM);
+        final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1));
         Consumer<String> atFailpoint = _ -> {};
         long ddlIndex;
         long endOfTable = 7;
@@ -79,7 +80,7 @@ final class ClusterQueueRunnerTest {
             var _ = new Members(znodes, ephemerals)
                     .register(NodeInfo.of(name, name, fence.instanceId(), "0", 0, Map.of(), Map.of("shard", shard)));
             orders = new ClusterQueue(znodes, fence);
-            runner = new ClusterQueueRunner(orders, shard, topologies, this, point -> atFailpoint.accept(point), (_, e) -> {
+            runner = new ClusterQueueRunner(orders, shard, topologies, this, TestLoops.on(this), point -> atFailpoint.accept(point), (_, e) -> {
                 throw new AssertionError(e);
             });
             var _ = runner.lookForBacklog();

@@ -34,7 +34,6 @@ import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Versioned;
 import java.time.Duration;
@@ -103,7 +102,7 @@ final class SimulatedNode {
         this.ticker = ticker;
         znodes = new CountingZnodes(service.connect());
         fence = WriterFence.open(znodes, ticker, name, "installation-" + name, "instance-" + name, TIMEOUT);
-        ephemerals = new Ephemerals(znodes, EPHEMERALS_INTERVAL, Threads.PLATFORM);
+        ephemerals = new Ephemerals(znodes, EPHEMERALS_INTERVAL);
         members = new Members(znodes, ephemerals);
         var _ = members.clusterId("cluster");
         committer = new Committer(znodes, fence, TIMEOUT, Failpoints.NONE);

@@ -10,6 +10,7 @@ import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.memory.TestLoops;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.shard.Topologies;
@@ -69,8 +70,8 @@ final class ScratchNode implements AutoCloseable {
         Scratch scratch = teardown.add(Scratch.of(null));
         store = teardown.add(PartStore.open(scratch.directory(), StoreOptions.DEFAULT));
         Znodes znodes = teardown.add(new MemoryZooKeeper(InstantSource.system()).connect());
-        Ephemerals ephemerals = teardown.add(new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM));
-        ephemerals.start();
+        Ephemerals ephemerals = teardown.add(new Ephemerals(znodes, Duration.ofSeconds(1)));
+        ephemerals.start(TestLoops.on(Threads.PLATFORM));
         WriterFence fence = WriterFence.open(znodes, Ticker.SYSTEM, NAME, "installation", "instance", TIMEOUT);
         ReplicaContext context = new ReplicaContext(store, znodes, fence,
                 new Committer(znodes, fence, TIMEOUT, Failpoints.NONE), ephemerals, new Members(znodes, ephemerals),

@@ -36,7 +36,7 @@ record ReaderHandle(String id, NodeInfo node, BackupPlace place, BackupHead head
         BackupPlace place = BackupPlace.decode(f.string("place"));
         Map<String, BackupPlace> holders = new TreeMap<>();
         f.map("holders").forEach((holder, at) -> holders.put(holder, BackupPlace.decode(at)));
-        return new ReaderHandle(f.string("id"), NodeInfo.decode(f.string("node"), "the handle of a backup"), place,
+        return new ReaderHandle(f.string("id"), NodeInfo.CODEC.parse(f.string("node"), "the handle of a backup"), place,
                 BackupHead.decode(f.string("head").getBytes(StandardCharsets.UTF_8), place),
                 ContentsCodec.optional(f, "key").map(BackupKey::of), holders);
     }

@@ -51,7 +51,7 @@ final class BackupJobsTest {
 
         Node(String name) {
             fence = new WriterFence(znodes, Ticker.SYSTEM, name, name, name + "-1", Failpoints.NONE, new RescueMode());
-            var _ = new Members(znodes, new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM))
+            var _ = new Members(znodes, new Ephemerals(znodes, Duration.ofSeconds(1)))
                     .register(NodeInfo.of(name, name, name + "-1", "1", 0, Map.of(), Map.of()));
             jobs = new BackupJobs(history, fence, Threads.PLATFORM, clock);
             nodes.add(this);

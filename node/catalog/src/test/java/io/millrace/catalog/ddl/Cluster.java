@@ -22,7 +22,6 @@ import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.Transit;
 import io.millrace.coordination.memory.ZnodeCall;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.ZnodeOp.CreateMode;
@@ -185,7 +184,7 @@ final class Cluster implements Ticker {
             znodes.multi(List.of(new ZnodeOp.Create("/nodes/" + name,
                     NodeInfo.of(name, disk.installation, instance, "test", 0, Map.of(), Map.of()).encode(),
                     CreateMode.EPHEMERAL)));
-            Members members = new Members(znodes, new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM));
+            Members members = new Members(znodes, new Ephemerals(znodes, Duration.ofSeconds(1)));
             log = new DdlLog(znodes, fence);
             DdlProgress progress = new DdlProgress(znodes, fence);
             holder = new CatalogHolder(FirstCatalog.load(disk, log, new DdlSnapshots(znodes, fence), progress));

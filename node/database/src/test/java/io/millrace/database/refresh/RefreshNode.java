@@ -89,7 +89,7 @@ final class RefreshNode implements AutoCloseable {
         catalog = initial;
         znodes = zooKeeper.connect();
         PartStore store = PartStore.open(disk.open(), Failpoints.NONE, clock);
-        Ephemerals ephemerals = new Ephemerals(znodes, TIMEOUT, Threads.PLATFORM);
+        Ephemerals ephemerals = new Ephemerals(znodes, TIMEOUT);
         WriterFence fence = WriterFence.open(znodes, Ticker.SYSTEM, name, name, UUID.randomUUID().toString(), TIMEOUT);
         Members members = new Members(znodes, ephemerals);
         ReplicaContext context = new ReplicaContext(store, znodes, fence,

@@ -115,7 +115,7 @@ final class DeadLettersIT {
     private final ServerSocket broker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final MemoryZnodes znodes = new MemoryZooKeeper(InstantSource.system()).connect();
     private final PartStore store = PartStore.open(new MemoryDisk().open(), Failpoints.NONE, InstantSource.system());
-    private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(200), Threads.PLATFORM);
+    private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(200));
     private final WriterFence fence = WriterFence.open(znodes, Ticker.SYSTEM, "n1", "disk", "run", TIMEOUT);
     private final ReplicaContext context = new ReplicaContext(store, znodes, fence,
             new Committer(znodes, fence, TIMEOUT, Failpoints.NONE), ephemerals, new Members(znodes, ephemerals), null,

@@ -115,7 +115,7 @@ final class LiveTablesTest {
     private final class Run implements AutoCloseable {
         private final MemoryZnodes znodes = zooKeeper.connect();
         private final PartStore store = PartStore.open(disk.open(), Failpoints.NONE, InstantSource.system());
-        private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(200), Threads.PLATFORM);
+        private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(200));
         private final Replicas replicas;
         private final Merges merges;
         private final BlockInserter inserter;

@@ -5,7 +5,6 @@ import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.RetiredLevels;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.zkrecovery.RescueMode;
 import io.millrace.coordination.znode.MeasuredZnodes;
@@ -70,7 +69,7 @@ final class ClusterWiring {
         znodes = start.keep(new MeasuredZnodes(session, Ticker.SYSTEM, InstantSource.system(), start.meters()));
         fence = new WriterFence(znodes, Ticker.SYSTEM, config.nodeName(), installationId, UUID.randomUUID().toString(),
                 start.failpoints(), rescue);
-        ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM);
+        ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1));
         members = new Members(znodes, ephemerals);
 
         stored = new StoredCatalog(start.store().space("catalog"));
@@ -102,15 +101,15 @@ final class ClusterWiring {
             return fence;
         });
         start.failpoints().reach(StartFailpoints.AFTER_FENCE);
-        ephemerals.start();
+        ephemerals.start(start.loops());
         start.keep(ephemerals);
         // In rescue mode the node belongs to no cluster, and exchanges parts with nobody.
         clusterId = unlessRescued(() -> check.join(members)).orElseGet(() -> UUID.randomUUID().toString());
         if (!rescue.isOn()) {
             String ownShard = new Macros(config.macros()).shard();
-            start.keep(new JournalKeeper(journal, znodes, fence, clusterId, Threads.PLATFORM, InstantSource.system(),
+            start.keep(new JournalKeeper(journal, znodes, fence, clusterId, InstantSource.system(),
                     JournalLimits.DEFAULT, () -> Outbox.senderIdPaths(start.store(), ownShard)))
-                    .start(start.end());
+                    .start(start.loops());
         }
     }
 

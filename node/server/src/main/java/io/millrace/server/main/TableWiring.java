@@ -172,7 +172,7 @@ final class TableWiring {
                 .flatMap(feature -> feature.engines().entrySet().stream())
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
         orders = new ClusterQueueRunner(new ClusterQueue(cluster.znodes, cluster.fence), macros.shard(), topologies,
-                storage.context().threads(), start.failpoints(), start.end());
+                storage.context().threads(), start.loops(), start.failpoints(), start.end());
         live = new LiveTables(services(schemas),
                 new LiveTables.Additions(principals, systemTables, () -> registry.provided(TopicTables.class), engines,
                         new Consumption.DdlState(() -> position.hasCaughtUp() && orders.backlog().isEmpty(),

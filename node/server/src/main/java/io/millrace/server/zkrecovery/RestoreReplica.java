@@ -58,10 +58,7 @@ public final class RestoreReplica implements StatementTask<Statement.SystemComma
     }
 
     private boolean hasLostALog() {
-        return node.fence().rescue().isOn() || node.tables()
-                .services()
-                .storage()
-                .replicas()
+        return node.fence().rescue().isOn() || node.replicas()
                 .all()
                 .stream()
                 .anyMatch(replica -> replica.view().phase() == ReplicaPhase.GONE);

@@ -48,11 +48,6 @@ public final class ZkRecoveryMember implements AutoCloseable {
     /** The watch's, from its first step on. */
     private final AtomicReference<@Nullable Znodes> session = new AtomicReference<>();
 
-    /** For the wiring, until it uses the other constructor. */
-    public ZkRecoveryMember(ZkRecoveryNode node) {
-        this(node, node.tables().services().storage().context().loops());
-    }
-
     public ZkRecoveryMember(ZkRecoveryNode node, Loops loops) {
         this.node = node;
         this.watch = loops.create(LoopSpec.of("rebuild-watch", "waiting for a recovery of ZooKeeper",

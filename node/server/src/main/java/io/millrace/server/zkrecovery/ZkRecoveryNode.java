@@ -7,9 +7,9 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
-import io.millrace.database.table.LiveTables;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.identity.ClusterMemory;
+import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.store.PartStore;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  */
 public record ZkRecoveryNode(NodeConfig config, ZooKeeperConfig zooKeeper, Znodes session, WriterFence fence,
         PartStore store, ClusterMemory memory,
-        Supplier<Catalog> catalog, LiveTables tables, Optional<List<String>> adopted, Supplier<List<String>> notReady,
+        Supplier<Catalog> catalog, Replicas replicas, Optional<List<String>> adopted, Supplier<List<String>> notReady,
         NodeRestart restart,
         Failpoints failpoints) {
 

@@ -9,6 +9,7 @@ import io.millrace.coordination.log.LogTail;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.member.ClusterRoot;
 import io.millrace.coordination.member.Members;
+import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.replica.ReplicaState;
 import io.millrace.coordination.shard.TopologyNode;
@@ -124,8 +125,8 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
                 try {
                     tree.text(table.log())
                             .ifPresent(head -> logs.computeIfAbsent(
-                                    ReplicaState.decode(znode.text(), path).node() + "/"
-                                            + LogHead.decode(head, table.log()).incarnation(),
+                                    ReplicaState.CODEC.parse(znode.text(), path).node() + "/"
+                                            + LogHead.CODEC.parse(head, table.log()).incarnation(),
                                     _ -> new HashSet<>()).add(table));
                 } catch (CorruptionException e) {
                     LOG.debug("The replica at {} is not compared with the macros: {}", path, e.getMessage());
@@ -266,7 +267,7 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
         for (String name : missing) {
             memberCalls.lastSeen(name).filter(seen -> seen.formatLevel() < FormatLevel.PREVIOUS).ifPresent(seen -> {
                 throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                        "Node " + name + " runs release " + seen.release()
+                        "Node " + name + " runs " + NodeBehind.releaseName(seen.release(), seen.formatLevel())
                                 + ", which cannot take part in a recovery. Stop it, and leave it out with --without "
                                 + name);
             });

@@ -19,7 +19,6 @@ import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.Transit;
 import io.millrace.coordination.memory.ZnodeCall;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
@@ -178,7 +177,7 @@ final class FirstStartTest {
             this.name = name;
             WriterFence fence = WriterFence.open(znodes, ticker, name, name, name, Duration.ofSeconds(5));
             this.log = new DdlLog(znodes, fence);
-            Leases leases = new Leases(znodes, new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM));
+            Leases leases = new Leases(znodes, new Ephemerals(znodes, Duration.ofSeconds(1)));
             this.start = new FirstStart(fence, leases, log, () -> log.lastIndex().orElse(DdlLog.START), this);
         }
 

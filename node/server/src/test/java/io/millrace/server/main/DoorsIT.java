@@ -8,7 +8,6 @@ import io.millrace.client.sql.SqlClient;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.member.Members;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.coordination.tls.TlsSettings;
@@ -160,7 +159,7 @@ final class DoorsIT {
             try (CuratorZnodes znodes = CuratorZnodes.connect(
                     ZooKeeperConnection.of(configurations.get(name).get(), zooKeeper.connectString(), TIMEOUT),
                     Ticker.SYSTEM)) {
-                Members members = new Members(znodes, new Ephemerals(znodes, TIMEOUT, Threads.PLATFORM));
+                Members members = new Members(znodes, new Ephemerals(znodes, TIMEOUT));
                 long endNs = System.nanoTime() + Duration.ofSeconds(60).toNanos();
                 while (members.find(name).isEmpty() && System.nanoTime() < endNs) {
                     Thread.sleep(20);

@@ -1,7 +1,6 @@
 package io.millrace.storage.journal;
 
 import io.millrace.coordination.failure.CorruptionException;
-import io.millrace.coordination.failure.FaultHandler;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.LedgerKey;
@@ -12,7 +11,6 @@ import io.millrace.coordination.loop.Loops;
 import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.shard.Topologies;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
@@ -70,12 +68,6 @@ public final class JournalKeeper implements AutoCloseable {
     private long complainedAtMs;
     private volatile @Nullable Loop loop;
 
-    /** For the wiring, until it uses the other constructor and {@link #start(Loops)}. */
-    public JournalKeeper(Journal journal, Znodes znodes, WriterFence fence, String clusterId, Threads unused,
-            InstantSource clock, JournalLimits limits, Supplier<Set<String>> ownZnodes) {
-        this(journal, znodes, fence, clusterId, clock, limits, ownZnodes);
-    }
-
     /**
      * From now on the fence's transactions are noted.
      *
@@ -109,11 +101,6 @@ public final class JournalKeeper implements AutoCloseable {
                 .filter(id -> !id.equals(clusterId))
                 .limit(FORMER_IDS_KEPT)
                 .toList();
-    }
-
-    /** For the wiring, until it uses {@link #start(Loops)}. */
-    public void start(FaultHandler faults) {
-        start(new Loops(Threads.PLATFORM, clock, faults));
     }
 
     public void start(Loops loops) {

@@ -82,6 +82,6 @@ public record Mirror(String clusterId, List<String> formerClusterIds, long taken
         return new RememberedNode(in.text(), in.text(),
                 Optional.of(in.text())
                         .filter(text -> !text.isEmpty())
-                        .map(text -> NodeInfo.decode(text, "in the mirror")));
+                        .map(text -> NodeInfo.CODEC.parse(text, "in the mirror")));
     }
 }

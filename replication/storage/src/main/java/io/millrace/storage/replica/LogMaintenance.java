@@ -57,7 +57,7 @@ public final class LogMaintenance implements AutoCloseable {
         this.replicas = replicas;
         this.context = context;
         this.lease = leases.contend(shard.isEmpty() ? LEASE : LEASE + "-" + shard, context.fence().node());
-        this.loop = context.fencedLoop(LoopSpec.of("chores", "doing chores", OnFailure.STOP_NODE, limits.interval()),
+        this.loop = context.loops().create(LoopSpec.of("chores", "doing chores", OnFailure.STOP_NODE, limits.interval()),
                 _ -> doRound()).start();
     }
 

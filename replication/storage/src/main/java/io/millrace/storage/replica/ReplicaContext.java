@@ -4,11 +4,8 @@ import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.FaultHandler;
-import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.loop.Loop;
-import io.millrace.coordination.loop.LoopSpec;
 import io.millrace.coordination.loop.Loops;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.meter.Meters;
@@ -36,20 +33,5 @@ public record ReplicaContext(PartStore store, Znodes znodes, WriterFence fence, 
             InstantSource clock, Supplier<PartId> partIds, Failpoints failpoints, FaultHandler faults) {
         this(store, znodes, fence, committer, ephemerals, members, transfers, ticker, threads, clock, partIds,
                 failpoints, faults, new ReplicaMeters(Meters.NONE), new Loops(threads, clock, faults));
-    }
-
-    /**
-     * A loop that also stops the node when another process has taken the node's name. {@link Loops#create} alone would take that for a
-     * lost compare-and-set, and try again.
-     */
-    public Loop fencedLoop(LoopSpec spec, Loop.Step step) {
-        return loops.create(spec, loop -> {
-            try {
-                step.run(loop);
-            } catch (SupersededException e) {
-                faults.fault(spec.purpose(), e);
-                loop.signalStop();
-            }
-        });
     }
 }

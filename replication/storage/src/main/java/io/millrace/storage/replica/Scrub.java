@@ -34,7 +34,7 @@ public final class Scrub implements AutoCloseable {
         this.replicas = replicas;
         this.context = context;
         this.limits = limits;
-        this.loop = context.fencedLoop(LoopSpec.of("scrub", "checking parts", OnFailure.STOP_NODE, limits.interval()),
+        this.loop = context.loops().create(LoopSpec.of("scrub", "checking parts", OnFailure.STOP_NODE, limits.interval()),
                 this::checkSome).start();
     }
 

@@ -64,7 +64,7 @@ public final class Sweeps implements AutoCloseable {
             }
             Hold lease = leases.contend("sweep-" + name, context.fence().node());
             LoopSpec spec = LoopSpec.of("sweep-" + name, "deleting objects of disk " + name, OnFailure.STOP_NODE, look);
-            Loop loop = context.fencedLoop(spec, running -> {
+            Loop loop = context.loops().create(spec, running -> {
                 if (lease.state() == HoldState.HELD) {
                     disk.doRoundIfDue(interval, running::isStopping);
                 } else {

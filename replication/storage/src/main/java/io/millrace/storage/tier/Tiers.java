@@ -47,7 +47,7 @@ public final class Tiers implements AutoCloseable {
         this.merges = merges;
         this.policies = policies;
         this.moves = new DiskMoves(context, policies.maxBytesPerSecond(), meters);
-        this.loop = context.fencedLoop(
+        this.loop = context.loops().create(
                 LoopSpec.of("move", "moving parts to another disk", OnFailure.STOP_NODE, INTERVAL).startingAtOnce(),
                 running -> running.pauseFor(doWork() ? Duration.ZERO : INTERVAL));
         this.nextCrowding = Deadline.after(context.ticker(), Duration.ZERO);

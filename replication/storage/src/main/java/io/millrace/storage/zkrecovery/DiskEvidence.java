@@ -74,7 +74,7 @@ record DiskEvidence(DiskReport report, SortedMap<LogId, ReplicaReport> replicas,
         entries.forEach((log, all) -> {
             Znode mark = tree.get(log.path().truncated());
             long firstKept = mark == null ? all.firstKey()
-                    : TruncationMark.decode(mark.text(), log.path().truncated()).firstKeptIndex();
+                    : TruncationMark.CODEC.parse(mark.text(), log.path().truncated()).firstKeptIndex();
             SortedMap<Long, LogEntry> kept = all.tailMap(firstKept);
             logs.computeIfAbsent(log, _ -> new LogStretches())
                     .add(firstKept - 1, kept.isEmpty() ? firstKept - 1 : kept.lastKey(), kept);

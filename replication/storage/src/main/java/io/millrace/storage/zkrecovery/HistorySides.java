@@ -114,7 +114,7 @@ record HistorySides(List<DiskEvidence> kept, List<DiskEvidence> forked, Set<Stri
         return disk.replicas().values().stream().anyMatch(replica -> {
             String path = replica.path().replicas() + "/" + ZnodeName.escape(replica.replica());
             Znode found = tree.get(path);
-            long inTree = found == null ? TableLog.START : ReplicaState.decode(found.text(), path).appliedIndex();
+            long inTree = found == null ? TableLog.START : ReplicaState.CODEC.parse(found.text(), path).appliedIndex();
             return inTree != TableLog.START && inTree < replica.publishedIndex();
         });
     }

@@ -91,7 +91,7 @@ final class LogMaintenanceTest {
         a.follow();
         LogMaintenance chores = a.chores(1000);
         String head = PATH_LOG;
-        zooKeeper.skipSequence(LogHead.decode(zooKeeper.dump().get(head), head).directory(ReplicaRig.PATH), 1 << 30);
+        zooKeeper.skipSequence(LogHead.CODEC.parse(zooKeeper.dump().get(head), head).directory(ReplicaRig.PATH), 1 << 30);
         a.insert(10);
         a.breakAt(LogMaintenanceTest::isRoll);
         a.threads.run("chores", 1);
@@ -103,7 +103,7 @@ final class LogMaintenanceTest {
     }
 
     private int generation() {
-        return LogHead.decode(zooKeeper.dump().get(PATH_LOG), PATH_LOG).generation();
+        return LogHead.CODEC.parse(zooKeeper.dump().get(PATH_LOG), PATH_LOG).generation();
     }
 
     private static boolean isRoll(ZnodeCall call) {

@@ -8,6 +8,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MemoryZnodes;
+import io.millrace.coordination.memory.TestLoops;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.storage.call.NodeCalls;
@@ -81,7 +82,7 @@ public abstract class MemoryNode {
         WriterFence fence = WriterFence.open(znodes, setup.ticker(), name, setup.installationId(), setup.instanceId(),
                 setup.timeout());
         Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(20), setup.threads());
-        ephemerals.start();
+        ephemerals.start(TestLoops.on(Threads.PLATFORM));
         context = new ReplicaContext(store, znodes, fence, new Committer(znodes, fence, setup.timeout(), failpoints),
                 ephemerals, new Members(znodes, ephemerals), cluster.new Wire(), setup.ticker(), setup.threads(),
                 setup.clock(), setup.partIds(), failpoints, this::fault);

@@ -161,7 +161,7 @@ final class ReplicaRig {
         fence = WriterFence.open(znodes, ticker, name, "installation-" + name,
                 name + "-" + System.identityHashCode(this),
                 TIMEOUT);
-        ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1), threads);
+        ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1));
         Members members = new Members(znodes, ephemerals);
         context = new ReplicaContext(store, znodes, fence, new Committer(znodes, fence, TIMEOUT, Failpoints.NONE),
                 ephemerals, members, new Wire(), ticker, threads, clock,

@@ -8,6 +8,7 @@ import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.memory.TestLoops;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
@@ -62,8 +63,8 @@ final class TestNode implements AutoCloseable {
         Ticker ticker = Ticker.SYSTEM;
         WriterFence fence = WriterFence.open(znodes, ticker, name, "installation-" + name, UUID.randomUUID().toString(),
                 Duration.ofMinutes(1));
-        ephemerals = new Ephemerals(znodes, Duration.ofMillis(200), Threads.PLATFORM);
-        ephemerals.start();
+        ephemerals = new Ephemerals(znodes, Duration.ofMillis(200));
+        ephemerals.start(TestLoops.on(Threads.PLATFORM));
         Members members = new Members(znodes, ephemerals);
         store = PartStore.open(directory, StoreOptions.DEFAULT, failpoints, InstantSource.system());
         context = new ReplicaContext(store, znodes, fence,

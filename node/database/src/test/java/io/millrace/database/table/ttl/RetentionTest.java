@@ -108,7 +108,7 @@ final class RetentionTest {
     private final MemoryZnodes znodes = new MemoryZooKeeper(clock).connect();
     private final MemoryDisk disk = new MemoryDisk();
     private final PartStore store = PartStore.open(disk.open(), Failpoints.NONE, clock);
-    private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(200), Threads.PLATFORM);
+    private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(200));
     private final WriterFence fence = WriterFence.open(znodes, Ticker.SYSTEM, "n1", "disk", "run", TIMEOUT);
     private final Members members = new Members(znodes, ephemerals);
     private final ReplicaContext context = new ReplicaContext(store, znodes, fence,
