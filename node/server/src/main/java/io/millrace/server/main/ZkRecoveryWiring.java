@@ -11,7 +11,7 @@ record ZkRecoveryWiring(ZkRecovery rebuilds, RestoreReplica statement) {
     static ZkRecoveryWiring open(Startup start, ClusterWiring cluster, StorageWiring storage, TableWiring tables) {
         ZkRecoveryNode node = new ZkRecoveryNode(start.config(), cluster.connection, cluster.znodes, cluster.fence,
                 start.store(), cluster.known,
-                tables.catalog::catalog, storage.replicas(), cluster.adopted, start.readiness()::missing,
+                tables.catalog::catalog, tables.live, storage.replicas(), cluster.adopted, start.readiness()::missing,
                 new NodeRestart(start::restart), start.failpoints());
         start.keep(new ZkRecoveryMember(node, start.loops())).start(start.keep(storage.rescueCalls()));
         ZkRecovery rebuilds = new ZkRecovery(node, storage.rescueCalls());

@@ -7,6 +7,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
+import io.millrace.database.table.LiveTables;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.identity.ClusterMemory;
 import io.millrace.storage.replica.Replicas;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
  */
 public record ZkRecoveryNode(NodeConfig config, ZooKeeperConfig zooKeeper, Znodes session, WriterFence fence,
         PartStore store, ClusterMemory memory,
-        Supplier<Catalog> catalog, Replicas replicas, Optional<List<String>> adopted, Supplier<List<String>> notReady,
+        Supplier<Catalog> catalog, LiveTables tables, Replicas replicas, Optional<List<String>> adopted, Supplier<List<String>> notReady,
         NodeRestart restart,
         Failpoints failpoints) {
 

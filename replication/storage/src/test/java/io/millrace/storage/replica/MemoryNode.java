@@ -81,8 +81,8 @@ public abstract class MemoryNode {
         znodes = cluster.zooKeeper.connect();
         WriterFence fence = WriterFence.open(znodes, setup.ticker(), name, setup.installationId(), setup.instanceId(),
                 setup.timeout());
-        Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(20), setup.threads());
-        ephemerals.start(TestLoops.on(Threads.PLATFORM));
+        Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(20));
+        ephemerals.start(TestLoops.on(setup.threads()));
         context = new ReplicaContext(store, znodes, fence, new Committer(znodes, fence, setup.timeout(), failpoints),
                 ephemerals, new Members(znodes, ephemerals), cluster.new Wire(), setup.ticker(), setup.threads(),
                 setup.clock(), setup.partIds(), failpoints, this::fault);
