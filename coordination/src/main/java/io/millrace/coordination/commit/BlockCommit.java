@@ -53,7 +53,7 @@ public record BlockCommit(String token, List<LedgerAdvance> ledgers, List<Target
         }
     }
 
-    /** What the znode of a target's hash says. A spread one names the table partitions of all shards, so that each hears of their drop. */
+    /** The value of a target's hash znode. A hash that counts in all shards lists the table partitions of all, so each sees their drop. */
     BlockRecord recordOf(TargetCommit target) {
         if (target.hash().filter(spread::containsKey).isEmpty()) {
             return BlockRecord.of(target.entry());

@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The dedup window of one table: forgets its oldest block hashes. Owned by one thread at a time, the one that runs the
- * table's chores. It remembers the age of the hashes it has read, so each is read once.
+ * The dedup window of one table: forgets its oldest block hashes. Owned by one thread at a time, the one that runs the table's log
+ * maintenance. It remembers the age of the hashes it has read, so each is read once.
  */
 public final class BlockWindow {
     /** ClickHouse's default of {@code replicated_deduplication_window}. */
@@ -79,7 +79,7 @@ public final class BlockWindow {
             return 0;
         }
         learnAges(names);
-        // Not of the names: another node may have pruned some of them since they were listed.
+        // Count the hashes that were read, not the listed names: another node may have pruned some since the listing.
         int surplus = ages.size() - keptCount;
         long cutoffMs = limits.maxAge().map(age -> cutoffMs(sameLife, age, nowMs)).orElse(Long.MIN_VALUE);
         List<String> oldest = new ArrayList<>();
@@ -101,7 +101,7 @@ public final class BlockWindow {
         return deleted;
     }
 
-    /** Hashes from before this time are too old. Only a write tells ZooKeeper's time, so it is asked only when a hash looks old. */
+    /** Hashes from before this time are too old. Reading ZooKeeper's time takes a write, so it is done only when a hash looks old. */
     private long cutoffMs(ZnodeOp sameLife, Duration maxAge, long nowMs) {
         if (ages.values().stream().noneMatch(age -> age.writtenAtMs() < nowMs - maxAge.toMillis())) {
             return Long.MIN_VALUE;
@@ -129,8 +129,8 @@ public final class BlockWindow {
     }
 
     /**
-     * Those that are as old as remembered. A hash that was forgotten, by a drop of its partition or by another node's
-     * pruning, may have come anew: it is young, and protects its block. The next call counts it as what it is.
+     * Leaves out the hashes that were rewritten since their age was read. A hash that a partition drop or another node's pruning deleted
+     * may have been inserted again: it is then young, and must protect its block. The next call reads its new age.
      */
     private List<String> withoutRewritten(List<String> names) {
         List<String> out = new ArrayList<>();
@@ -154,7 +154,7 @@ public final class BlockWindow {
 
     private int delete(ZnodeOp sameLife, List<String> names) {
         List<ZnodeOp> ops = new ArrayList<>(List.of(sameLife));
-        // A hash that was deleted and comes anew just now loses its place in the window: no version tells it from the old one.
+        // A hash that is deleted and created again just now loses its place in the window: it has the same version as the old one.
         names.forEach(name -> ops.add(new ZnodeOp.Delete(path(name), Znodes.ANY_VERSION)));
         try {
             znodes.multi(ops);

@@ -181,7 +181,7 @@ final class BlockWrite implements FencedWrite<List<Long>> {
         if (isWhole) {
             return Optional.empty();
         }
-        // All or nothing: one of its writes tells about the rest.
+        // The multi is atomic, so finding one of its writes proves all of them.
         if (isFound || hasOwnToken()) {
             return Optional.of(indexes);
         }

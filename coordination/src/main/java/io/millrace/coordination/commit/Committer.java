@@ -48,7 +48,7 @@ public final class Committer {
     private final Failpoints failpoints;
     private final LogHeads heads;
     private final LogSearch search;
-    /** By token: commits that a caller was told are unknown. */
+    /** Commits whose outcome was reported to the caller as unknown, by token. */
     private final Map<String, Unresolved> unresolved = new ConcurrentHashMap<>();
 
     /** Where to search for a commit's entries, and which of its targets were found to have the block before. */
@@ -67,7 +67,7 @@ public final class Committer {
     }
 
     /**
-     * Tells that this log index is in the table's log already. Optional: it shortens the search after a lost reply, and
+     * Records that this log index is in the table's log already. Optional: it shortens the search after a lost reply, and
      * keeps it within what truncation leaves. The applier of the local replica calls this as it goes.
      */
     public void seen(TablePath table, long logIndex) {
@@ -219,7 +219,7 @@ public final class Committer {
                     unresolved.put(commit.token(), new Unresolved(lowerBounds, results));
                     throw e;
                 }
-                // Whoever wrote the ledgers since has taken over; what they say is what was consumed.
+                // The writer of the ledgers since then is their new owner; the ledgers record what was consumed.
                 unresolved.remove(commit.token());
                 Set<LedgerKey> moved = new HashSet<>();
                 commit.ledgers().forEach(advance -> moved.add(advance.key()));
@@ -233,7 +233,7 @@ public final class Committer {
             }
         }
 
-        /** The caller was told before that the outcome is unknown: an entry may be there. */
+        /** An earlier call ended with an unknown outcome, so the commit's entry may already be in the log. */
         private CommitOutcome resolveThenCommit() {
             BlockWrite whole = write();
             Optional<List<Long>> found = fence.settle(whole::find, deadline);
@@ -302,7 +302,7 @@ public final class Committer {
             return Optional.empty();
         }
 
-        /** A ledger has another version: it is another owner's, or this very commit was applied in an earlier life. */
+        /** A ledger has another version: it is another owner's, or this very commit was applied earlier. */
         private CommitOutcome fencedOrCommitted() {
             Set<LedgerKey> moved = new HashSet<>();
             for (LedgerAdvance advance : commit.ledgers()) {

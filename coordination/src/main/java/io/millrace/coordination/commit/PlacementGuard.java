@@ -90,7 +90,7 @@ public final class PlacementGuard implements CommitGuard {
                         && then.get().slots().equals(now.slots()))) {
             throw new StaleBlockException("the placement of table " + table + " has changed");
         }
-        // Nobody looks at the slots of rows while that would change nothing.
+        // Writers check the slots of rows only for a guarded placement, so this block was not checked.
         if (use.hasStrays && now.isGuarded()
                 && use.assumed.stream().flatMap(Optional::stream).noneMatch(Placement::isGuarded)) {
             throw new StaleBlockException("the placement of table " + table + " is enforced again");

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** How much the entries of a block tell of their transaction. A commit whose request is too large tells less, in this order. */
+/** How much the log entries of a block record about their transaction. A commit that is too large falls back in this order. */
 enum ScopeDetail {
     /** Every entry carries the positions, or as many as fit the budget. */
     FULL,
@@ -43,7 +43,7 @@ enum ScopeDetail {
         return new Fields().withObjects("positions", PositionCodec.encode(positions)).toJson().length();
     }
 
-    /** Empty if no less may be told: a cut must be able to see that rows came from Kafka. */
+    /** The next lower level of detail; empty if none is allowed, since a backup's cut must see that rows came from Kafka. */
     Optional<ScopeDetail> less(BlockCommit commit) {
         return switch (this) {
             case FULL -> Optional.of(LEAST);

@@ -16,8 +16,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * One look at the hashes of a block that is spread over shards. A repeat may be routed in another way, so a hash in any shard makes it a
- * duplicate in all. Two repeats that go to different shards at the same time still meet: each raises the <i>stripe</i> of its hash,
+ * One read of the hashes of a block that is spread over shards. A repeat may be routed in another way, so a hash in any shard makes it a
+ * duplicate in all. Two repeats that go to different shards at the same time still conflict: each raises the <i>stripe</i> of its hash,
  * {@code /cluster/inserts/<n>}, at the version that it read before the hashes.
  *
  * @param found the hashes that a shard has

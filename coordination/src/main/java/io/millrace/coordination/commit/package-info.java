@@ -1,5 +1,5 @@
 /**
- * One block, any number of targets, one multi; and the other changes of a table's log.
+ * Commits a block to any number of tables in one multi, and appends the other changes of a table's log.
  *
  * <h2>Terms</h2>
  * <i>token</i>: random text that marks everything one commit writes. <i>target</i>: a table that gets parts of the
@@ -28,9 +28,9 @@
  * check   &lt;table&gt;/blocks/&lt;hash&gt;    instead of these three, for a target that was found to have the block
  * </pre></li>
  * <li>Apply: the caller applies the entries and acknowledges.</li>
- * <li>Copy the offset: the caller tells Kafka, for lag tools.</li>
+ * <li>Copy the offset: the caller commits it to Kafka, for lag tools.</li>
  * </ol>
- * When an operation of step 3 does not fit:
+ * When an operation of step 3 fails:
  * <ul>
  * <li>ledger: another owner has taken over: {@code Fenced}. Nothing is written. The caller drops the prepared parts
  * and stops the topic partition. No decision ever rests on a read, a lock held in memory, or a live session.</li>
@@ -44,15 +44,15 @@
  * All targets get the block and all ledgers advance, or nothing happens. A commit is applied at most once, however often
  * it is sent; see the fence package for the argument. A block hash goes with its rows: after a drop,
  * {@link DroppedBlocks} deletes it. If the block still has rows in other table partitions, the hash stays and lists the dropped ones.
- * Whoever repeats the block then inserts the rows of these alone, each partition under a hash of its own.
+ * A retry of the block then inserts the rows of these alone, each partition under a hash of its own.
  *
  * <h2>After a lost reply</h2>
  * The fence is raised, then the log of the first target is searched for the token above the index that was known before
- * sending; for a commit without targets the ledger's token tells. If this does not succeed in time the caller gets an
+ * sending; for a commit without targets the ledger's token decides. If this does not succeed in time the caller gets an
  * UnknownOutcomeException, deletes nothing, and calls commit again with the very same block commit. Where the log was truncated
  * past the place, a ledger or block hash with the token says that it was applied, and a ledger that only the multi, or only
  * somebody else's one write, can have moved says that it was not. If others have moved all ledgers on since, the outcome is
- * {@code Overtaken}: the ledgers are theirs, and the parts are kept until the table's state tells.
+ * {@code Overtaken}: the ledgers are theirs, and the parts are kept until the table's state shows the outcome.
  *
  * <h2>After a crash</h2>
  * The next start opens the fence, then reads the logs to their end: prepared parts that are not named there never will

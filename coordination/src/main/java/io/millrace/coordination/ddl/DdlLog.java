@@ -169,9 +169,9 @@ public final class DdlLog {
     }
 
     /**
-     * Makes sure that the log can be followed from an index on. Asked after reading: the mark is raised before anything is deleted.
+     * Makes sure that the log can be followed from an index on. Call it after reading: the mark is raised before anything is deleted.
      *
-     * @throws DdlTruncatedException it cannot
+     * @throws DdlTruncatedException it cannot be followed from there
      */
     public void requireKept(long fromIndexExclusive) {
         long firstKept = firstKeptIndex();
@@ -221,14 +221,14 @@ public final class DdlLog {
                 if (out.isEmpty()) {
                     throw e;
                 }
-                return out; // what precedes it can be applied; the next read tells
+                return out; // the statements before it can be applied; the next read reports the failure
             }
             out.add(new IndexedStatement(index, statement, znode.writtenAtMs()));
         }
         return out;
     }
 
-    /** Whether a log that is worth not listing has only a few numbers above this one, and a statement at each. */
+    /** Whether a log that is too long to list cheaply has only a few numbers above this one, and a statement at each. */
     private boolean endsWithoutGap(ChildCounts counts, long fromIndexExclusive) {
         return counts.present() > ALWAYS_LISTED && counts.createdEver() - fromIndexExclusive <= NEAR_END
                 && LongStream.range(fromIndexExclusive + 1, counts.createdEver())
@@ -248,7 +248,7 @@ public final class DdlLog {
         return znodes.children(LOG).stream().mapToLong(DdlLog::parse).max();
     }
 
-    /** Tells of new statements, with the freedoms of {@link Znodes#watch}. */
+    /** Calls back on new statements, with the weak guarantees of {@link Znodes#watch}. */
     public Watch watch(Runnable onChange) {
         znodes.ensurePath(LOG);
         return znodes.watch(LOG, onChange);
@@ -332,7 +332,7 @@ public final class DdlLog {
     }
 
     /**
-     * Deletes the results of a statement that goes itself. Harmless to repeat and to run on several nodes at once.
+     * Deletes the results of a statement that is being deleted. Harmless to repeat and to run on several nodes at once.
      *
      * @throws RetriableException interrupted; to be called again
      */

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How far each node has applied the log. An entry is of a data directory, not of a name: one that was emptied has applied nothing,
- * whatever its node had said before, and one that was started under another name is one. Stateless; for any thread.
+ * How far each node has applied the log. An entry belongs to a data directory, not to a node name: an emptied directory counts as having
+ * applied nothing, whatever its node reported before, and a renamed node counts once. Stateless; for any thread.
  */
 public final class DdlProgress {
     private static final String ROOT = "/ddl/applied";
@@ -40,7 +40,7 @@ public final class DdlProgress {
     }
 
     /**
-     * Tells that this node has stored the effect of all statements up to this one, and will never read them again.
+     * Reports that this node has stored the effect of all statements up to this one, and will never read them again.
      *
      * @throws RetriableException perhaps not written; call again
      */

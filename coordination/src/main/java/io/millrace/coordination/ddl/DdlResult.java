@@ -10,7 +10,6 @@ import java.util.Objects;
  * @param message   empty if it went well
  */
 public record DdlResult(int errorCode, String message) {
-    /** It went well. */
     public static final DdlResult OK = new DdlResult(0, "");
 
     public static final JsonCodec<DdlResult> CODEC = JsonCodec.of("ddl-result", 1, DdlResult.class);
@@ -19,7 +18,6 @@ public record DdlResult(int errorCode, String message) {
         Objects.requireNonNull(message, "message");
     }
 
-    /** Whether it went well. */
     public boolean isOk() {
         return errorCode == 0;
     }

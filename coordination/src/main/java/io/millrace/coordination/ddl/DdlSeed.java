@@ -28,7 +28,7 @@ public final class DdlSeed {
         String statement = LoggedStatement
                 .of(token, node, "SELECT 'ZooKeeper was rebuilt, see " + SnapshotMark.PATH + "'", Map.of())
                 .encode();
-        znodes.put(DdlLog.path(0), statement); // truncation counts on the first of all being there
+        znodes.put(DdlLog.path(0), statement); // truncation relies on the very first statement being there
         znodes.put(DdlLog.path(snapshot.index()), statement);
         return znodes;
     }

@@ -2,7 +2,7 @@ package io.millrace.coordination.ddl;
 
 import io.millrace.coordination.failure.CorruptionException;
 
-/** The log no longer has all statements that follow on an index. Only who was forgotten by the cluster, or has an old copy of its disk, meets this. */
+/** The log no longer has all statements after an index. Only a removed node, or one with an old copy of its disk, gets this. */
 public final class DdlTruncatedException extends CorruptionException {
     private static final long serialVersionUID = 1L;
 

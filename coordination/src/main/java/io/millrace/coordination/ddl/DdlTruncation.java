@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the beginning of the log by a snapshot. The steps are told in the package's documentation. Owned by the thread that does the
- * chores; harmless on several nodes at once.
+ * Replaces the beginning of the log by a snapshot. The steps are described in the package's documentation. Owned by the log maintenance
+ * thread; harmless on several nodes at once.
  */
 public final class DdlTruncation {
     private static final Logger LOG = LoggerFactory.getLogger(DdlTruncation.class);
     /** The first format level that starts from a snapshot. */
     private static final int READS_SNAPSHOTS = 2;
-    /** In one go, as other chores wait meanwhile. */
+    /** The limit for one run, because other maintenance waits meanwhile. */
     private static final int MOST_DELETED = 2000;
     private static final int DELETE_BATCH = 500;
 
@@ -32,10 +32,10 @@ public final class DdlTruncation {
     private final DdlSnapshots snapshots;
     private final DdlProgress progress;
     private final int keptStatements;
-    /** Who held it up when that was last logged. */
+    /** The node that was last logged as blocking truncation. */
     private String heldUpBy = "";
 
-    /** What is decided upon: nobody who started after {@code mark} was read has an older snapshot than that. */
+    /** The state that truncation decides on. No node that started after {@code mark} was read has an older snapshot than that. */
     private record Seen(Versioned<SnapshotMark> mark, DdlProgress.Slowest slowest) {}
 
     /** @param keptStatements that all nodes have applied, and that stay all the same; the last one always does */
@@ -100,7 +100,7 @@ public final class DdlTruncation {
         apply(ops); // step 6
     }
 
-    /** Stands at the beginning for nodes that know of no snapshots: they cannot read it, and so take nothing that follows for all there is. */
+    /** The first statement of a truncated log. Releases without snapshots cannot read it, so they never take the log for complete. */
     private LoggedStatement guard() {
         return LoggedStatement
                 .of("truncated", fence.node(), "SELECT 'The log is truncated, see " + SnapshotMark.PATH + "'", Map.of())

@@ -38,7 +38,7 @@ public final class NodeRemoval {
                 .<ZnodeOp> flatMap(
                         path -> znodes.read(path).map(found -> new ZnodeOp.Delete(path, found.version())).stream())
                 .toList();
-        requireStopped(node); // a start after this look changes the version of the fence
+        requireStopped(node); // a node that starts after this check changes the version of the fence
         try {
             if (!ops.isEmpty()) {
                 znodes.multi(ops);

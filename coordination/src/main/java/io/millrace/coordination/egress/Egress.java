@@ -9,7 +9,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /**
- * The way to S3 and to Iceberg catalogs. Immutable.
+ * How the node connects to S3 and to Iceberg catalogs. Immutable.
  *
  * @param tls only its authorities count, in addition to Java's. Certificates are always checked
  */

@@ -137,7 +137,7 @@ public final class ProxyRules extends ProxySelector {
         try {
             return Optional.of(InetAddress.ofLiteral(host));
         } catch (IllegalArgumentException _) {
-            return Optional.empty(); // a name
+            return Optional.empty(); // a host name, not an address
         }
     }
 

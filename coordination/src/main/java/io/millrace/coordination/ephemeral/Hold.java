@@ -12,7 +12,7 @@ public interface Hold extends Loop.Lease {
         return state() == HoldState.HELD;
     }
 
-    /** The value of the one who has it, when blocked; empty text otherwise. */
+    /** The value written by the present owner, when blocked; empty text otherwise. */
     String blockedBy();
 
     /** Stops keeping it and deletes it if it is ours; if the service cannot be reached, in a later round or with the session. */

@@ -7,7 +7,7 @@ package io.millrace.coordination.failure;
 @FunctionalInterface
 public interface FaultHandler {
     /**
-     * Tells of a fault; the first one decides how the process ends.
+     * Reports a fault; the first one decides how the process ends.
      *
      * @param where what the thread was doing, for the log
      */

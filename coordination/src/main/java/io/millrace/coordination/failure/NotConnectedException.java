@@ -1,6 +1,6 @@
 package io.millrace.coordination.failure;
 
-/** There is no connection to ZooKeeper, which the session has told once for all callers: nobody needs to log it again. */
+/** There is no connection to ZooKeeper. The session has logged that once for all callers, so they need not log it again. */
 public class NotConnectedException extends RetriableException {
     private static final long serialVersionUID = 1L;
 

@@ -4,7 +4,7 @@ package io.millrace.coordination.fence;
 public final class FenceFailpoints {
     /** A reply was lost; the fence is about to be raised. */
     public static final String BEFORE_SETTLING = "fence.3.before";
-    /** It is raised, and known whether the write was applied; nobody has been told. */
+    /** The fence is raised and the outcome of the write is known; the caller has not got it yet. */
     public static final String AFTER_SETTLING = "fence.3.after";
 
     private FenceFailpoints() {}

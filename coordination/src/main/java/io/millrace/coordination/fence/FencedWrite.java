@@ -10,7 +10,6 @@ import java.util.Optional;
  * @param <R> what is known of it once it is applied
  */
 public interface FencedWrite<R> {
-    /** The operations. */
     List<ZnodeOp> ops();
 
     /** The result, from what {@link io.millrace.coordination.znode.Znodes#multi} returned for the operations. */

@@ -29,7 +29,7 @@ public record KnownWriter(String node, String installationId, String instanceId,
         return znodes.children(WriterRecord.ROOT).stream().map(ZnodeName::unescape).sorted().toList();
     }
 
-    /** Tells of nodes that start for the first time or are dropped, with the freedoms of {@link Znodes#watch}. */
+    /** Calls back when a node first starts or is dropped, with the weak guarantees of {@link Znodes#watch}. */
     public static Watch watch(Znodes znodes, Runnable onChange) {
         return znodes.watch(WriterRecord.ROOT, onChange);
     }

@@ -3,7 +3,7 @@ package io.millrace.coordination.fence;
 import io.millrace.coordination.znode.ZnodeOp;
 import java.util.List;
 
-/** Is told of each transaction that passes a fence. Called on the writing thread; it must be quick and must not throw. */
+/** Listens to each transaction that passes a fence. Called on the writing thread; it must be quick and must not throw. */
 public interface WriteNotes {
 
     WriteNotes NONE = _ -> Note.NONE;

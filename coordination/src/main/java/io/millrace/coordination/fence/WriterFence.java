@@ -95,9 +95,9 @@ public final class WriterFence {
                 return;
             } catch (ZnodeConflictException | UnknownOutcomeException | RetriableException e) {
                 rescue.requireOff();
-                // Each write expects what was read, so that sending it again is harmless; then the read tells.
+                // Each write expects the version that was read, so resending is harmless; the next read shows the outcome.
                 if (!retry.pause(deadline)) {
-                    // The session tells for how long there is none; here that would be another message at each try.
+                    // The session logs the outage's duration; including it here would make the message differ at each try.
                     String why = e instanceof NotConnectedException ? "no connection" : String.valueOf(e.getMessage());
                     throw new RetriableException(
                             "node " + node + " could not raise its fence at " + path + ": " + why, e);
@@ -126,7 +126,7 @@ public final class WriterFence {
         return found.get().version() + 1;
     }
 
-    /** Says so if ZooKeeper has the fence lower than this process has raised it. A server that lags shows that too. */
+    /** Describes the difference if ZooKeeper's fence is lower than this process raised it. A lagging server can cause that too. */
     public Optional<String> difference() {
         int raised = version.get();
         return znodes.read(path)
@@ -136,7 +136,7 @@ public final class WriterFence {
                         + ", although it was raised to " + raised + ": ZooKeeper was restored from an older copy");
     }
 
-    /** From now on they are told of each write. */
+    /** Sets the listener that is notified of each write from now on. */
     public void noteIn(WriteNotes told) {
         notes = told;
     }
@@ -147,8 +147,8 @@ public final class WriterFence {
     }
 
     /**
-     * For parts that are prepared already. Whoever judges them later must {@linkplain #settle settle} first. It asks nobody, so it may be
-     * stale; then a commit that checks it fails.
+     * A fence token for parts that are already prepared. Code that later decides their fate must {@linkplain #settle settle} first.
+     * The token is made without asking ZooKeeper, so it may be stale; then a commit that checks it fails.
      *
      * @throws RetriableException the fence is not raised yet
      */
@@ -162,7 +162,7 @@ public final class WriterFence {
     }
 
     /**
-     * In the place of a pledge that was stale. It asks ZooKeeper, and does not raise the fence, so the node's other pledges stay good.
+     * Replaces a stale fence token. It asks ZooKeeper, and does not raise the fence, so the node's other tokens stay valid.
      *
      * @throws SupersededException another instance of this node has started
      */
@@ -171,7 +171,6 @@ public final class WriterFence {
         return pledge();
     }
 
-    /** The node's name. */
     public String node() {
         return node;
     }
@@ -217,7 +216,7 @@ public final class WriterFence {
                 refresh();
                 failure = e;
             } catch (NotConnectedException e) {
-                throw e; // has waited long enough, and whoever asks knows how long to go on
+                throw e; // the call has already waited for a connection; the caller decides whether to retry
             } catch (RetriableException e) {
                 failure = e;
             } catch (UnknownOutcomeException e) {
@@ -355,7 +354,7 @@ public final class WriterFence {
         Znode seen = znodes.read(path).orElseThrow(this::deleted);
         seenInSession = session;
         WriterRecord found = WriterRecord.CODEC.parse(seen.text(), path);
-        // A stale read may show the time before this instance; then the version is below.
+        // A stale read may show the record of an earlier instance; its version is then lower.
         if (!found.equals(record) && seen.version() >= version.get()) {
             throw new SupersededException("another process has started as node " + node + ": instance="
                     + found.instanceId() + " installation=" + found.installationId() + "; this one is instance="
@@ -364,7 +363,7 @@ public final class WriterFence {
         return seen;
     }
 
-    /** A node is removed only while it has no session. So a fence that goes within one was deleted by hand, and perhaps all else too. */
+    /** A node is removed only while it has no session. So a fence that vanishes in a session was deleted by hand, perhaps with all else. */
     private RuntimeException deleted() {
         return seenInSession != 0 && seenInSession == znodes.sessionId()
                 ? rescue.enter("its znodes were deleted from ZooKeeper while it ran: " + path + " is gone")
@@ -375,7 +374,6 @@ public final class WriterFence {
         version.accumulateAndGet(seen, Math::max);
     }
 
-    /** The node's ticker, for deadlines of writes. */
     public Ticker ticker() {
         return ticker;
     }

@@ -20,9 +20,9 @@
  * token, in reads of one session that has seen the raised fence. There: applied. Not there: not applied, and it never
  * will be; send it again with the new version.</li>
  * </ol>
- * What is only a note of how far a node is, and written again and again, checks the fence and is not settled.
+ * A progress report, which is overwritten again and again, checks the fence but is not settled.
  * <p>
- * Another node may commit parts that this one has prepared. Its multi then checks this fence too, at the version of a <i>pledge</i>. So
+ * Another node may commit parts that this one has prepared. Its multi then checks this fence too, at the version in a fence token. So
  * step 3 also ends what other nodes have under way with this node's parts.
  *
  * <h2>Failpoints</h2>

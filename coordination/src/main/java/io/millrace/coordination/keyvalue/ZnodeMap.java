@@ -47,7 +47,7 @@ public final class ZnodeMap {
     private final String root;
     private final String rows;
 
-    /** May refuse a put by throwing. What it was told still holds when the put is applied. */
+    /** May refuse a put by throwing. Its arguments are still accurate when the put is applied. */
     @FunctionalInterface
     public interface Admission {
         /** @param keyCount of the map after the put; exact if the put adds keys */

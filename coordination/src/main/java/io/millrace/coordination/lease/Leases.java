@@ -22,7 +22,7 @@ public final class Leases {
     }
 
     /**
-     * Tries to get the lease, and goes on trying, until the hold is closed. The lease is had while its state is
+     * Tries to get the lease, and goes on trying, until the hold is closed. The lease is held while its state is
      * {@code HELD}. A node that has {@linkplain Ephemerals#resign resigned} leaves it to others.
      *
      * @param owner the node's name; a lease left by an earlier run of the same node is taken over at once

@@ -1,5 +1,5 @@
 /**
- * Leases: one node at a time does a chore, such as truncating a log or pruning a dedup window.
+ * Leases: one node at a time does a maintenance task, such as truncating a log or pruning a dedup window.
  *
  * <h2>Layout</h2>
  * <pre>
@@ -7,7 +7,7 @@
  * </pre>
  *
  * <h2>Guarantees</h2>
- * A lease saves work, nothing more: two nodes may believe that they hold it. Every chore must be harmless when two do it
+ * A lease saves work, nothing more: two nodes may believe that they hold it. Every such task must be harmless when two do it
  * at once.
  */
 @NullMarked

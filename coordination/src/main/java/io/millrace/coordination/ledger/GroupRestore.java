@@ -23,7 +23,7 @@ public record GroupRestore(String group, List<String> topics, Instant cutAt, Map
         ledgers = Collections.unmodifiableMap(new LinkedHashMap<>(ledgers));
     }
 
-    /** The same in pieces, each with one ledger or with ledgers of at most so many characters. */
+    /** Splits it into batches, each with one ledger or with ledgers of at most so many characters. */
     List<GroupRestore> split(long maxChars) {
         List<GroupRestore> pieces = new ArrayList<>();
         Map<LedgerKey, LedgerState> piece = new LinkedHashMap<>();

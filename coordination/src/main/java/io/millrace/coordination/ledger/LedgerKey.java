@@ -39,7 +39,7 @@ public record LedgerKey(String cluster, String group, String topic, int topicPar
         return new LedgerKey(otherCluster, group, topic, topicPartition);
     }
 
-    /** Where the names alone lead, whatever the cluster. */
+    /** The key without a cluster: that of the shared path, which only the names determine. */
     public LedgerKey shared() {
         return in("");
     }

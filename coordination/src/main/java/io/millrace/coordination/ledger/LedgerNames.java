@@ -41,7 +41,7 @@ public final class LedgerNames {
     /**
      * The ledger of a topic partition in a Kafka cluster, as far as it is decided; decides nothing.
      *
-     * @param cluster the cluster's id, empty if its brokers tell none: then the names alone count
+     * @param cluster the cluster's id, empty if its brokers report none: then the names alone count
      */
     public LedgerKey find(String cluster, String group, String topic, int topicPartition) {
         LedgerKey named = new LedgerKey(group, topic, topicPartition);
@@ -49,12 +49,12 @@ public final class LedgerNames {
     }
 
     /**
-     * As {@link #find}, and decides whose the names are if nobody has asked before. Ledgers of before then
+     * As {@link #find}, and decides which cluster owns the names if that is still open. Older ledgers
      * belong to the cluster whose topic they count for.
      *
      * @param isOfTopic whether a ledger may count for the caller's topic
-     * @param isSure    whether ledgers of which none does are another cluster's; if not, they may be of a topic of the same
-     *                  cluster that was deleted, and those who still use them may be about to notice
+     * @param isSure    whether ledgers that all fail that test are another cluster's; if not, they may be of a topic of the same
+     *                  cluster that was deleted, and their consumers may be about to notice
      * @return empty if it depends on {@code isSure}
      * @throws RetriableException not decided within the timeout
      */
@@ -106,7 +106,7 @@ public final class LedgerNames {
 
     /**
      * @param decided where the cluster's ledger is; empty if nobody has decided that
-     * @param owner   whose the names are, as written
+     * @param owner   the cluster that owns the names, as stored
      */
     private record Found(Optional<LedgerKey> decided, Optional<Versioned<NameOwner>> owner) {}
 
@@ -116,7 +116,7 @@ public final class LedgerNames {
         Optional<Versioned<NameOwner>> owner = found.get(1)
                 .map(znode -> new Versioned<>(NameOwner.CODEC.parse(znode.text(), path(named)), znode.version()));
         if (found.getFirst().isPresent()) {
-            return new Found(Optional.of(own), owner); // whoever has the names: it is never given up again
+            return new Found(Optional.of(own), owner); // a ledger in the cluster's own path stays in use, whichever cluster owns the names
         }
         return new Found(owner.map(Versioned::value)
                 .filter(each -> each.isDecidedFor(cluster))

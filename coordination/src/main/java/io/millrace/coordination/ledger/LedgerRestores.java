@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 
 /** Sets ledgers back, all of them or none, in a transaction that somebody else sends. Stateless; for any thread. */
 public final class LedgerRestores {
-    /** The head, whose children are the pieces. It is never deleted, so none of its versions comes again. */
+    /** The parent of the stored batches. It is never deleted, so its versions never repeat. */
     private static final String HEAD = "/cluster/restored-ledgers";
     private static final ValueFormat DUE_FORMAT = new ValueFormat("restored-ledgers-due", 1);
     private static final long PIECE_CHARS = 100_000;
@@ -53,7 +53,7 @@ public final class LedgerRestores {
      * conflict, ask for them again.
      *
      * @param restores  no two have the same ledger
-     * @param roomBytes what the transaction has left. If they need more, they are stored as pieces, and one operation makes these due
+     * @param roomBytes what the transaction has left. If they need more, they are stored in batches; one operation marks these pending
      * @throws RetriableException ZooKeeper does not answer
      */
     public List<ZnodeOp> ops(List<GroupRestore> restores, long roomBytes) {
@@ -69,7 +69,7 @@ public final class LedgerRestores {
         return List.of(new ZnodeOp.SetData(HEAD, DUE_FORMAT.encode(new Fields()), version));
     }
 
-    /** Returns the version of the head that has exactly these pieces. What others stored and did not publish is lost to them. */
+    /** Stores the batches, and returns the head's version that has exactly these. Deletes unpublished batches of other restores. */
     private int store(List<GroupRestore> restores) {
         znodes.ensurePath(HEAD);
         Znode head = znodes.read(HEAD).orElseThrow(() -> new RetriableException("the ZooKeeper server lags: " + HEAD));
@@ -94,9 +94,9 @@ public final class LedgerRestores {
     }
 
     /**
-     * Writes the pieces that are due into their ledgers. Whoever relies on a position calls it first; it is one read if none is due.
+     * Writes pending batches into their ledgers. Call it before relying on a position; it costs one read if none is pending.
      *
-     * @throws RetriableException some are still due
+     * @throws RetriableException some are still pending
      */
     public void finish() {
         if (znodes.read(HEAD).filter(LedgerRestores::isDue).isPresent()) {
@@ -118,7 +118,7 @@ public final class LedgerRestores {
         return true;
     }
 
-    /** The piece goes in the same transaction, so it is applied once however many try. */
+    /** Deletes the batch in the same transaction, so it is applied once however many nodes try. */
     private void apply(String path, GroupRestore piece, int headVersion) {
         List<ZnodeOp> ops = new ArrayList<>(
                 List.of(new ZnodeOp.Check(HEAD, headVersion), new ZnodeOp.Delete(path, Znodes.ANY_VERSION)));

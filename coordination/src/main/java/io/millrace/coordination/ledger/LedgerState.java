@@ -18,7 +18,7 @@ import java.util.Objects;
  * @param gaps        the latest gaps, at most {@link #MAX_GAPS}; the counters keep their sum
  * @param token       of the last write
  * @param formerTopicIds ids of topics of that name that were deleted, the latest last, at most {@link #MAX_FORMER}: an id never
- *                    comes again, so whoever says that the topic has one of these lags behind
+ *                    comes again, so a broker that says the topic has one of these lags behind
  * @param shard       the shard whose own tables need all messages of the topic partition; empty if none was recorded
  */
 public record LedgerState(String topicId, long nextOffset, int leaderEpoch, String owner, long epoch,

@@ -74,7 +74,7 @@ public final class Ledgers {
         return new LedgerRestores(znodes, ticker, timeout, tokens, writer);
     }
 
-    /** The ledger as seen now, if there is one. It may be older than the newest; writes by its version are the truth. */
+    /** The ledger as seen now, if there is one. It may be older than the newest; only a write by its version proves it current. */
     public Optional<Versioned<LedgerState>> read(LedgerKey key) {
         return znodes.read(key.path())
                 .map(

@@ -17,7 +17,7 @@ record NameOwner(String cluster, List<String> others) {
         others = List.copyOf(others);
     }
 
-    /** Nobody has asked yet. */
+    /** No cluster has claimed the names yet. */
     static final NameOwner NOBODY = new NameOwner("", List.of());
 
     boolean isDecidedFor(String asking) {

@@ -14,8 +14,8 @@
  * /kafka-clusters/&lt;cluster&gt;/&lt;group&gt;/&lt;topic&gt;/&lt;topic partition&gt;
  *                                                 ledger/1, of another Kafka cluster with equal names
  * /cluster/restored-groups/&lt;group&gt;                restored-topics/1: the time of the cut that each topic or pattern was taken back to
- * /cluster/restored-ledgers                       restored-ledgers-due/1 while its children are due; otherwise empty
- * /cluster/restored-ledgers/&lt;n&gt;                   group-restore/1: a piece, with ledgers as a restore wants them
+ * /cluster/restored-ledgers                       restored-ledgers-due/1 while its children are pending; otherwise empty
+ * /cluster/restored-ledgers/&lt;n&gt;                   group-restore/1: a batch of ledger states to restore
  * </pre>
  *
  * Names of groups and topics are unique within a Kafka cluster only. The cluster that uses them first owns the path without a
@@ -29,19 +29,19 @@
  *
  * <p>
  * A restore writes ledgers in the transaction that publishes its tables, with a higher epoch and the counters of the backup. If they do
- * not fit, it stores them as <i>pieces</i> first, and that transaction only makes the pieces <i>due</i>. Then whoever wants to take, move
- * or save a ledger applies them first. A piece is deleted in the transaction that applies it. Pieces that never became due have no effect,
- * and the next restore that needs pieces deletes them.
+ * not fit, it stores them in batches first, and that transaction only marks the batches as pending ("due"). Any code that takes, moves or
+ * saves a ledger applies pending batches first. A batch is deleted in the transaction that applies it. Batches that were never marked have
+ * no effect, and the next restore that needs batches deletes them.
  *
  * <p>
- * Seeks, and all writes of pieces, pass the node's fence. So its journal has them before any row depends on them.
+ * Seeks, and all writes of batches, pass the node's fence. So its journal has them before any row depends on them.
  *
  * <h2>Guarantees</h2>
  * consumed = inserted + filtered + skipped + deadLettered + gap in every state. The next offset moves only by a write
  * that expects the version its writer has read, so two owners never both advance from the same state.
  *
  * <h2>After a crash or an unknown outcome</h2>
- * Every write carries a token of its own, so its writer knows it again. Sending the same write again is harmless: both
+ * Every write carries a token of its own, so its writer can recognise it. Sending the same write again is harmless: both
  * expect the same version and at most one of them is applied.
  */
 @NullMarked

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A fact about a table. It says what is, never what should be done. */
+/** A fact about a table: it records what has happened, never a command to carry out. */
 public sealed interface LogEntry {
-    /** The random text by which the writer knows its own entry again. */
+    /** The random text by which the writer recognises its own entry. */
     String token();
 
     /** The replica that wrote the entry. */

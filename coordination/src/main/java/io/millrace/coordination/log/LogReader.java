@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one table's log on from where it has come to. A directory of a thousand names is listed only when it must be: having
+ * Reads one table's log incrementally. A directory of a thousand names is listed only when it must be: having
  * come to the end, the reader keeps the directory's counts of that moment, and later ones tell how many entries were made since.
  * If that many follow on the last one, they are all there are. Owned by one thread; what it remembers saves work, nothing more.
  */
@@ -103,7 +103,7 @@ public final class LogReader {
         return next >= end;
     }
 
-    /** Asked after reading: if the mark is still at or below the next index, nothing above was deleted before. */
+    /** Call it after reading: if the truncation mark is still at or below the next index, no unread entry was deleted. */
     private void requireKept(long fromIndexExclusive) {
         long firstKept = log.firstKeptIndex();
         if (firstKept > fromIndexExclusive + 1) {

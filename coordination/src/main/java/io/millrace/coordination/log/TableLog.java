@@ -108,7 +108,7 @@ public final class TableLog {
         return OptionalLong.empty();
     }
 
-    /** The highest index in the log now, if there is an entry; truncation never removes the meaning of older ones. */
+    /** The highest index in the log now, if there is an entry. */
     public OptionalLong lastIndex() {
         LogHead head = requireHead();
         int oldest = generationFrom(firstKeptIndex() - 1);
@@ -168,7 +168,7 @@ public final class TableLog {
         return count;
     }
 
-    /** Tells of new entries and of a roll, with the freedoms of {@link Znodes#watch}. */
+    /** Calls back on new entries and on a roll, with the weak guarantees of {@link Znodes#watch}. */
     public Watch watch(Runnable onChange) {
         LogHead head = requireHead();
         Watch entries = znodes.watch(head.directory(table), onChange);
@@ -253,7 +253,7 @@ public final class TableLog {
                                 mark.version())));
                 return;
             } catch (ZnodeConflictException | UnknownOutcomeException e) {
-                // Looked at again; a late write expects the same version, so it cannot lower the mark.
+                // The loop reads the mark again; a late write expects the same version, so it cannot lower the mark.
             }
         }
     }

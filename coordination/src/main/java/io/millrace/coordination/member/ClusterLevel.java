@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Whoever wants to write something that the previous release cannot read asks here before. Stateless; for any thread.
+ * Ask here before writing something that the previous release cannot read. Stateless; for any thread.
  * <p>
  * Live nodes count, and stopped ones, as they may be started again with the release that they had: a node that is stopped for its upgrade
- * can go back. Stopped nodes of {@linkplain RetiredLevels retired levels} cannot, and do not count. Who is gone for good is forgotten with
- * its znode {@code /writers/<node>}. A data directory that was started under another name since is one node, not two.
+ * can be downgraded. Stopped nodes of {@linkplain RetiredLevels retired levels} cannot, and do not count. A node that is gone for good is
+ * forgotten with its znode {@code /writers/<node>}. A data directory that was started under another name since is one node, not two.
  */
 public final class ClusterLevel {
     private final Znodes znodes;

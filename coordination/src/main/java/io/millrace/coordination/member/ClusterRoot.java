@@ -5,7 +5,7 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znodes;
 import java.util.Optional;
 
-/** What {@code /cluster/id} says of the tree below the root. Every value has the field {@code id}, which for most is no node's. */
+/** What {@code /cluster/id} says of the tree. Every value has the field {@code id}; in most, it matches no node's cluster id. */
 public sealed interface ClusterRoot {
     String PATH = "/cluster/id";
 
@@ -36,7 +36,7 @@ public sealed interface ClusterRoot {
                 : new Rebuilding(fields.string("former"), fields.string("savedOn"), fields.string("savedAs"));
     }
 
-    /** In the version at which releases up to format level 6 end: they would not compare the id with their disks. */
+    /** Uses the version that stops releases up to format level 6, because they would not compare the id with their disks. */
     default String encode() {
         return Members.CLOSED_FORMAT.encode(switch (this) {
             case Live live -> new Fields().with("id", live.id());

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The live nodes of one moment, for those who follow them: the next look reads only the nodes that have come since. Immutable. */
+/** A snapshot of the live nodes, for incremental refresh: the next one reads only the nodes that have joined since. Immutable. */
 public final class LiveNodes {
     public static final LiveNodes NONE = new LiveNodes(ChildCounts.NONE, Set.of(), Map.of());
 
@@ -25,7 +25,7 @@ public final class LiveNodes {
         this.byName = byName;
     }
 
-    /** With the freedoms of {@link Znodes#watch}. */
+    /** With the weak guarantees of {@link Znodes#watch}. */
     public static Watch watch(Znodes znodes, Runnable onChange) {
         return znodes.watch(Members.ROOT, onChange);
     }

@@ -15,7 +15,7 @@ import io.millrace.coordination.znode.Znodes;
 import java.util.List;
 import java.util.Optional;
 
-/** Who is there. Stateless; for any thread. */
+/** Registers and lists the live nodes. Stateless; for any thread. */
 public final class Members {
     static final String ROOT = "/nodes";
     private static final String CLUSTER = "/cluster";
@@ -66,7 +66,7 @@ public final class Members {
         return znodes.read(path(name)).map(znode -> NodeInfo.CODEC.parse(znode.text(), path(name)));
     }
 
-    /** Tells of nodes that come and go, with the freedoms of {@link Znodes#watch}. */
+    /** Calls back when nodes come and go, with the weak guarantees of {@link Znodes#watch}. */
     public Watch watch(Runnable onChange) {
         znodes.ensurePath(ROOT);
         return znodes.watch(ROOT, onChange);
@@ -86,7 +86,7 @@ public final class Members {
                 znodes.multi(List.of(new ZnodeOp.Create(CLUSTER_ID,
                         CLUSTER_FORMAT.encode(new Fields().with("id", candidate)), CreateMode.PERSISTENT)));
             } catch (ZnodeConflictException | UnknownOutcomeException e) {
-                // Whoever was first, the read tells.
+                // Another node may have been first; the next read shows the id that won.
             }
             found = readClusterId(znodes);
         }

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node tells of itself.
+ * What a node publishes about itself.
  *
  * @param name           unique in the cluster
  * @param installationId random, kept in the data directory

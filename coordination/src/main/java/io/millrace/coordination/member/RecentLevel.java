@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What {@link ClusterLevel} said a short while ago, for those who write too often to ask ZooKeeper each time. For any thread. */
+/** A cached answer of {@link ClusterLevel}, for writers that are too frequent to ask ZooKeeper each time. For any thread. */
 public final class RecentLevel {
     private static final Logger LOG = LoggerFactory.getLogger(RecentLevel.class);
     static final Duration MAX_AGE = Duration.ofSeconds(10);
@@ -23,7 +23,7 @@ public final class RecentLevel {
         this.askedNs = new AtomicLong(ticker.nanoTime() - MAX_AGE.toNanos());
     }
 
-    /** Whether no node is behind. While one caller asks, and when ZooKeeper is away, the last answer holds; at first that is no. */
+    /** Whether no node is behind. While one caller asks, and when ZooKeeper is unreachable, the last answer holds; at first it is false. */
     public boolean isCurrent() {
         long nowNs = ticker.nanoTime();
         long lastNs = askedNs.get();

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps nodes below {@link FormatLevel#PREVIOUS} away from this release, which writes what they would misread. The steps are told in the
- * package's documentation.
+ * Keeps nodes below {@link FormatLevel#PREVIOUS} away from this release, which writes what they would misread. The steps are described in
+ * the package's documentation.
  */
 public final class RetiredLevels {
     private static final Logger LOG = LoggerFactory.getLogger(RetiredLevels.class);
@@ -26,7 +26,7 @@ public final class RetiredLevels {
     private RetiredLevels() {}
 
     /**
-     * Called at the start, before the node raises its fence: until then the fence tells the level that the node had. Harmless to repeat.
+     * Called at the start, before the node raises its fence: until then the fence records the level that the node had. Harmless to repeat.
      *
      * @param installationId of this node, whose last run may still be listed
      * @throws CorruptionException this node must not start; nothing was written

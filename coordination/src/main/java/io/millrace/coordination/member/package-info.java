@@ -9,8 +9,8 @@
  * </pre>
  *
  * <h2>Upgrades</h2>
- * A release tells by its format level what it can read; releases that tell none have 1. What the previous release cannot read is written
- * only once every node is upgraded ({@link io.millrace.coordination.member.ClusterLevel}). Until then a node can go back.
+ * A release's format level says what it can read; releases that report none have level 1. What the previous release cannot read is written
+ * only once every node is upgraded ({@link io.millrace.coordination.member.ClusterLevel}). Until then a node can be downgraded.
  * <p>
  * Nothing waits for nodes of lower levels, so they must never run again ({@link io.millrace.coordination.member.RetiredLevels}).
  * A node that starts does this before it raises its fence:

@@ -6,7 +6,6 @@ import java.util.concurrent.atomic.LongAdder;
 public final class Counter {
     private final LongAdder total = new LongAdder();
 
-    /** One more. */
     public void increment() {
         total.increment();
     }

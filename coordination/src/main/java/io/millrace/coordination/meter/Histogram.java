@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How many durations were how long, in fixed buckets from half a millisecond to a day. Records nanoseconds and shows seconds. Safe for
- * use by many threads; who reads while others record may see a value in its bucket that is not in the sum yet.
+ * Counts durations in fixed buckets from half a millisecond to a day. Records nanoseconds and shows seconds. Safe for
+ * use by many threads; a concurrent reader may see a value in its bucket that is not in the sum yet.
  */
 public final class Histogram {
     private static final long MS = 1_000_000;

@@ -3,12 +3,12 @@ package io.millrace.coordination.meter;
 import java.util.function.DoubleSupplier;
 
 /**
- * Where counters, gauges and histograms come from, and are read again by whoever watches the node. Labels are given as names
+ * The registry of the node's counters, gauges and histograms. Labels are given as names
  * and values in turn; their values must be few and known, never texts of users. Asking twice for one name and the same labels
  * gives the same counter or histogram. Safe for use by many threads.
  */
 public interface Meters {
-    /** Nobody watches: for tests and simulations. */
+    /** Meters that are never read: for tests and simulations. */
     Meters NONE = new UnwatchedMeters();
 
     /** What is counted since the process started. */
@@ -17,15 +17,14 @@ public interface Meters {
     /** Durations: recorded in nanoseconds, shown in seconds. The name ends in {@code _seconds}. */
     Histogram durations(String name, String help, String... labels);
 
-    /** One value, asked for when somebody looks. {@link Double#NaN} means that it is not known now, and is not shown. */
+    /** One value, computed when the metrics are read. {@link Double#NaN} means that it is not known now, and is not shown. */
     void gauge(String name, String help, DoubleSupplier value);
 
     /** A value for each of several things that come and go. */
     void gauges(String name, String help, Series series);
 
     /**
-     * What tells the values of a gauge. Called by the thread of whoever looks: it must not wait for the network, nor change
-     * anything.
+     * Supplies the values of a gauge. Called by the thread that reads the metrics: it must not wait for the network, nor change anything.
      */
     @FunctionalInterface
     interface Series {

@@ -15,11 +15,11 @@ final class UnwatchedMeters implements Meters {
 
     @Override
     public void gauge(String name, String help, DoubleSupplier value) {
-        // nobody will ask
+        // never read
     }
 
     @Override
     public void gauges(String name, String help, Series series) {
-        // nobody will ask
+        // never read
     }
 }

@@ -25,10 +25,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The log of orders. Stateless; for any thread. Every call may throw a {@link RetriableException}. */
+/** The log of ON CLUSTER statements. Stateless; for any thread. Every call may throw a {@link RetriableException}. */
 public record ClusterQueue(Znodes znodes, WriterFence fence) {
 
-    /** Ended orders stay among so many of the newest, to be shown. */
+    /** Finished statements are kept for display while they are among this many newest ones. */
     static final int KEPT = 100;
 
     private static final Duration CONFLICT_PAUSE = Duration.ofMillis(5);
@@ -37,7 +37,7 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
     public record Logged(long number, ClusterStatement order, long atMs) {}
 
     /**
-     * Logs an order exactly once (step 1).
+     * Logs a statement exactly once (step 1).
      *
      * @return its number
      * @throws RetriableException       certainly not logged
@@ -49,7 +49,7 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
     }
 
     /**
-     * The same, but only while the DDL log ends at the order's index. So no node is past that index when its shard makes the changes.
+     * The same, but only while the DDL log ends at the statement's index. So no node is past it when its shard makes the changes.
      *
      * @return empty if a DDL statement has come first
      */
@@ -106,9 +106,9 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
     }
 
     /**
-     * For a commit that moves rows between shards, which must not pass an order.
+     * For a commit that moves rows between shards, which must not overtake an ON CLUSTER statement.
      *
-     * @return empty while one of the shards has an order to run; else a check that fails once a new order is logged
+     * @return empty while one of the shards has a statement to run; else a check that fails once a new one is logged
      */
     public Optional<ZnodeOp> settled(Set<String> shards) {
         znodes.ensurePath(QueueEntry.HEAD);
@@ -131,7 +131,7 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
         return znodes.children(QueueEntry.LOG).stream().map(Long::valueOf).sorted().toList();
     }
 
-    /** By shard. Empty if the order was removed. */
+    /** By shard. Empty if the statement was removed. */
     public Map<String, ShardProgress> progress(long number, List<String> shards) {
         List<String> paths = shards.stream().map(shard -> QueueEntry.progressPath(number, shard)).toList();
         List<Optional<Znode>> found = znodes.readAll(paths);
@@ -144,7 +144,7 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
         return byShard;
     }
 
-    /** How many orders a shard has not ended. */
+    /** How many statements a shard has not finished. */
     public int openCount(String shard) {
         return znodes.read(QueueEntry.queuePath(shard)).map(queue -> queue.children().present()).orElse(0);
     }
@@ -163,7 +163,7 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
     }
 
     /**
-     * Empties the queues of shards that are gone, and removes old orders that have ended everywhere. Harmless to repeat, and on several
+     * Empties the queues of shards that are gone, and removes old statements that have ended everywhere. Harmless to repeat, and on several
      * nodes at once.
      *
      * @param shards asked last, so that a shard which has just come is not taken for gone

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * @param token            random
  * @param ddlIndex         how far the initiator had applied the DDL log
  * @param isForEachReplica the changes concern files of one node, so the live replicas of a shard make them in turn
- * @param lane             rests of one lane run one after the other; empty for none
+ * @param lane             follow-up work with the same lane runs serially; empty for none
  * @param attributes       what else is needed to run it
  */
 public record ClusterStatement(String token, String initiator, String statement, long ddlIndex, List<String> shards,

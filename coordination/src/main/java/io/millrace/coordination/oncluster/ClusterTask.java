@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * One change of an order, as the code that commits it sees it. It is bound to the thread that makes the change, so that this code serves
- * orders and plain statements alike: without a cluster task, the methods add nothing.
+ * One change of an ON CLUSTER statement, as the code that commits it sees it. It is bound to the thread that makes the change, so that this
+ * code serves ON CLUSTER and plain statements alike: without a cluster task, the methods add nothing.
  * <p>
  * A change that asks for {@link #upTo} may have any number of transactions, and is run again after a crash. Any other is complete with its
  * first transaction that has the {@link #marks}. One that asks for neither must be harmless to repeat.
@@ -50,7 +50,7 @@ public final class ClusterTask {
     }
 
     /**
-     * What a transaction of the change must have.
+     * The operations that each transaction of the change must include.
      *
      * @throws ConflictException another replica has taken over
      */
@@ -63,7 +63,7 @@ public final class ClusterTask {
         return clusterTask.claim.marks(clusterTask.before.at(next, clusterTask.lastIndex));
     }
 
-    /** Tells the rest of the order which log entry the change has made. A crash may lose that. */
+    /** Records the log entry that the change made, for the statement's follow-up work. A crash may lose it. */
     public static void logged(long logIndex) {
         if (isRunning()) {
             CURRENT.get().awaited = OptionalLong.of(logIndex);

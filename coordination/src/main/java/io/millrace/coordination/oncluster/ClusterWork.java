@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** What orders mean. Called by several threads. */
+/** Carries out ON CLUSTER statements on this node. Called by several threads. */
 public interface ClusterWork {
 
     /** The last DDL statement that the tables of this node have followed. */
     long ddlIndex();
 
-    /** Checks the order, and hands its changes to {@code make}: the same ones each time. See {@link ClusterTask}. */
+    /** Checks the statement, and hands its changes to {@code make}: the same ones each time. See {@link ClusterTask}. */
     void change(ClusterStatement order, Consumer<List<Runnable>> make);
 
     /**
-     * May take long, and be run again.
+     * Does the follow-up work. It may take long, and may be run again.
      *
-     * @param logged what the last change told {@link ClusterTask#logged}
+     * @param logged what the last change passed to {@link ClusterTask#logged}
      */
     void rest(ClusterStatement order, OptionalLong logged);
 

@@ -3,9 +3,9 @@ package io.millrace.coordination.oncluster;
 import io.millrace.coordination.znode.ZnodeName;
 
 /**
- * An order that a shard has not ended, and the paths of the layout.
+ * A statement that a shard has not finished, and the paths of the layout.
  *
- * @param isDue false once only the rest is left
+ * @param isDue false once only the follow-up work is left
  */
 record QueueEntry(String shard, long number, boolean isDue) {
 

@@ -2,7 +2,7 @@ package io.millrace.coordination.oncluster;
 
 import java.util.Collection;
 
-/** Orders are numbered by the version of one znode. Whoever writes orders into a new tree must raise it. */
+/** ON CLUSTER statements are numbered by the version of one znode. Code that writes them into a new tree must raise it. */
 public final class QueueNumbers {
     public static final String COUNTER = QueueEntry.HEAD;
 

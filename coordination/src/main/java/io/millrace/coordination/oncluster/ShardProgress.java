@@ -9,12 +9,12 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * How far one shard is with an order.
+ * How far one shard is with an ON CLUSTER statement.
  *
  * @param nextChange counted from 0, or {@link #ALL_CHANGED}
- * @param logIndex   in a table's log: up to where the next change takes rows, or the entry that the rest waits for
+ * @param logIndex   in a table's log: up to where the next change takes rows, or the entry that the follow-up work waits for
  * @param doneBy     the nodes that have come to the end of the changes
- * @param result     empty until the order has ended there
+ * @param result     empty until the statement has ended there
  */
 public record ShardProgress(int nextChange, @Stored(last = true) OptionalLong logIndex, List<String> doneBy,
         @Stored(last = true, inline = true) Optional<DdlResult> result) {

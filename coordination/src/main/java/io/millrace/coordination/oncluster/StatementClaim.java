@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * This process's right to work on one order in its shard. Immutable. A write throws a {@link ConflictException} if the claim is lost, and
- * after an {@link UnknownOutcomeException} the order is claimed anew.
+ * This process's right to work on one ON CLUSTER statement in its shard. Immutable. A write throws a {@link ConflictException} if the claim
+ * is lost, and after an {@link UnknownOutcomeException} the statement is claimed anew.
  */
 record StatementClaim(ClusterQueue orders, QueueEntry entry, int version) {
 
-    /** Step 2. Empty if the entry is gone, or another process has it that is live. */
+    /** Step 2. Empty if the entry is gone, or another live process has claimed it. */
     static Optional<StatementClaim> take(ClusterQueue orders, QueueEntry entry, Predicate<String> isLiveInstance) {
         String own = orders.fence().instanceId();
         return orders.znodes()
@@ -43,7 +43,7 @@ record StatementClaim(ClusterQueue orders, QueueEntry entry, int version) {
         write(new ZnodeOp.Check(entry.path(), version), writing(progress));
     }
 
-    /** Leaves the order to the next replica. */
+    /** Leaves the statement to the next replica. */
     void passOn(ShardProgress progress) {
         write(new ZnodeOp.SetData(entry.path(), "", version), writing(progress));
     }

@@ -76,8 +76,8 @@ public final class ReplicaRegistry {
     }
 
     /**
-     * Publishes how far the replica is. The replica's own applier alone calls this, one call at a time. A process that another
-     * one of this node has followed publishes nothing: what it has applied is not on the other's disk.
+     * Publishes how far the replica is. The replica's own applier alone calls this, one call at a time. A superseded process publishes
+     * nothing: what it has applied is not on its successor's disk.
      *
      * @throws ConflictException  the replica was removed
      * @throws io.millrace.coordination.fence.SupersededException another instance of this node has started

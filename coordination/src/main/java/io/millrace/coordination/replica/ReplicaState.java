@@ -20,7 +20,7 @@ public record ReplicaState(String node, long appliedIndex, String stateHash) {
         }
     }
 
-    /** The hash is a sum over the parts, so that of none is all zeros. */
+    /** The hash is a sum over the parts, so it is all zeros without parts. */
     public boolean hasParts() {
         return stateHash.chars().anyMatch(digit -> digit != '0');
     }

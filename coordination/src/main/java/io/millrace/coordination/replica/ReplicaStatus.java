@@ -5,7 +5,7 @@ import java.util.Objects;
 /**
  * A replica as seen in ZooKeeper.
  *
- * @param isAlive whether its sign of life is there now; a hint
+ * @param isAlive whether its {@code alive} znode exists now; a hint
  */
 public record ReplicaStatus(String replica, ReplicaState state, boolean isAlive) {
     public ReplicaStatus {

@@ -72,7 +72,7 @@ public record FirstPlacement(Znodes znodes, Ticker ticker, WriterFence fence, Pl
             if (found.isPresent() && found.get().value().hasKey()) {
                 return found.get();
             }
-            require.accept(shardsWithRows(topologies.current(), logs.get())); // so that a refusal holds up nobody
+            require.accept(shardsWithRows(topologies.current(), logs.get())); // before the freeze, so that a refusal blocks no writer
             try {
                 make(table, key, found, logs, require);
             } catch (ZnodeConflictException | UnknownOutcomeException e) {

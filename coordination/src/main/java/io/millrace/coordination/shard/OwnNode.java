@@ -3,7 +3,7 @@ package io.millrace.coordination.shard;
 import java.util.OptionalInt;
 
 /**
- * The node that looks at the topology.
+ * The node that reads the topology.
  *
  * @param weight what its configuration says of its shard; empty leaves the weight as it is
  */

@@ -95,7 +95,7 @@ public record Placement(String key, List<String> slots, boolean isEnforced, long
         return new Placement(key, next, isEnforced, moves, frozenBy, isOnTrial);
     }
 
-    /** Whether whatever adds or changes rows against this placement must write {@code withEnforced(false)}. */
+    /** Whether a write that adds or changes rows in violation of this placement must also write {@code withEnforced(false)}. */
     public boolean isGuarded() {
         return isEnforced || isOnTrial;
     }

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The value of {@code /cluster/topology}: the shard of each node, and the terms of each shard. A shard without nodes is dropped. */
+/** The value of {@code /cluster/topology}: each node's shard, and each shard's weight and state. A shard without nodes is dropped. */
 record ShardRoster(Map<String, Terms> shards, Map<String, Seat> nodes) {
     static final String PARENT = "/cluster";
     static final String PATH = PARENT + "/topology";
@@ -27,7 +27,7 @@ record ShardRoster(Map<String, Terms> shards, Map<String, Seat> nodes) {
         static final Terms NEW = new Terms(Shard.DEFAULT_WEIGHT, ShardState.ACTIVE, false);
     }
 
-    /** @param installationId tells a data directory that runs under a new name */
+    /** @param installationId identifies a data directory that runs under a new name */
     record Seat(String shard, String installationId) {}
 
     ShardRoster {
@@ -40,7 +40,7 @@ record ShardRoster(Map<String, Terms> shards, Map<String, Seat> nodes) {
                 .collect(Collectors.toUnmodifiableMap(name -> name, name -> known.getOrDefault(name, Terms.NEW)));
     }
 
-    /** With these nodes too, or moved to these seats. */
+    /** With these nodes too, or moved to these shards. */
     ShardRoster with(Map<String, Seat> seats) {
         Map<String, Seat> all = new HashMap<>(nodes);
         all.putAll(seats);

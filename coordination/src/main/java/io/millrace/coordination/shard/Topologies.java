@@ -35,14 +35,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link Topology} of one node, and changes it for all. For any thread. It has no thread of its own: watches count events, and
- * the next caller reads what has changed. The watches last as long as the session's client.
+ * Keeps the {@link Topology} of one node, and changes it for all. For any thread. It has no thread of its own: watches only count events,
+ * and the next caller reads what has changed. The watches last as long as the session's client.
  */
 public final class Topologies {
     private static final Logger LOG = LoggerFactory.getLogger(Topologies.class);
     /** A watch's notice can be lost. */
     static final Duration MAX_AGE = Duration.ofSeconds(10);
-    /** In each lost attempt another node has won, so only a crowd of nodes that start at once uses them up. */
+    /** Each lost attempt means that another node won, so they run out only when many nodes start at once. */
     private static final int WRITE_ATTEMPTS = 20;
 
     private final Znodes znodes;
@@ -59,9 +59,9 @@ public final class Topologies {
     private volatile boolean isEntered;
 
     /**
-     * What was read, with the counts of events from before the reads. So a look that overwrites a newer one is not used.
+     * What was read, with the counts of events from before the reads. So an older result that overwrites a newer one is not used.
      *
-     * @param roster the stored one, put right by what else was found
+     * @param roster the stored one, corrected by what else was found
      */
     private record Look(long events, long rosterEvents, Deadline validUntil, Optional<Versioned<ShardRoster>> stored,
             LiveNodes live, ShardRoster roster, Topology topology) {}
@@ -106,7 +106,7 @@ public final class Topologies {
         if (seen != null && (isCurrent(seen) || !znodes.sessionState().isConnected())) {
             return seen.topology();
         }
-        // One caller renews a look that is merely old: the consumers of all idle tables ask at the same moment.
+        // Only one caller refreshes a snapshot that has merely expired: the consumers of all idle tables ask at the same moment.
         boolean isOnlyOld = seen != null && seen.events() == events.get();
         if (seen != null && isOnlyOld && isRenewing.getAndSet(true)) {
             return seen.topology();
@@ -131,7 +131,7 @@ public final class Topologies {
         return last == null ? Optional.empty() : Optional.of(current());
     }
 
-    /** What was read last. It never waits for ZooKeeper, which may hang for a while before it counts as away. */
+    /** What was read last. It never waits for ZooKeeper, which may hang for a while before it counts as unreachable. */
     public Optional<Topology> lastSeen() {
         return Optional.ofNullable(last).map(Look::topology);
     }
@@ -296,7 +296,7 @@ public final class Topologies {
         List<KnownWriter> stopped = KnownWriter.read(znodes, strangers)
                 .stream()
                 .filter(node -> !knownIds.contains(node.installationId()))
-                .filter(node -> node.formatLevel() < FormatLevel.PREVIOUS || node.fenceVersion() > 0) // else it is new
+                .filter(node -> node.formatLevel() < FormatLevel.PREVIOUS || node.fenceVersion() > 0) // otherwise the node is new
                 .toList();
         Map<String, String> shards = search.shardsOf(stopped);
         Map<String, Seat> found = new HashMap<>();

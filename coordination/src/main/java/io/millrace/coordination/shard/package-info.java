@@ -17,9 +17,9 @@
  * <ol>
  * <li>A node enters itself in the roster, expecting the version that it read. A node that has tables does so before it is listed as live.
  * A new one does so when it has applied the DDL log, and before it takes a row.</li>
- * <li>Each reader puts the roster right. A node without a fence was dropped. A stopped node that is not in the roster, as after an upgrade
+ * <li>Each reader corrects the roster. A node without a fence was dropped. A stopped node that is not in the roster, as after an upgrade
  * from format level 6 or below, is in the shard in which it has replicas.</li>
- * <li>Whoever writes the roster writes what was put right too.</li>
+ * <li>Each write of the roster includes these corrections.</li>
  * </ol>
  *
  * <h2>Guarantees</h2>

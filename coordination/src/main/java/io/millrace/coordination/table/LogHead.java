@@ -7,7 +7,7 @@ import io.millrace.coordination.znode.Znodes;
 /**
  * The value of a table's {@code log} znode. Every commit checks its version.
  *
- * @param incarnation random name of this life of the table, so that a writer that still knows an earlier table at the
+ * @param incarnation random name of this instance of the table, so that a writer that still knows an earlier table at the
  *                    same path cannot write into this one
  * @param generation  the directory that entries go to
  * @param isDropped   true once the table is being dropped
@@ -32,7 +32,7 @@ public record LogHead(String incarnation, int generation, boolean isDropped) {
     }
 
     /**
-     * An operation that fits only while this life of the table lasts. Versions alone do not tell: a table created anew at
+     * An operation that succeeds only for this incarnation of the table. Versions are not enough: a table created anew at
      * the same path starts with the same ones, and a request for the old table may arrive late.
      */
     public ZnodeOp.Check sameLife(TablePath table) {

@@ -86,7 +86,7 @@ public final class Tables {
         }
     }
 
-    /** The drop of the table above would take this one with it. */
+    /** Refuses a path below another table: a drop of that table would delete this one too. */
     private void requireNotBelowATable(TablePath table) {
         int slash = table.path().lastIndexOf('/');
         while (slash > 0) {

@@ -1,5 +1,5 @@
 /**
- * Where a table lives in the tree, how it comes into being and how it goes.
+ * Where a table lives in the tree, how it is created and how it is dropped.
  *
  * <h2>Layout</h2>
  * <pre>
@@ -18,7 +18,7 @@
  *
  * <h2>Guarantees</h2>
  * Every change of a table's znodes checks that the directory of the log, whose name holds the incarnation, is there: a
- * request for an earlier table at the same path that arrives late does not fit the table of today. A path that has no
+ * request for an earlier table at the same path that arrives late fails on the present table. A path that has no
  * {@code log} is no table: it is deleted only while there is nothing below it. No table is made above or below another.
  *
  * <h2>After a crash</h2>

@@ -14,12 +14,12 @@ public interface Threads {
     /** A signal that waits by the same clock as these threads. */
     Signal newSignal();
 
-    /** Starts a thread that costs little while it waits. Light threads take turns, so long work belongs in {@link #callHeavy}. */
+    /** Starts a virtual thread, which costs little while it waits. It is not preempted, so long work belongs in {@link #callHeavy}. */
     default Task startLight(String name, Runnable body) {
         return start(name, body);
     }
 
-    /** Does work that computes or blocks for long, for a light thread. Interrupts and exceptions pass as in a plain call. */
+    /** Does work that computes or blocks for long, for a virtual thread. Interrupts and exceptions pass as in a plain call. */
     default <T> T callHeavy(String name, Supplier<T> work) {
         return work.get();
     }

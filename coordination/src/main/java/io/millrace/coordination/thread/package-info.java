@@ -5,7 +5,7 @@
  * <h2>Terms</h2>
  * A <i>signal</i> counts how often it was raised. A waiting thread reads the count, checks its condition, and then waits for the count
  * to grow, so it misses nothing that happens in between. Any number of threads may wait for one signal.
- * A <i>light</i> thread is a virtual one. The JVM does not preempt it, so it gives <i>heavy</i> work to a thread of the operating system.
+ * The JVM does not preempt a virtual ("light") thread, so such a thread hands long ("heavy") work to a platform thread.
  */
 @NullMarked
 package io.millrace.coordination.thread;

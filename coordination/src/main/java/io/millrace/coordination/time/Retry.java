@@ -39,7 +39,7 @@ public final class Retry {
         return new Retry(first, longest, null);
     }
 
-    /** Doubling pauses, each shortened by up to half, so that those who failed together do not come back together. */
+    /** Doubling pauses, each shortened by up to half, so that callers that failed together do not retry together. */
     public static Retry withJitter(Duration first, Duration longest, RandomGenerator random) {
         return new Retry(first, longest, random);
     }
@@ -85,7 +85,7 @@ public final class Retry {
         return hasPaused;
     }
 
-    /** Counts one more failure and tells how long to wait after it. */
+    /** Counts one more failure and returns how long to wait after it. */
     public Duration nextPause() {
         return pauseAfter(failures++);
     }

@@ -72,7 +72,7 @@ public final class KeyStoreFiles {
         return current(this::writeOwn, "own.p12");
     }
 
-    /** The file of those who are believed, or null for the ones that this Java believes. */
+    /** The file of the trusted certificate authorities, or null for Java's default ones. */
     public @Nullable String authorities() {
         return current(this::writeAuthorities, "authorities.p12");
     }
@@ -81,7 +81,7 @@ public final class KeyStoreFiles {
         boolean write() throws IOException, GeneralSecurityException;
     }
 
-    /** What cannot be used leaves the store as it was. */
+    /** If the files cannot be used, the key store stays as it was. */
     private synchronized @Nullable String current(Writing writing, String name) {
         try {
             if (!writing.write()) {

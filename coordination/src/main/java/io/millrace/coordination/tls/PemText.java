@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Certificates and keys in the forms that OpenSSL reads, as the one that Java reads. What is wrong with a text is told by {@link
+ * Certificates and keys in the forms that OpenSSL reads, as the one that Java reads. What is wrong with a text is reported by {@link
  * PemException}.
  */
 public final class PemText {

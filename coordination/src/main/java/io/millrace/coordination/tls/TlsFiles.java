@@ -35,13 +35,13 @@ public final class TlsFiles {
     private static final Logger LOG = LoggerFactory.getLogger(TlsFiles.class);
     private static final Duration WARNING_BEFORE_END = Duration.ofDays(28);
     private static final Duration WARNING_PAUSE = Duration.ofDays(1);
-    /** A key store in memory wants one; nobody else sees it. */
+    /** An in-memory key store needs a password; it never leaves this process. */
     private static final char[] IN_MEMORY = "in memory".toCharArray();
 
     private final TlsSettings settings;
     private final InstantSource clock;
     private volatile Loaded loaded;
-    /** Of files that could not be used, or null. */
+    /** The stamps of the files that could not be used, or null. */
     private @Nullable List<String> refused;
     private boolean isRefusalTold;
     private Instant warnedAt = Instant.EPOCH;
@@ -88,7 +88,7 @@ public final class TlsFiles {
         return engine;
     }
 
-    /** Without those that are not to be spoken. */
+    /** These protocols without the disabled ones. */
     public String[] protocols(String... enabled) {
         return Arrays.stream(enabled).filter(each -> !settings.protocols().contains(each)).toArray(String[]::new);
     }
@@ -107,9 +107,9 @@ public final class TlsFiles {
     }
 
     /**
-     * Reads the files for somebody who has asked for it.
+     * Reads the files on an explicit request.
      *
-     * @return puts them in force
+     * @return an action that puts them in force
      * @throws TlsException when they cannot be used; says why and what to do
      */
     public Runnable readAgain() {
@@ -130,7 +130,7 @@ public final class TlsFiles {
         warnOfEnd();
     }
 
-    /** Not at the first look: the files may be half way through being replaced. */
+    /** Does not complain the first time: the files may be halfway through being replaced. */
     private void complain(List<String> stamps, TlsException why) {
         if (!stamps.equals(refused)) {
             refused = stamps;
@@ -167,7 +167,7 @@ public final class TlsFiles {
         }
     }
 
-    /** What tells a file from the one that was there before, without reading it. */
+    /** A stamp for each file, which shows that it was replaced without reading it. */
     private List<String> stamps() {
         List<String> stamps = new ArrayList<>();
         for (String file : Arrays.asList(settings.certificate(), settings.key(), settings.authorities())) {
@@ -220,7 +220,7 @@ public final class TlsFiles {
             return new TrustManager[] {new TrustAll()};
         }
         if (settings.authorities() == null) {
-            return null; // those of the Java that runs this
+            return null; // Java's default authorities
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(KeyStores.authorities(settings.authorities(), settings));

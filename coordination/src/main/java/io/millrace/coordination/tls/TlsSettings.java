@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param keyPassword of an encrypted key; never printed
  * @param authorities a file or directory of the certificates that others' are checked against; null for those of the system
  * @param check       whether others' certificates are checked
- * @param protocols   of TLS that are not spoken, by Java's names
+ * @param protocols   of TLS that are disabled, by Java's names
  */
 public record TlsSettings(Names names, @Nullable String certificate, @Nullable String key,
         @Nullable String keyPassword, @Nullable String authorities, Check check, List<String> protocols) {
 
     /** How strictly others' certificates are taken. */
     public enum Check {
-        /** Nobody is asked for a certificate, and any is believed. */
+        /** No certificate is requested, and any is accepted. */
         NONE,
         /** A client may show none; what is shown has to be good. */
         RELAXED,

@@ -61,7 +61,7 @@ public final class RescueMode {
      * Enters the mode if a comparison finds a difference that no lagging server explains (step 3).
      *
      * @throws RescueModeException                                 it does
-     * @throws io.millrace.coordination.failure.RetriableException ZooKeeper does not tell now
+     * @throws io.millrace.coordination.failure.RetriableException ZooKeeper does not answer now
      */
     public void enterIfFound(Znodes znodes, Supplier<Optional<String>> comparison) {
         Optional<String> finding = ConfirmedRead.of(znodes, comparison);

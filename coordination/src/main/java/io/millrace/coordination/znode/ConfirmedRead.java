@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** For bad news: a server that lags shows a tree from which things seem to be missing. */
+/** Confirms a bad finding before it is acted on: a lagging server shows a tree from which things seem to be missing. */
 public final class ConfirmedRead {
     private ConfirmedRead() {}
 

@@ -134,7 +134,7 @@ public final class MeasuredZnodes implements Znodes {
         return measured(multis, 1, () -> znodes.multi(ops));
     }
 
-    /** Rare, and of several requests that nobody outside can tell apart: not counted. */
+    /** Not counted: it is rare, and consists of several requests that cannot be told apart from outside. */
     @Override
     public void ensurePath(String path) {
         znodes.ensurePath(path);

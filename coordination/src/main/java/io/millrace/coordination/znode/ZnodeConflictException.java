@@ -36,7 +36,6 @@ public final class ZnodeConflictException extends ConflictException {
         return kind;
     }
 
-    /** Its path. */
     public String path() {
         return path;
     }

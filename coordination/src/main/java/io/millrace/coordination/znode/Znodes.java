@@ -48,8 +48,8 @@ public interface Znodes extends AutoCloseable {
 
     /**
      * Calls {@code onChange} after the znode was created, deleted or written, or its set of children changed, and after
-     * a reconnection. Calls may come late, merged, or without a change, and a notice can be lost: users look by
-     * themselves from time to time. The callback runs on a thread of the implementation and must only enqueue.
+     * a reconnection. Calls may come late, merged, or without a change, and a notice can be lost: callers also poll from time to time. The
+     * callback runs on a thread of the implementation and must only enqueue.
      */
     Watch watch(String path, Runnable onChange);
 

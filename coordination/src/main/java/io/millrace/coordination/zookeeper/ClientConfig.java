@@ -8,8 +8,8 @@ import org.apache.zookeeper.client.ZKClientConfig;
  * ZooKeeper's is set, there is nothing to find.
  * <p>
  * A server answers with as much as there is, but the client breaks its connection at an answer of 1 MB, which is the names of 58,000
- * children. Nothing here asks for as many as a rule; what does it all the same, as the removal of a table whose log was never truncated,
- * shall get through.
+ * children. Normally nothing here lists that many, but the exceptions, such as removing a table whose log was never truncated, must
+ * succeed.
  */
 class ClientConfig extends ZKClientConfig {
     private static final String OWN_PROPERTIES = "zookeeper.";

@@ -21,7 +21,7 @@ final class ConnectionGate {
         lost();
     }
 
-    /** Call it before anybody can take the client for connected again. */
+    /** Call it before any thread can see the client as connected again. */
     void lost() {
         losses.incrementAndGet();
     }

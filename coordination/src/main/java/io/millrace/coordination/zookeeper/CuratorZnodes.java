@@ -91,7 +91,7 @@ public final class CuratorZnodes implements Znodes {
         return connect(config, ticker, isEnding, new RescueMode());
     }
 
-    /** @param rescue ends the session for good */
+    /** @param rescue when this mode is entered, the session ends for good */
     public static CuratorZnodes connect(ZooKeeperConfig config, Ticker ticker, BooleanSupplier isEnding,
             RescueMode rescue) {
         CuratorZnodes znodes = new CuratorZnodes(config, ticker, isEnding, rescue);
@@ -152,7 +152,7 @@ public final class CuratorZnodes implements Znodes {
         listeners.forEach(listener -> listener.sessionChanged(seen));
     }
 
-    /** The one place that tells of the connection. */
+    /** The only place that logs the state of the connection. */
     private void tell(SessionState seen) {
         String servers = config.connectString();
         switch (seen) {

@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ZooKeeper's watch of one path, shared by all who watch it: persistent, or plain ones that are set again after each event. The callers
- * are told when the watch is set, so what changed between an event, or their last look, and that moment does not go unnoticed. Called
+ * ZooKeeper's watch of one path, shared by all its subscribers: persistent, or plain ones that are set again after each event. The callers
+ * are notified when the watch is set, so what changed between an event, or their last read, and that moment does not go unnoticed. Called
  * by ZooKeeper's event thread, but for the arming.
  */
 final class PathWatch implements Watcher {
     /**
      * To watch a znode's children in the plain way is to list them. Beyond this many that is not done: it costs too much for each new
-     * child, and in the end the answer would be larger than a connection bears. Those who watch look by themselves from time to time; the
-     * first look that finds fewer sets the watch again.
+     * child, and in the end the answer would be larger than a connection allows. Subscribers also poll from time to time; the first poll
+     * that finds fewer sets the watch again.
      */
     static final int MAX_LISTED = 10_000;
 
@@ -66,7 +66,7 @@ final class PathWatch implements Watcher {
         armNode(zooKeeper, true);
     }
 
-    /** Watches that it comes, goes or is written. */
+    /** Watches for the znode's creation, deletion and writes. */
     private void armNode(ZooKeeper zooKeeper, boolean withChildren) {
         zooKeeper.exists(path, this, (rc, _, _, stat) -> {
             if (rc == Code.OK.intValue() && withChildren) {
@@ -88,12 +88,12 @@ final class PathWatch implements Watcher {
             if (rc == Code.OK.intValue()) {
                 childCount = stat.getNumChildren();
             }
-            // Deleted since it was seen: the watch of the node tells of that, too.
+            // Deleted since it was seen: the watch of the node reports that, too.
             armed(rc == Code.NONODE.intValue() ? Code.OK.intValue() : rc);
         }, null);
     }
 
-    /** By anyone's look, in any thread. */
+    /** Takes the number of children that a caller has seen. Any thread. */
     void seen(int count) {
         ZooKeeper plain = plainAt;
         if (plain != null && count <= MAX_LISTED && isTooLong.compareAndSet(true, false)) {
@@ -115,7 +115,7 @@ final class PathWatch implements Watcher {
         ZooKeeper plain = plainAt;
         switch (event.getType()) {
             case None -> {
-                // Connection events are told to session listeners, and by fireAll.
+                // Connection events are passed to session listeners, and by fireAll.
             }
             case NodeCreated, NodeDeleted -> again(plain, zooKeeper -> armNode(zooKeeper, true));
             case NodeDataChanged -> again(plain, zooKeeper -> armNode(zooKeeper, false));

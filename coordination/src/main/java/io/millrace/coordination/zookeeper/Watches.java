@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
  * was just added.
  * <p>
  * ZooKeeper knows persistent watches since 3.6, ClickHouse Keeper since the end of 2025. Servers that do not know them drop the
- * connection when asked, with or without a word. So each new connection is asked once, for the root, before any other is set, and the
- * first one before anything else is sent, as that would be lost with it. Once it is known, or likely, that there are none, nobody is
- * asked again: plain watches do on every server, and only ask more of it.
+ * connection when asked, with or without an error. So each new connection is asked once, for the root, before any other is set, and the
+ * first one before anything else is sent, as that would be lost with it. Once it is known, or likely, that there are none, no server is
+ * asked again: plain watches work on every server, and only cost it more.
  */
 final class Watches {
-    /** A connection may also be lost by itself just when it is asked. */
+    /** One lost try proves nothing: a connection may be lost by chance just when it is asked. */
     private static final int ENOUGH_LOST_TRIES = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
@@ -96,7 +96,7 @@ final class Watches {
         }, null);
     }
 
-    /** Waits until the first server has told which watches it knows; false if it took longer. */
+    /** Waits until the first server has shown which watches it supports; false if it took longer. */
     boolean awaitKind(Duration atMost) throws InterruptedException {
         return knownOnce.await(atMost.toNanos(), TimeUnit.NANOSECONDS);
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param tls          the certificates of connections; without them, connections are plain
  */
 public record ZooKeeperAccess(Optional<String> identity, boolean closesZnodes, Optional<KeyStoreFiles> tls) {
-    /** Nobody in particular, for everyone, without TLS. */
+    /** No identity, znodes open to everyone, and no TLS. */
     public static final ZooKeeperAccess OPEN = new ZooKeeperAccess(Optional.empty(), false, Optional.empty());
 
     public ZooKeeperAccess {
