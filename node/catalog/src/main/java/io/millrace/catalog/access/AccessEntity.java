@@ -14,7 +14,7 @@ public sealed interface AccessEntity permits Grantee, RowPolicy, SettingsProfile
 
     String name();
 
-    /** Tells it from the others of its kind. */
+    /** Unique among the entities of its kind. */
     default String fullName() {
         return name();
     }

@@ -1,6 +1,6 @@
 package io.millrace.catalog.access;
 
-/** Who can be granted something. No user has the name of a role, so a name in a list means one of them. */
+/** A user or a role. No user has the name of a role, so a name in a list is unambiguous. */
 public sealed interface Grantee extends AccessEntity permits StoredUser, Role {
     DirectGrants holdings();
 

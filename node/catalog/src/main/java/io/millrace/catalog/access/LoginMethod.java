@@ -19,7 +19,7 @@ public record LoginMethod(MethodKind kind, @Stored(value = "hash", last = true) 
         List<String> names, @Stored(last = true) Optional<Instant> validUntil) {
     public static final LoginMethod NO_PASSWORD = new LoginMethod(MethodKind.NO_PASSWORD, Optional.empty(), List.of(),
             Optional.empty());
-    /** A wrong password is compared with each of a user's, slowly. */
+    /** Limited, because a wrong password is compared with each of the user's, and that is slow. */
     private static final int MAX_PER_USER = 10;
 
     public LoginMethod {

@@ -5,12 +5,12 @@ import io.millrace.sql.access.Principal;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Who wrote the condition of a row policy, and so with whose rights it reads. */
+/** The author of a row policy's condition, with whose rights the condition reads. */
 public sealed interface PolicyDefiner {
     /** For an unrestricted author. */
     record Node() implements PolicyDefiner {}
 
-    /** By its id, so that a RENAME changes nothing and a namesake gets nothing. */
+    /** By its id, so that a RENAME changes nothing and a new user of that name gets nothing. */
     record Stored(Identity.Stored user) implements PolicyDefiner {
         public Stored(UUID id, String name) {
             this(new Identity.Stored(id, name));
@@ -20,7 +20,7 @@ public sealed interface PolicyDefiner {
     /** A user of the configuration with a list of grants. */
     record Configured(String name) implements PolicyDefiner {}
 
-    /** Its rights end with its token, so the condition has none. */
+    /** A token's user. Its rights end with the token, so the condition has none. */
     record Token(String name) implements PolicyDefiner {}
 
     static PolicyDefiner of(Principal author) {

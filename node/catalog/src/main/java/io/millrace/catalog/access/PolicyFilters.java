@@ -63,7 +63,7 @@ final class PolicyFilters implements RowFilters {
                 .toList();
     }
 
-    /** The usual way to say that somebody sees all. It must leave no filter, or that user could make no backup. */
+    /** The usual way to let a user see all rows. It must leave no filter, or that user could not make a backup. */
     private static boolean isAlwaysTrue(Expression condition) {
         Literal one = Literal.IntegerLiteral.of(1);
         return condition.equals(one) || condition.equals(new Literal.BooleanLiteral(true))

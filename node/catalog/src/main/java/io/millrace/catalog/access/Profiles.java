@@ -29,7 +29,7 @@ public record Profiles(ConfiguredProfiles configured, Directory directory) {
      */
     public Profile of(Identity identity, Set<String> roles) {
         String user = identity.name();
-        // A token may call a user like a role. That does not give it the role's profiles.
+        // A token's user may have the name of a role. That does not give it the role's profiles.
         String named = directory.roles().get(user).isPresent() ? "" : user;
         List<ProfileElements> given = new ArrayList<>();
         directory.profiles()
@@ -50,7 +50,7 @@ public record Profiles(ConfiguredProfiles configured, Directory directory) {
         given.addFirst(inheriting(ConfiguredProfiles.DEFAULT));
         Profile profile = merged(given, defaults);
         SettingValues base = named(ConfiguredProfiles.DEFAULT).values();
-        // What the profile default forbids, no other allows.
+        // No other profile can allow what the profile "default" forbids.
         return base.get(QuerySettings.READONLY) != 0 && profile.values().get(QuerySettings.READONLY) == 0
                 ? profile.with(SettingValues.DEFAULTS.with(QuerySettings.READONLY, base.text(QuerySettings.READONLY)))
                 : profile;

@@ -112,7 +112,7 @@ public final class Resolution {
     }
 
     private RowFilters filters(String user, Set<String> roles, Grants grants, boolean isUnrestricted) {
-        // A token or a configuration may call a user like a role. That does not give it the role's rows.
+        // A user from a token or the configuration may have the name of a role. That does not give it the role's rows.
         String name = directory.roles().get(user).isPresent() ? "" : user;
         return new PolicyFilters(policies,
                 new PolicyFilters.Reader(name, roles, grants, readsWithoutPolicy || isUnrestricted));

@@ -9,7 +9,7 @@ import io.millrace.coordination.fence.WriterFence;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The catalog for those who delete rows by it, and so must not use one that lags. Any thread. */
+/** The catalog for code that deletes rows based on it, and so must not use a stale one. Any thread. */
 public record CurrentCatalog(DdlLog log, WriterFence fence, Supplier<Catalog> applied) {
 
     /**

@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
 public final class DdlApplier implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(DdlApplier.class);
     private static final int BATCH = 100;
-    /** How often the log is looked at without being told: a watch may be lost. */
+    /** How often the log is polled without a notification, since a watch may be lost. */
     private static final long IDLE_MS = 1000;
-    /** How many statements are applied before the cluster is told again. */
+    /** How many statements are applied between two progress reports. */
     private static final long TOLD_EVERY = 100;
 
     private final String node;
@@ -64,9 +64,9 @@ public final class DdlApplier implements Runnable {
     private final AtomicBoolean hasNewConfiguration = new AtomicBoolean();
     private volatile boolean stopping;
     private boolean hasRepeatedDrops;
-    /** The index that the cluster was told last; none until the end of the log was reached once. */
+    /** The index that was reported last; empty until the end of the log was reached once. */
     private OptionalLong told = OptionalLong.empty();
-    /** What was logged last, so that a lasting failure is told once. */
+    /** What was logged last, so that a lasting failure is logged once. */
     private String lastFailure = "";
 
     private record Unpublished(long index, DdlResult result) {}
@@ -156,7 +156,7 @@ public final class DdlApplier implements Runnable {
                 LOG.warn("The DDL log cannot be followed now, retrying: {}", e.getMessage());
             }
         } catch (CorruptionException e) {
-            // What runs goes on running; DDL stands still, as the initiators of statements see.
+            // Running tables go on; DDL stops, which the initiators of statements notice.
             if (isNew(e)) {
                 LOG.error("The DDL log cannot be followed: {}", e.getMessage(), e);
             }
@@ -217,7 +217,7 @@ public final class DdlApplier implements Runnable {
         }
     }
 
-    /** What all nodes have told may be deleted from the log. */
+    /** Reports progress; statements that all nodes have reported as applied may be deleted from the log. */
     private void tellProgress(boolean isAtEnd) {
         long index = holder.catalog().ddlIndex();
         boolean isDue = told.isEmpty() ? isAtEnd : index - told.getAsLong() >= TOLD_EVERY;

@@ -1,6 +1,6 @@
 package io.millrace.catalog.ddl;
 
-/** The failpoints of DDL; the numbers are the steps of a statement in package {@code catalog}. */
+/** The failpoints of DDL; the numbers are the steps of a statement in package {@code catalog.definition}. */
 public final class DdlFailpoints {
     /** Before the statement is appended to the log. */
     public static final String BEFORE_APPEND = "ddl.2.before";

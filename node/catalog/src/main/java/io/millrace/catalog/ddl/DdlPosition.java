@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** How far this node's tables have followed the DDL log. The {@link DdlApplier} advances it; any thread may ask. */
 public final class DdlPosition {
-    /** Counts the times that ZooKeeper was out of reach. Statements do not wait for a node without a session. */
+    /** How often ZooKeeper was unreachable. Statements do not wait for a node without a session. */
     private final AtomicLong absences = new AtomicLong();
     /** That count, as it was before the last read that found the end of the log. */
     private volatile long absencesMadeUp = -1;

@@ -54,10 +54,10 @@ import org.slf4j.LoggerFactory;
 /** Steps 1, 2 and 4 of DDL, for the node that got the statement. Any thread; a call blocks until all live nodes have answered. */
 public final class DdlService {
     private static final Logger LOG = LoggerFactory.getLogger(DdlService.class);
-    /** How often it is looked whether the nodes that have not answered are still there. */
+    /** How often to check that the nodes that have not answered are still live. */
     private static final Duration RECHECK = Duration.ofSeconds(1);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
-    /** Of an ALTER that others keep overtaking. */
+    /** The limit for an ALTER that other statements keep overtaking. */
     private static final int MAX_TRIES = 10;
     private static final Duration FREE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -174,7 +174,7 @@ public final class DdlService {
         return complete;
     }
 
-    /** Creates those of their tables that would be missing after a step which needs them. */
+    /** Creates the dead-letter tables that a step needs, if they would be missing after it. */
     void provideDeadLetters(CatalogStep step, Duration timeout) {
         if (!DeadLetterTables.areIn(step.next()) && host.needsDeadLetters(step)) {
             DeadLetterTables.statements()

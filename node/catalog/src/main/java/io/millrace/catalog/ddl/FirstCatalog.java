@@ -18,7 +18,7 @@ public final class FirstCatalog {
     /**
      * Stored when it returns, unless nothing was ever applied.
      *
-     * @throws io.millrace.coordination.failure.RetriableException ZooKeeper does not tell now
+     * @throws io.millrace.coordination.failure.RetriableException ZooKeeper does not answer now
      * @throws CorruptionException                                 what is stored is older than the log, and cannot be made up for
      */
     public static Catalog load(CatalogStore store, DdlLog log, DdlSnapshots snapshots, DdlProgress progress) {
@@ -29,7 +29,7 @@ public final class FirstCatalog {
                 return stored.get();
             }
         } else if (progress.isPublished()) {
-            // The data directory was emptied but for its id, so what it had told is not true any more.
+            // The data directory was emptied but for its id, so its reported progress is no longer true.
             progress.publish(DdlLog.START);
         }
         Optional<DdlSnapshot> snapshot = snapshots.read();
@@ -43,7 +43,7 @@ public final class FirstCatalog {
     }
 
     /**
-     * There is a snapshot only since all nodes had made up for what they had missed, so a node of that time which went back to the first
+     * A snapshot exists only after all nodes had caught up on skipped statements. So a node of that time that was downgraded to the first
      * release has missed nothing: it stops before statements that it does not understand.
      */
     private static Catalog ofReturned(Catalog stored, DdlProgress progress) {

@@ -58,7 +58,7 @@ record StatementTerms(Map<String, String> attributes) {
         return action instanceof AlterAction.AddColumn || action instanceof AlterAction.CommentColumn;
     }
 
-    /** @throws UserException when the statement cannot be, on every node alike */
+    /** @throws UserException when the statement is invalid, on every node alike */
     CatalogStep apply(Catalog catalog, DdlStatement statement) {
         String expected = attributes.get(EXPECTS);
         if (expected != null && statement instanceof DdlStatement.AlterTable alter

@@ -29,7 +29,7 @@ public interface TableHost {
      */
     void follow(CatalogStep step);
 
-    /** Makes tables follow a configuration that was read again. One that cannot stays as it is, and says so in the log. */
+    /** Makes tables follow a configuration that was read again. A table that cannot stays as it is, and logs that. */
     void followConfiguration();
 
     /** Whether one table would use the place of the other in ZooKeeper. Any thread. */

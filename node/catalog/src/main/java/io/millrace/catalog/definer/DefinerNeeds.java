@@ -41,7 +41,7 @@ public final class DefinerNeeds {
         }
     }
 
-    /** What lets a view stand in the way of a table's inserts and changes. */
+    /** The privilege to attach a view to a table, where it can block the table's inserts and changes. */
     public static Need toFeed(QualifiedName table) {
         return new Need(Privilege.FEED_VIEW, GrantTarget.table(Objects.requireNonNull(table.database()), table.name()));
     }

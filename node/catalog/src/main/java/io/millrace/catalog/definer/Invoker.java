@@ -4,8 +4,8 @@ import io.millrace.sql.access.Principal;
 import java.util.function.Supplier;
 
 /**
- * Whose statement this thread runs. Finding the columns of a view runs its scalar subqueries, whose values can show in types and in
- * errors, so a view without a definer must not be described with more rights than the asker has.
+ * The user whose statement this thread runs. Finding the columns of a view runs its scalar subqueries, whose values can show in types and
+ * in errors, so a view without a definer must not be described with more rights than that user has.
  */
 public final class Invoker {
     private static final ScopedValue<Principal> ASKER = ScopedValue.newInstance();

@@ -56,7 +56,7 @@ public final class PrivilegeEscalation {
                     checkName(author, after, step.next());
                 }
                 case Effect.Detached _,Effect.Dropped _ -> {
-                    // what is gone does nothing
+                    // a dropped or detached definition runs nothing
                 }
             }
         }
@@ -87,7 +87,7 @@ public final class PrivilegeEscalation {
             case PolicyDefiner.Stored _ ->
                 definer.userIn(directory).flatMap(user -> lacked(author, Optional.of(user.name())));
             case PolicyDefiner.Configured(String name) -> lacked(author, Optional.of(name));
-            case PolicyDefiner.Token _ -> Optional.empty(); // it has no rights to lend
+            case PolicyDefiner.Token _ -> Optional.empty(); // a token's user has no rights that a policy could use
         };
     }
 
@@ -96,7 +96,7 @@ public final class PrivilegeEscalation {
                 table.kind().isView() ? table.columns() : List.of());
     }
 
-    /** A table that stands for others leads whoever uses its name to tables of the author's choice. */
+    /** Checks a table that forwards to others: a definition that uses its name would reach tables of the author's choice. */
     private static void checkName(Principal author, TableEntry table, Catalog catalog) {
         if (!standsForOthers(table, catalog)) {
             return;

@@ -51,7 +51,7 @@ public record SecurityClauses(Principal author, SettingValues settings) {
         return usual == ViewSecurity.Kind.INVOKER ? null : named(ViewSecurity.unnamed(usual));
     }
 
-    /** An unrestricted author who says nothing stores nothing: the definition is then as in earlier releases. */
+    /** For an unrestricted author who gives no clause, none is stored: the definition is then as in earlier releases. */
     private @Nullable ViewSecurity ofBackground(@Nullable ViewSecurity written, ViewSecurity.Kind usual) {
         if (written != null) {
             return named(written);

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a writer is told of the views that its rows feed. The error of a view can quote all that the view reads, so its text is only for
- * those who could have written the view. Any thread.
+ * Which errors a writer sees of the views that its rows feed. The error of a view can quote all that the view reads, so its text is only
+ * for users who could have written the view. Any thread.
  */
 public record ViewErrors(Principal writer, Catalog catalog) {
     private static final Logger LOG = LoggerFactory.getLogger(ViewErrors.class);

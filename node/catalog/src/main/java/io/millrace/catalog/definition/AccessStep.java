@@ -9,7 +9,7 @@ import java.util.List;
 public final class AccessStep {
     private AccessStep() {}
 
-    /** @throws UserException when the statement cannot be; the catalog stays as it was */
+    /** @throws UserException when the statement is invalid; the catalog stays as it was */
     public static CatalogStep apply(Catalog catalog, AccessChange change) {
         Directory next = change.apply(catalog.directory());
         DefinerUses.requireKept(catalog, next);

@@ -8,7 +8,7 @@ import io.millrace.values.error.UserException;
 final class Alteration {
     private Alteration() {}
 
-    /** @throws UserException when the command cannot be; NOT_IMPLEMENTED (48) by name for what this version has not */
+    /** @throws UserException when the command is invalid; NOT_IMPLEMENTED (48) by name for what this version lacks */
     static TableEntry apply(TableEntry table, AlterAction action) {
         return switch (action) {
             case AlterAction.AddColumn a -> ColumnAlteration.addColumn(table, a);

@@ -181,7 +181,7 @@ public final class CatalogCodec {
         }
     }
 
-    /** One definition that makes no sense here takes away its table, not the node. */
+    /** A definition that cannot be decoded makes its table unreadable; it does not stop the node. */
     private static TableEntry decodeOrKeep(Fields fields) {
         try {
             return decode(fields);

@@ -24,7 +24,7 @@ import java.util.UUID;
 public final class CatalogMachine {
     private CatalogMachine() {}
 
-    /** @throws UserException when the statement cannot be; the catalog stays as it was */
+    /** @throws UserException when the statement is invalid; the catalog stays as it was */
     public static CatalogStep apply(Catalog catalog, DdlStatement statement) {
         return switch (statement) {
             case DdlStatement.CreateDatabase s -> createDatabase(catalog, s);
@@ -52,7 +52,7 @@ public final class CatalogMachine {
     }
 
     /**
-     * The same for a statement that is not in the log yet: also refuses definitions that a node has to live with once they are
+     * The same for a statement that is not in the log yet: also refuses definitions that a node must accept once they are
      * stored.
      */
     public static CatalogStep propose(Catalog catalog, DdlStatement statement) {

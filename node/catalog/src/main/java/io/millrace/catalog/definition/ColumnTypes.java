@@ -8,7 +8,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 
-/** What the SQL engine tells of columns that nobody has given a type. */
+/** Type inference by the SQL engine, for columns without a declared type. */
 public interface ColumnTypes {
     /** The columns that a query answers. */
     List<ColumnDefinition> ofQuery(Query query);

@@ -107,7 +107,7 @@ public final class Completion {
                     columns.add(column);
                     yield new AlterAction.AddColumn(a.ifNotExists(), column, a.place());
                 }
-                default -> action; // says all by itself
+                default -> action; // needs no completion
             });
         }
         return withBrackets(new DdlStatement.AlterTable(full(s.name()), null, actions), columns);

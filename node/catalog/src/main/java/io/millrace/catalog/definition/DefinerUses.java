@@ -6,7 +6,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.stream.Stream;
 
-/** Keeps the users as whom views and dictionaries run. Pure. */
+/** Refuses to drop a user who is the definer of a view or dictionary. Pure. */
 final class DefinerUses {
     private DefinerUses() {}
 

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes up for what an older release has passed over. Nodes of the first format level took a statement that they could not read for one
+ * Recovers the statements that an older release skipped. Nodes of the first format level took a statement that they could not read for one
  * that all nodes refuse, so that tables were missing there for good. The upgraded node applies the whole log anew, as a node does that joins,
  * and takes what its own catalog lacks. What only its own catalog has it keeps, unless the log drops it. Used once, by one thread.
  */
@@ -41,7 +41,7 @@ public final class LogReplay {
         }
     }
 
-    /** The catalog that a node goes on with which stored {@code own}, as of the last statement that was added. */
+    /** The catalog to continue with for a node that had stored {@code own}, as of the last statement that was added. */
     public Catalog result(Catalog own) {
         Map<UUID, TableEntry> known = own.tables().collect(Collectors.toMap(TableEntry::uuid, Function.identity()));
         Catalog result = replayed;

@@ -13,7 +13,7 @@ import io.millrace.values.error.UserException;
 import java.util.Comparator;
 import java.util.List;
 
-/** Keeps the users whose rights row policies need. A policy that this overlooks closes its table when its definer is gone. Pure. */
+/** Refuses to drop the definer of a row policy. A policy that this misses locks its table once its definer is gone. Pure. */
 final class PolicyUses {
     private PolicyUses() {}
 

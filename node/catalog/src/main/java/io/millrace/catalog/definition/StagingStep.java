@@ -16,7 +16,7 @@ public sealed interface StagingStep {
     /** The id of the {@link StagedRestore}. */
     UUID id();
 
-    /** @throws UserException when the step cannot be; the catalog stays as it was */
+    /** @throws UserException when the step is invalid; the catalog stays as it was */
     CatalogStep apply(Catalog catalog);
 
     /** Stages the first definitions. */
@@ -84,7 +84,7 @@ public sealed interface StagingStep {
                 next = next.without(old.name());
                 effects.add(new Effect.Dropped(old));
             }
-            // Before the new tables come, which need not hear of a change.
+            // Before the new tables appear, so that they get no effects for the change.
             for (NamedCollection collection : contents.collections().values()) {
                 CatalogStep changed = CatalogMachine.withCollection(next, collection);
                 next = changed.next();

@@ -100,7 +100,7 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
         };
     }
 
-    /** What its definition promises and nobody does, since an earlier release took it unseen; empty for nothing. */
+    /** Why an earlier release should have refused this definition, a part of which has no effect; empty if it is valid. */
     public Optional<String> ignoredPromise() {
         try {
             TableRules.checkColumns(this, Optional.empty());
@@ -110,7 +110,7 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
         }
     }
 
-    /** What people wrote about it; empty for nothing. */
+    /** The table's COMMENT; empty if it has none. */
     public String comment() {
         return Objects.requireNonNullElse(switch (create) {
             case DdlStatement.CreateTable t -> t.comment();

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** Refuses by name what a definition promises and no table here would keep. Pure. */
+/** Refuses, by name, the parts of a definition that no table here would honour. Pure. */
 final class TableRules {
     private static final Set<String> CODECS = Set.of("NONE", "DEFAULT", "LZ4", "LZ4HC", "ZSTD", "ZSTD_QAT",
             "DEFLATE_QPL",

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A stored table that this version can make nothing of. It is written back as it was, for the version that can.
+ * A stored table that this version cannot decode. It is written back as it was, for the version that can.
  *
  * @param stored the table's JSON
  * @param reason what is wrong with it, for people

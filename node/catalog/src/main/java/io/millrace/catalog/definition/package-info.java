@@ -13,7 +13,7 @@
  *    the log has not grown, and otherwise checks them again.
  * 3. Every node applies the log in order: step, then one synced write of catalog + log index.
  * 4. It carries out the effects.
- * 5. Every node writes its result beside the log entry; the first waits for those of all live nodes.
+ * 5. Every node writes its result beside the log entry; the initiator waits for those of all live nodes.
  * </pre>
  *
  * <h2>After a crash</h2> Before 2 nothing has happened. After 2 the statement happens, on every node, whoever crashes. Between

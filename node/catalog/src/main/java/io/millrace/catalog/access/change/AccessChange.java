@@ -50,7 +50,7 @@ public record AccessChange(AccessStatement statement, Principal author, String d
     }
 
     /**
-     * Those who are in no directory. See {@link AccessConfig}.
+     * The users and roles that are in no directory. See {@link AccessConfig}.
      *
      * @param users the names of the configuration's users
      * @param roles the roles that the configuration gives them
@@ -72,7 +72,7 @@ public record AccessChange(AccessStatement statement, Principal author, String d
         }
     }
 
-    /** @throws UserException when the statement cannot be, or its author may not run it; the directory stays as it was */
+    /** @throws UserException when the statement is invalid, or its author may not run it; the directory stays as it was */
     public Directory apply(Directory directory) {
         Draft draft = new Draft(directory, this);
         switch (statement) {

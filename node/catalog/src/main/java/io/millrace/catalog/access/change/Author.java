@@ -52,7 +52,7 @@ final class Author {
         return principal.rights().grants().grantable();
     }
 
-    /** Also what follows from its grants, but not on a prefix: to see one table is not to see all that begin like it. */
+    /** Includes implied privileges, but not on a prefix: seeing one table does not imply seeing all whose names begin like it. */
     boolean mayGrant(Need need) {
         return principal.rights().grants().hasOption(need.privilege(), need.target())
                 || (!need.target().isPrefix() && grantable().allows(need.privilege(), need.target()));
@@ -62,7 +62,7 @@ final class Author {
         return principal.denial(need.text() + " WITH GRANT OPTION");
     }
 
-    /** To take grants away is to pass them on, backwards. */
+    /** Revoking a privilege needs the same grant option as granting it. */
     void requireOptionOn(Grants taken) {
         Grants lacking = taken.minus(grantable());
         for (GrantLine line : lacking.lines()) {
@@ -92,7 +92,7 @@ final class Author {
         }
     }
 
-    /** Or it could lift its own limit. */
+    /** Only a user with GRANTEES ANY may change GRANTEES; any other could lift its own limit. */
     void requireAnyGrantee() {
         if (!grantees.equals(NameSet.ALL)) {
             throw new UserException(ErrorCode.ACCESS_DENIED,

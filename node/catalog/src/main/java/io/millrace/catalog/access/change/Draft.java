@@ -55,7 +55,7 @@ final class Draft {
         directory = directory.with(entity);
     }
 
-    /** What a CREATE or an ALTER of this target takes. */
+    /** Requires the privileges for a CREATE or an ALTER of this target. */
     void require(Verb verb, AccessKind kind, GrantTarget target) {
         author.require(verb.isAlter() ? "ALTER" : "CREATE", kind, target);
         if (verb == Verb.CREATE_OR_REPLACE) {
@@ -121,13 +121,13 @@ final class Draft {
             requireNoPolicyOpens(name, "dropped");
         }
         directory = directory.without(entity);
-        // The name of a hidden user means the configuration's, who stays.
+        // For a stored user that the configuration hides, the name means the configured user, who stays.
         if (!(entity instanceof StoredUser && isConfigured(name))) {
             directory = Mentions.replace(directory, entity, null);
         }
     }
 
-    /** Those who lose a role may keep other grants on a table, and must not see more of it than before. */
+    /** Users who lose a role may keep other grants on a table, and must not see more of its rows than before. */
     private void requireNoPolicyOpens(String role, String what) {
         Set<String> lost = directory.rolesWithin(List.of(role));
         directory.policies()

@@ -64,7 +64,7 @@ record GrantSteps(Draft draft) {
         });
     }
 
-    /** Who can pass nothing on must not learn which users there are, nor fill the log. */
+    /** Refuses an author without any grant option early, so that it can neither learn which users exist nor fill the DDL log. */
     private void requireSomeOption(List<Need> needs) {
         if (draft.author().grantable().intersect(Grants.of(lines(needs, false, false))).equals(Grants.NONE)) {
             throw draft.author().lacksOption(needs.getFirst());

@@ -16,7 +16,7 @@ public record Networks(List<Origin> origins) {
         origins = List.copyOf(origins);
     }
 
-    /** @throws UserException BAD_ARGUMENTS (36) for a pattern that is none */
+    /** @throws UserException BAD_ARGUMENTS (36) for a pattern that is invalid */
     public static Networks of(List<UserClauses.Host> hosts) {
         return new Networks(hosts.stream().map(Networks::origin).toList());
     }

@@ -106,7 +106,7 @@ public sealed interface Origin {
                 case '_' -> ".";
                 default -> Pattern.quote(Character.toString(c));
             }).collect(Collectors.joining("", "(?i)", ""));
-            // Whoever owns the name 10.0.0.example.com must not pass for 10.0.0.%.
+            // The owner of the name 10.0.0.example.com must not match 10.0.0.%.
             boolean isOfAddresses = pattern.matches("[0-9.%_]*") || pattern.contains(":");
             return isOfAddresses ? address.getHostAddress().matches(regex) : new HostPattern(regex).contains(address);
         }

@@ -22,7 +22,7 @@ public record Password(Kind kind, String text) implements Secret {
         return new Password(Kind.PLAIN, password);
     }
 
-    /** In a time that tells nothing about the password. */
+    /** Compares in a time that reveals nothing about the password. */
     @Override
     public boolean matches(String offered) {
         if (kind == Kind.BCRYPT) {
@@ -46,7 +46,7 @@ public record Password(Kind kind, String text) implements Secret {
         };
     }
 
-    /** Whether there is nothing to send. The configuration refuses a bcrypt hash of nothing, so none is compared here. */
+    /** Whether the password is empty. The configuration refuses a bcrypt hash of an empty password, so none is compared here. */
     public boolean isEmpty() {
         return !isSlow() && matches("");
     }

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public final class PasswordHash implements Secret {
     private static final int COST = 10;
-    /** Each step doubles the time for which any stranger's guess keeps a core. */
+    /** Each step of cost doubles the CPU time that an unauthenticated login attempt can take. */
     private static final int MAX_GIVEN_COST = 14;
     private static final String BCRYPT = "\\$2[aby]\\$(?<cost>0[4-9]|[12][0-9]|3[01])\\$[./A-Za-z0-9]{53}";
     private static final Pattern GIVEN = Pattern.compile(BCRYPT);
@@ -39,7 +39,7 @@ public final class PasswordHash implements Secret {
 
     private final Declared declared;
     private final Password.Kind inner;
-    /** Follows the password into the inner hash. bcrypt has a salt of its own. */
+    /** Appended to the password for the inner hash. bcrypt has a salt of its own. */
     private final String innerSalt;
     private final Password slow;
 
