@@ -4,8 +4,8 @@ package io.millrace.ingest.block;
 public enum ErrorPolicy {
     /** Its topic partition waits at it, and no view gets it. */
     STOP,
-    /** That view goes without it. */
+    /** The failing view skips the message. */
     SKIP,
-    /** That view goes without it, and it is stored as a dead letter. */
+    /** The failing view skips the message, and it is stored as a dead letter. */
     DEAD_LETTER_QUEUE
 }

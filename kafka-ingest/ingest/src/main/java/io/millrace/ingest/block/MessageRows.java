@@ -52,7 +52,7 @@ public final class MessageRows {
         }
     }
 
-    /** Of the messages so far. The decoder must serve nobody else. */
+    /** The unknown fields of the messages so far. The decoder must not be shared. */
     public List<UnknownField> takeUnknownFields() {
         return decoder.unknownFields().take();
     }

@@ -4,7 +4,7 @@ import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import java.util.List;
 
-/** A block whose parts are written but which no one knows of yet. Owned by the consumer's commit thread. */
+/** A block whose parts are written but not yet committed or visible. Owned by the consumer's commit thread. */
 public interface PreparedInsert extends AutoCloseable {
     /**
      * The one multi: every target and every ledger, or nothing. When it is known to be applied the parts have become visible
@@ -31,7 +31,7 @@ public interface PreparedInsert extends AutoCloseable {
         return false;
     }
 
-    /** The messages that views went without. */
+    /** The messages that some view skipped. */
     default List<Rejection> rejections() {
         return List.of();
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param skipBytes leading bytes that are not the format's: a schema registry's header
  * @param tombstoneRow one value for each column; empty if a tombstone gives no row
  * @param changedTimes where the format counts; the reader clears it
- * @param unknownFields where the format tells of fields that no column takes; the reader takes them
+ * @param unknownFields where the format reports fields that no column takes; the reader takes them
  */
 public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombstoneRow, ChangedTimes changedTimes,
         UnknownFields unknownFields) {
@@ -99,7 +99,7 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
             takeBack(target, before);
             throw e;
         } catch (RuntimeException e) {
-            // A decoder's own bug must not make one message stop the table unnamed.
+            // Even a bug in the decoder must be reported with the message that stops the table.
             takeBack(target, before);
             throw new UserException(ErrorCode.LOGICAL_ERROR, "The format's decoder failed: " + e, e);
         } catch (StackOverflowError e) {

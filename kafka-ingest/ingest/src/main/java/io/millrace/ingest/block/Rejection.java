@@ -13,7 +13,7 @@ public record Rejection(KeptMessage message, List<String> viewPath, String error
 
     public Rejection {
         viewPath = List.copyOf(viewPath);
-        if (error.length() > MAX_ERROR_CHARS) { // its end names the place
+        if (error.length() > MAX_ERROR_CHARS) { // keep the end too, which says where the message is
             error = error.substring(0, MAX_ERROR_CHARS / 2) + "…"
                     + error.substring(error.length() - MAX_ERROR_CHARS / 2 + 1);
         }

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Copies runs of rows into another order, run by run instead of row by row: polls bring the topic partitions in turns, but a
- * block's rows must stand in the order of topic partition and offset. The copy shares nothing with what it was made of, so the
- * builders of the one can be used again; and what held the copy before, once nobody reads it.
+ * Copies runs of rows into another order, run by run instead of row by row: polls interleave the topic partitions, but a
+ * block's rows must stand in the order of topic partition and offset. The copy shares nothing with its source, so the source's builders can
+ * be reused, as can the arrays of the previous copy once it is no longer read.
  *
  * @param from first row of each run, in the wanted order
  * @param end  its end, exclusive

@@ -5,19 +5,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a block was copied into, for the copy of the next one: fresh memory costs page faults and collections, more than the copy
- * itself. Copies of one table ask for their arrays in the same order, so the n-th serves as the n-th again; it may be longer than asked
- * for, and holds what it held. Owned by the consumer's thread.
+ * The arrays that a block was copied into, kept for the next block's copy: fresh memory costs page faults and collections, more than the
+ * copy itself. Copies of one table ask for their arrays in the same order, so the n-th serves as the n-th again; it may be longer than
+ * asked for, and is not cleared. Owned by the consumer's thread.
  */
 public final class SpareArrays {
-    /** What is longer than wanted by so many times is given up: one giant block is no reason to hold so much for ever. */
+    /** An array this many times longer than needed is dropped, so that one giant block does not pin its memory for ever. */
     private static final int MOST_TOO_LONG = 4;
     private static final int SMALL = 1 << 16;
 
     private final List<Object> arrays = new ArrayList<>();
     private int next;
 
-    /** The copy made of these is read no longer. */
+    /** Call it when the copy in these arrays is no longer read. */
     void rewind() {
         next = 0;
     }
@@ -63,7 +63,7 @@ public final class SpareArrays {
         return length >= wanted && length <= Math.max(SMALL, (long) MOST_TOO_LONG * wanted);
     }
 
-    /** Blocks of one table differ a little. */
+    /** Adds some slack, since the blocks of one table differ a little in size. */
     private static int room(int length) {
         return (int) Math.min(Math.max(length, Integer.MAX_VALUE - 16), (long) length + (length >> 3));
     }

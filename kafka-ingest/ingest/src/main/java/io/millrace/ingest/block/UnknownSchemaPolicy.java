@@ -4,7 +4,7 @@ import io.millrace.values.text.UnknownSchemaException;
 import java.time.Duration;
 
 /**
- * When to believe a registry that does not know the schema of a message of one topic partition. Owned by one thread.
+ * When to trust a registry that does not know the schema of a message of one topic partition. Owned by one thread.
  *
  * <p>A schema is registered before its first message is written, and an instance of a registry may lag behind that. So an answer counts
  * once the message has been in the log for {@link #PATIENCE}. A message's own timestamp does not tell this, because producers choose it.

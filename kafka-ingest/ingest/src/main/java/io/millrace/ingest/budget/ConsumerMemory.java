@@ -4,13 +4,13 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 
 /**
- * How one consumer divides what it holds into rooms, and what it needs when it is short. Owned by the consumer's thread, but for
- * {@link ViewRoom}.
+ * How one consumer divides its memory into reservations, and what it needs when it is short of memory. Owned by the consumer's thread, but
+ * for {@link ViewRoom}.
  */
 public final class ConsumerMemory implements AutoCloseable {
-    /** Of a block's rows, besides what views make: the builders, the closed block, and the sorted one that parts are written from. */
+    /** Copies of a block's rows, besides the views' output: the builders, the closed block, and the sorted one for the parts. */
     private static final int COPIES = 3;
-    /** Of a share or turn, a fifth is for answers. */
+    /** A fifth of a share or grant is for fetch responses. */
     private static final int FETCH_PART = 5;
     private static final int UNPACK_PART = 10;
     private static final double MAX_VIEW_FACTOR = 1 << 16;
@@ -21,7 +21,7 @@ public final class ConsumerMemory implements AutoCloseable {
     private final IngestBudget.Account account;
     private final Runnable wake;
     private Rooms rooms = Rooms.NONE;
-    /** What single answers, batches and messages were seen to need; the next turn has at least that. */
+    /** The most that single responses, batches and messages have needed; the next grant has at least that. */
     private Rooms least = Rooms.NONE;
     /** Size of the block in flight, while its rows are in memory. */
     private long flightBytes;
@@ -74,7 +74,7 @@ public final class ConsumerMemory implements AutoCloseable {
         return budget.ceilingBytes() / 2;
     }
 
-    /** The largest block with which so much is enough. */
+    /** The largest block size that fits into this much memory. */
     private long blockWithin(long bytes, long unpackBytes) {
         long left = Math.max(bytes / 2, bytes - bytes / FETCH_PART - unpackBytes);
         return Math.max(1, (long) (left / (COPIES + viewFactor)));
@@ -102,15 +102,15 @@ public final class ConsumerMemory implements AutoCloseable {
         mayFetch = isAllowed;
     }
 
-    /** How much all answers together should be. */
+    /** The limit for all fetch responses together. */
     public long fetchLimitBytes() {
         return Math.max(rooms.fetchBytes(), account.shareBytes() / FETCH_PART);
     }
 
     /**
-     * Asks before an answer is allocated. If it is refused while there are others, reading those makes room.
+     * Call it before a response is allocated. If it is refused while there are others, reading those makes room.
      *
-     * @param otherBytes of the answers that are in memory
+     * @param otherBytes of the responses that are in memory
      */
     public boolean admitsAnswer(long bytes, long otherBytes) {
         long total = bytes + otherBytes;
@@ -128,7 +128,7 @@ public final class ConsumerMemory implements AutoCloseable {
         return false;
     }
 
-    /** The fetcher tells how much of its answers is in memory. */
+    /** The fetcher reports how many bytes of its responses are in memory. */
     public void fetched(long bytes) {
         fetchedBytes = bytes;
     }
@@ -152,7 +152,7 @@ public final class ConsumerMemory implements AutoCloseable {
         return rooms.blockBytes();
     }
 
-    /** Asks before the open block grows beyond its room. If not, it is to be cut. */
+    /** Call it before the open block outgrows its reservation. If false, the block is to be cut. */
     public boolean admitsBlock(long bytes) {
         long room = rooms.blockBytes();
         long wanted = Math.min(blockWithin(account.shareBytes(), rooms.unpackBytes()),
@@ -164,7 +164,7 @@ public final class ConsumerMemory implements AutoCloseable {
         return false;
     }
 
-    /** Asks before a message is decoded that is larger than the block's room. If not, the consumer is short. */
+    /** Call it before decoding a message larger than the block's reservation. If false, the consumer is short of memory. */
     public boolean admitsMessage(long bytes) {
         if (admitsBlock(bytes) || tryRooms(rooms.withBlock(bytes))) {
             return true;
@@ -174,7 +174,7 @@ public final class ConsumerMemory implements AutoCloseable {
         return false;
     }
 
-    /** The open block was handed over. Returns whether the room has shrunk, so that the builders must be made anew. */
+    /** The open block was handed over. Returns whether the reservation has shrunk, so that the builders must be made anew. */
     public boolean cut(long blockBytes) {
         flightBytes = blockBytes;
         long fair = Math.max(least.blockBytes(), blockWithin(account.shareBytes(), rooms.unpackBytes()));
@@ -192,7 +192,7 @@ public final class ConsumerMemory implements AutoCloseable {
         }
     }
 
-    /** Nothing is left to read. The rooms shrink to what the builders and the buffer for batches have been filled with. */
+    /** Nothing is left to read. The reservations shrink to what the builders and the buffer for batches have been filled with. */
     public void caughtUp(long builderBytes) {
         least = Rooms.NONE;
         Rooms used = new Rooms(0, Math.min(rooms.unpackBytes(), unpackedBytes),
@@ -228,7 +228,7 @@ public final class ConsumerMemory implements AutoCloseable {
             return false;
         }
         rooms = wanted;
-        least = least.withFetch(0); // the next answer tells its own size
+        least = least.withFetch(0); // the next response gives its own size
         isShort = false;
         return true;
     }
@@ -252,7 +252,7 @@ public final class ConsumerMemory implements AutoCloseable {
         return viewFactor < MAX_VIEW_FACTOR;
     }
 
-    /** For the block that was cut last. Its size must be exact: an estimate would teach too small a factor. */
+    /** For the block that was cut last. Its size must be exact: an estimate would yield too small a factor. */
     public ViewRoom newViewRoom(long blockBytes) {
         return new ViewRoom(Math.max(1, blockBytes), viewBytes(Math.max(flightBytes, rooms.blockBytes())));
     }
@@ -271,7 +271,7 @@ public final class ConsumerMemory implements AutoCloseable {
         }
 
         /**
-         * Says how much the views have made so far. Twice the room is let through, because the block is not sorted yet.
+         * Reports how much the views have made so far. Twice the reservation is allowed, because the block is not sorted yet.
          *
          * @throws UserException MEMORY_LIMIT_EXCEEDED (241): the block is to be read again in smaller ones
          */
@@ -300,7 +300,7 @@ public final class ConsumerMemory implements AutoCloseable {
         }
     }
 
-    /** Gives everything back, and leaves the line. */
+    /** Gives all memory back, and leaves the queue. */
     @Override
     public void close() {
         rooms = Rooms.NONE;

@@ -11,11 +11,11 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds how much of the memory for ingestion, and who waits for some. It only counts, and never blocks. What is held above the floor
- * is borrowed from the statements. For any thread.
+ * Tracks how much ingestion memory each consumer holds, and which consumers wait. It only counts, and never blocks. What is held above the
+ * floor is borrowed from the statements. For any thread.
  */
 public final class IngestBudget {
-    /** When the line has not moved for so long, the holders are taken to be stuck. */
+    /** When the queue has not moved for this long, the consumers that hold memory count as stuck. */
     static final Duration PATIENCE = Duration.ofSeconds(15);
     /** A waiter asks twice a second. One that has not for so long is busy or hangs, and loses its place. */
     static final Duration SILENCE = Duration.ofSeconds(6);
@@ -68,7 +68,7 @@ public final class IngestBudget {
         return this;
     }
 
-    /** {@code wake} is called, on any thread, when the account is first in line and memory may have become free. */
+    /** {@code wake} is called, on any thread, when the account is at the head of the queue and memory may have become free. */
     Account newAccount(Runnable wake) {
         return new Account(wake);
     }
@@ -103,7 +103,7 @@ public final class IngestBudget {
         return Math.max(0, heldBytes - floorBytes);
     }
 
-    /** Only the first in line can take a turn, and only by its own thread, so it must not hold up the others. */
+    /** Only the head of the queue can take a grant, and only on its own thread, so a silent one must not block the others. */
     private void dropSilent() {
         while (!line.isEmpty() && ticker.nanoTime() - line.firstEntry().getKey().askedNs > SILENCE.toNanos()) {
             line.pollFirstEntry();
@@ -162,7 +162,7 @@ public final class IngestBudget {
             }
         }
 
-        /** Gives back, or owns up to what is allocated already. */
+        /** Sets the amount without asking: to give memory back, or to account for what is already allocated. */
         void hold(long bytes) {
             boolean isLess;
             synchronized (IngestBudget.this) {
@@ -174,7 +174,7 @@ public final class IngestBudget {
             }
         }
 
-        /** Steps 4 and 5: joins the line, or stays in it. True when it has got the bytes and has left the line. */
+        /** Steps 4 and 5: joins the queue, or stays in it. True when it has got the bytes and has left the queue. */
         boolean tryTurn(long bytes) {
             synchronized (IngestBudget.this) {
                 if (bytes() > 0) {
@@ -205,7 +205,7 @@ public final class IngestBudget {
             return true;
         }
 
-        /** Whether those who wait need more than what is free and what larger holders have. */
+        /** Whether the waiters need more than the free memory plus what larger accounts hold. */
         boolean isAskedToGiveBack() {
             synchronized (IngestBudget.this) {
                 dropSilent();
@@ -221,7 +221,7 @@ public final class IngestBudget {
             }
         }
 
-        /** Gives everything back and leaves the line. */
+        /** Gives all memory back and leaves the queue. */
         void clear() {
             synchronized (IngestBudget.this) {
                 line.remove(this);

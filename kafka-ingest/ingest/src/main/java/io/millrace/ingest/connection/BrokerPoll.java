@@ -77,7 +77,7 @@ public final class BrokerPoll {
                 try {
                     answers.put(broker,
                             kind.cast(brokers.ask(broker, Lane.QUESTIONS, question.apply(broker), timeout)));
-                } catch (KafkaException | IllegalStateException e) { // the second: the link was closed meanwhile
+                } catch (KafkaException | IllegalStateException e) { // IllegalStateException: the link was closed meanwhile
                     LOG.debug("broker {} gives no answer", broker, e);
                 }
             }));

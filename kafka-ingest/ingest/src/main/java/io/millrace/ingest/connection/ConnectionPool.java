@@ -27,7 +27,7 @@ final class ConnectionPool {
     private final IntSupplier ids;
     private final Queue<BrokerRequest> waiting = new ArrayDeque<>();
     private final List<Line> lines = new ArrayList<>();
-    /** One that could not connect. It is used for the next try, because the client knows its back-off and the host's next address. */
+    /** A connection that failed to connect. The next try reuses it, because the client knows its back-off and the host's next address. */
     private @Nullable Node refused;
     private long askedMs;
     private int openCount;
@@ -139,7 +139,7 @@ final class ConnectionPool {
         line.usedMs = nowMs;
         String id = line.node.idString();
         int correlationId = network.newClientRequest(id, request.body(), nowMs, true).correlationId();
-        // The caller keeps the time.
+        // The caller enforces the timeout.
         network.send(new ClientRequest(id, request.body(), correlationId, request.clientId(), nowMs, true,
                 Integer.MAX_VALUE, response -> {
                     line.request = null;

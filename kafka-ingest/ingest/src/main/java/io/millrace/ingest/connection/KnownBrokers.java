@@ -32,7 +32,7 @@ public final class KnownBrokers {
     private final boolean mayBootstrapAgain;
     private final Duration firstPause;
     private final Duration longestPause;
-    /** Whom to ask, best first. Guarded by this. */
+    /** The brokers to ask, best first. Guarded by this. */
     private final SequencedSet<Node> candidates;
 
     /** @throws KafkaException no name of the bootstrap list can be resolved */
@@ -73,7 +73,7 @@ public final class KnownBrokers {
         candidates.stream().filter(broker -> broker.id() >= 0).findFirst().ifPresent(candidates::addFirst);
     }
 
-    /** The next question goes to another broker than this one, if another is known. */
+    /** The next request goes to another broker than this one, if another is known. */
     public synchronized void avoid(Node broker) {
         if (best().id() == broker.id()) {
             preferAnother();

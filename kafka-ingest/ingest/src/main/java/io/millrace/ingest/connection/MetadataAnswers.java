@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
 /**
- * What several brokers have answered to one question for metadata. A broker that is cut off from its cluster repeats what it knew last,
+ * What several brokers have answered to one metadata request. A broker that is cut off from its cluster repeats what it knew last,
  * so the answers may differ. Immutable.
  */
 public final class MetadataAnswers {

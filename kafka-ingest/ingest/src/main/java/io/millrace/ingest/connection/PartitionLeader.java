@@ -7,8 +7,8 @@ import org.apache.kafka.common.Uuid;
 /**
  * Who leads a topic partition, as some broker says.
  *
- * @param topicId zero if the brokers tell none
- * @param epoch   negative if the brokers tell none
+ * @param topicId zero if the brokers report none
+ * @param epoch   negative if the brokers report none
  * @param node    empty while nobody leads
  */
 public record PartitionLeader(Uuid topicId, int epoch, Optional<Node> node) {}

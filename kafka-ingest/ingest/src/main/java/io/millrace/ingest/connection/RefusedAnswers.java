@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The addresses whose answers were refused lately for their length. Kafka's clients only say that the connection was lost, so the reason
- * is left here for whoever explains the failure. One for the process, like the class that reads the answers. For any thread.
+ * is left here for the code that explains the failure. One for the process, like the class that reads the answers. For any thread.
  */
 public final class RefusedAnswers {
     private static final Logger LOG = LoggerFactory.getLogger(RefusedAnswers.class);
@@ -25,7 +25,7 @@ public final class RefusedAnswers {
     private static final long KEPT_NS = Duration.ofSeconds(40).toNanos();
     private static final Map<Peer, Refusal> RECENT = new ConcurrentHashMap<>();
 
-    /** A table that uses TLS is not concerned when another one forgets to. */
+    /** Keyed by TLS too, so that a table that uses TLS is not blamed when another table connects without it. */
     private record Peer(InetSocketAddress address, boolean isTls) {}
 
     private record Refusal(String reason, long atNs) {

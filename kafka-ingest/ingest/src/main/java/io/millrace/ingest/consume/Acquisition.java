@@ -43,7 +43,7 @@ final class Acquisition {
     private final Parking parking;
     private final RestoreGate restores;
     private final String owner;
-    /** Refused repeatedly by a broker that knows less than the newest leader. Each further try comes after a pause. */
+    /** Topic partitions refused repeatedly by a broker that is behind the newest leader. Each further try comes after a pause. */
     private final Set<TopicPartition> putOff = new HashSet<>();
 
     Acquisition(Subscription subscription, Timing timing, RecordSource source, Assignment assignment, ConsumerLog log,
@@ -122,7 +122,7 @@ final class Acquisition {
         TopicPartition tp = partition.topicPartition();
         Optional<Versioned<LedgerState>> read = subscription.ledgers().read(partition.key());
         LedgerState found = read.map(Versioned::value).orElse(null);
-        // Before anything is written, also to Kafka. What counts is the check in take.
+        // An early check, before any write to ZooKeeper or Kafka. The decisive check is in take().
         if (found == null) {
             subscription.pins().admit(tp.partition());
         } else {
@@ -222,8 +222,8 @@ final class Acquisition {
     }
 
     /**
-     * Asked once more now that the ledger is ours: the first answer may be older than what the ledger says, since this thread may
-     * have stood still in between; whoever takes the ledger from now on makes the write fail.
+     * Checks the topic id again now that the ledger is ours: the first answer may be older than the ledger, since this thread may have been
+     * paused in between. If another consumer takes the ledger from now on, the write fails.
      */
     private void requireStill(String topic, String topicId) {
         Optional<String> now = subscription.topicIds().lookup(topic);
@@ -233,12 +233,12 @@ final class Acquisition {
         }
     }
 
-    /** Back in an older topic's account, what is counted for the present one would be read once more. */
+    /** Whether the id is one of the ledger's former topics. Switching back to it would read the present topic's messages again. */
     private static boolean isFormer(LedgerState ledger, String topicId) {
         return TopicIds.areOfTwo(ledger.topicId(), topicId) && ledger.formerTopicIds().contains(topicId);
     }
 
-    /** Of a topic partition without a ledger; empty if nobody may choose. */
+    /** The first offset of a topic partition without a ledger; empty if the policy forbids choosing one. */
     private OptionalLong firstOffset(TopicPartition tp, @Nullable OffsetAndMetadata committed) {
         if (committed != null) {
             return OptionalLong.of(committed.offset());
@@ -251,7 +251,7 @@ final class Acquisition {
             @Nullable LedgerState seen) {
         return subscription.ledgers().takeOwnership(partition.key(), owner, topicId, initialOffset, found -> {
             if (found.isRestored() && !found.equals(seen)) {
-                // Taking it would erase what tells that the group's offset does not count.
+                // Taking the ledger would erase the mark that the group's offset does not count.
                 throw new ConflictException("ledger " + partition.key() + " was restored while it was taken; retrying");
             }
             return subscription.pins().admit(partition.key().topicPartition(), found);
@@ -271,7 +271,7 @@ final class Acquisition {
                 .cutOf(subscription.group(), listed -> TopicPattern.of(List.of(listed)).matcher(tp.topic()).matches());
     }
 
-    /** Of a topic partition without a ledger. We commit offsets only beside a ledger, so one of ours is of a time that was undone. */
+    /** For a topic partition without a ledger. We commit offsets only with a ledger, so one of ours dates from after a restore's cut. */
     private boolean isOfAfterCut(TopicPartition tp, @Nullable OffsetAndMetadata committed) {
         return committed != null && committed.metadata().startsWith(StartPosition.METADATA_PREFIX)
                 && restoredCut(tp).isPresent();
@@ -399,7 +399,7 @@ final class Acquisition {
         long at = held.value().nextOffset();
         Long begin = source.beginningOffsets(List.of(tp), timing.tuning().brokerTimeout()).get(tp);
         Long end = source.endOffsets(List.of(tp), timing.tuning().brokerTimeout()).get(tp);
-        // Retention is plain to see. Anything else may be the word of a leader that was replaced and does not know it.
+        // Deletion by retention is certain. Any other refusal may come from a leader that was replaced and does not know it.
         Optional<LeaderLog> newest = begin != null && at < begin ? Optional.empty()
                 : subscription.topicIds().lookupLog(tp);
         if (newest.isPresent()) {

@@ -150,7 +150,7 @@ final class Assignment {
 
     private ConsumerStatus.Standing standing(OwnedPartition p, long nowMs, OptionalLong retentionMs) {
         Optional<LogBounds> log = source.bounds(p.topicPartition());
-        // Where nobody is asked, or nobody answers, there may be more than was said last.
+        // While no fetch is sent or answered, the log may have grown beyond the last reported end.
         boolean isAsked = p.phase() == PartitionPhase.RUNNING && !paused.contains(p.topicPartition())
                 && source.connectionCount() > 0;
         if (isAsked && log.isPresent() && p.heldLedger().value().nextOffset() >= log.get().endOffsetExclusive()) {

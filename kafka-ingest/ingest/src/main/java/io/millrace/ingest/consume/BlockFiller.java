@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Moves polled records into the open block until it is full (consume.3 and consume.4). Owned by the consumer's thread. */
 final class BlockFiller {
     private static final int LEAST_EXPECTED_ROWS = 256;
-    /** Each unknown schema id costs requests. After this long with them, the consumer's other work has its turn. */
+    /** Each unknown schema id costs requests. After this long with them, filling yields to the consumer's other work. */
     private static final long ASKING_NS = 250_000_000;
 
     private final BlockRules blocks;
@@ -96,7 +96,7 @@ final class BlockFiller {
                 decoder.unknownFields().take());
         spare = new SpareArrays();
         if (memory.cut(sizeBytes) || rows.sizeBytes() > 2 * blocks.limits().maxBytes()) {
-            renewBuilders(); // a giant message is no reason to hold so much for ever
+            renewBuilders(); // do not keep builders that one giant message has inflated
         }
         open = newBlock();
         return closed;
@@ -140,7 +140,7 @@ final class BlockFiller {
 
     /** Begins an empty block anew: its age, and the columns it is asked for. */
     void renewEmpty() {
-        renewBuilders(); // nothing comes: hold no memory for it
+        renewBuilders(); // no messages arrive: free the builders
         open = newBlock();
     }
 
@@ -205,7 +205,7 @@ final class BlockFiller {
                 }
             }
         } catch (RuntimeException e) {
-            // The views are out of order; the block's preparation will say so, and the block is read again.
+            // The views are broken; the block's preparation will say so, and the block is read again.
             log.failed("the views' columns are not known", e);
             return virtuals;
         }
@@ -219,7 +219,7 @@ final class BlockFiller {
     /** Takes polled records until there are none or the open block is full. */
     void fill() {
         if (!polled.isEmpty() && !open.hasProgress() && !askedFor().equals(virtuals)) {
-            renewEmpty(); // a view came while nothing did
+            renewEmpty(); // a view was added while no message arrived
         }
         long messages = open.messageCount();
         long rows = open.rowCount();

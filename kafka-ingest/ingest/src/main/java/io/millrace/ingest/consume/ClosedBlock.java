@@ -34,7 +34,7 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
         List<LedgerAdvance> advances, List<Long> firstMessagesMs, String token, String group, Counts counts,
         BlockTrace trace, List<UnknownField> unknownFields) {
 
-    /** Messages of the block. {@code rejected}: those that a view went without. */
+    /** Messages of the block. {@code rejected}: those that a view skipped. */
     record Counts(long messages, long payloadBytes, long skipped, long filtered, long errorRows, long rejected) {}
 
     SourceBlock toSource(LongConsumer made) {
@@ -48,7 +48,7 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
                 token, group, counts, new BlockTrace(0), List.of());
     }
 
-    /** With the ledgers as the rule wants them after this block. */
+    /** With the ledger states that the shard rule requires after this block. */
     ClosedBlock under(ShardRule rule) {
         return !rule.isPinned() ? this
                 : new ClosedBlock(block, memory, partitions, ranges, advances.stream()

@@ -14,13 +14,13 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * The ledger that a topic partition has in the path of its Kafka cluster, beside the one that the names alone lead to, the shared one.
- * The cluster may have counted there before, and consumers that have not heard of the new one may still do. So that no message is
- * counted in both:
+ * A topic partition's ledger in its Kafka cluster's own path, beside the shared ledger in the path without a cluster. The cluster may have
+ * used the shared one before, and consumers that do not know of the new one may still do. So that no message is counted in both:
  * <ol>
- * <li>With each topic the cluster's ledger begins where the shared one stands or stood with it. Who still counts for that topic
- * there is fenced first, and the new ledger is made only if the shared one is still as it was read.
- * <li>Who has taken the shared one asks, after the last write and before the first message, whether it is still the right one.
+ * <li>With each topic the cluster's ledger begins where the shared one stands or stood with it. A consumer that still uses the shared one
+ * for that topic is fenced first, and the new ledger is made only if the shared one is still as it was read.
+ * <li>A consumer that has taken the shared one checks, after the last write and before the first message, whether it is still the right
+ * one.
  * </ol>
  * So a write of 2 is either seen in 1, or comes later and sees the ledger of 1. Owned by the consumer's thread.
  */
@@ -28,7 +28,7 @@ record ClusterLedger(Ledgers ledgers, ConsumerLog log, String owner, Pins pins) 
     /**
      * Makes the ledger {@code key} by what the shared one says.
      *
-     * @param otherwise where to begin if that says nothing of the topic; empty if nobody may choose
+     * @param otherwise where to begin if that says nothing of the topic; empty if the policy forbids choosing
      * @return empty if there is nothing to go by, or {@code key} is the shared one
      */
     Optional<LedgerState> create(LedgerKey key, String topicId, Supplier<OptionalLong> otherwise) {
@@ -57,7 +57,7 @@ record ClusterLedger(Ledgers ledgers, ConsumerLog log, String owner, Pins pins) 
         return readShared(key, topicId).map(found -> offsetIn(found.value(), topicId)).orElse(OptionalLong.empty());
     }
 
-    /** Taken, if it counts for the topic. */
+    /** Reads the shared ledger, and takes it if it counts for the topic. */
     private Optional<Versioned<LedgerState>> readShared(LedgerKey key, String topicId) {
         LedgerKey shared = key.shared();
         if (key.equals(shared) || topicId.equals(TopicIds.UNTOLD)) {
@@ -78,7 +78,7 @@ record ClusterLedger(Ledgers ledgers, ConsumerLog log, String owner, Pins pins) 
         return change.isPresent() ? OptionalLong.of(change.get().formerOffset()) : OptionalLong.empty();
     }
 
-    /** Those of another cluster do no harm: nobody tells them here. */
+    /** The shared ledger's topic ids before this one. Ids of another cluster do no harm: no broker here reports them. */
     private static List<String> idsBefore(LedgerState shared, String topicId) {
         List<String> ids = new ArrayList<>(shared.formerTopicIds());
         ids.add(shared.topicId());

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes one block at a time through the sink on the executor's thread (steps 1 to 4 of the commit). The consumer's thread submits, asks
  * and takes the result; the block in flight is all that the two threads share. What failed for a while is tried again for as long
- * as the pipeline is open; the block stays in memory unless that is wanted back.
+ * as the pipeline is open; the block stays in memory unless the memory is needed elsewhere.
  */
 final class CommitPipeline {
     /** How a block ended. */
@@ -90,7 +90,7 @@ final class CommitPipeline {
     private final TopicIds topicIds;
     private final ShardRules rules;
     private final Executor executor;
-    /** Rung when the block in flight has its result. */
+    /** Raised when the block in flight has its result. */
     private final Signal done;
     private final Ticker ticker;
     private final Retry backoff;
@@ -135,7 +135,7 @@ final class CommitPipeline {
         return current != null && current.holdsRows;
     }
 
-    /** Others need the memory of a block that is held up. It goes on without its rows if it can, and else fails unless it may be committed. */
+    /** Frees the rows of a delayed block, as others need the memory. The commit goes on if it can, else fails unless it may be applied. */
     void letGoOfRows() {
         InFlight current = inFlight;
         if (current != null) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes one consumer follow commands and seeks. Owned by the consumer's thread, but for {@link #isQuietSince}. */
 final class ConsumerControl implements AutoCloseable {
-    /** ZooKeeper's notice of a seek can be lost. */
+    /** The polling interval for seeks, since ZooKeeper's notification can be lost. */
     private static final Duration LOOK_ANYWAY = Duration.ofMinutes(1);
 
     private final Subscription subscription;
@@ -53,7 +53,7 @@ final class ConsumerControl implements AutoCloseable {
         this.nextLookNs = timing.inNs(LOOK_ANYWAY);
     }
 
-    /** {@code rouse} makes a resting consumer look at a seek. */
+    /** Calling {@code rouse} makes an idle consumer notice a seek. */
     void start(Runnable rouse) {
         pauses.add(this);
         watch = subscription.ledgers().watchMoves(subscription.group(), () -> {
@@ -64,7 +64,7 @@ final class ConsumerControl implements AutoCloseable {
 
     /** Once in each round, before the poll. */
     void follow(boolean hasBlockInFlight) {
-        hasWork = hasBlockInFlight || !assignment.isEmpty(); // before the commands are read, so that whoever gives one sees it
+        hasWork = hasBlockInFlight || !assignment.isEmpty(); // set before reading the commands, so that their sender sees it
         PauseSwitch.Commands now = pauses.commands();
         if (now.lastDrop() > seen.count()) {
             dropOpenBlock();

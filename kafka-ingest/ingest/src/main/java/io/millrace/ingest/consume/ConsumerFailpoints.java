@@ -12,7 +12,7 @@ public final class ConsumerFailpoints {
     public static final String BEFORE_HAND_OVER = "consume.5.before";
     /** Steps 1 to 4 are done and their result not yet taken note of. */
     public static final String AFTER_COMMIT = "consume.7.after";
-    /** After step 5: Kafka has been told. */
+    /** After step 5: the offset is committed to Kafka. */
     public static final String AFTER_ADVISORY_COMMIT = "consume.8.after";
     /** A revocation has begun. */
     public static final String ON_REVOKE = "revoke.1.before";

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a consumer shows of itself. Written by the consumer's two threads, read by any; the lock is held for copying only.
- * Outlives the Kafka client when that is rebuilt.
+ * A consumer's status, counters and recent exceptions. Written by the consumer's two threads, read by any; the lock is held for copying
+ * only. Outlives the Kafka client when that is rebuilt.
  */
 final class ConsumerLog {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerLog.class);
@@ -58,7 +58,7 @@ final class ConsumerLog {
     private long datesChanged;
     private Instant nextDateWarning = Instant.MIN;
 
-    /** Nobody watches. */
+    /** Without metrics. */
     ConsumerLog(String database, String table, int index, String consumerId, InstantSource clock) {
         this(database, table, index, consumerId, clock, ConsumerMeters.NONE);
     }

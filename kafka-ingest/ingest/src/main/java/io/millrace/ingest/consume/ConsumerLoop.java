@@ -90,7 +90,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     /**
      * One round. Waits at most for one poll, besides answers of broker and ledger, each within its timeout.
      *
-     * @throws RuntimeException of Kafka's: the client is to be replaced if it is not a passing one
+     * @throws RuntimeException of Kafka's: the client is to be replaced unless the failure is transient
      */
     void step() {
         settle();
@@ -426,7 +426,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
     }
 
-    /** The brokers do not believe who we are, or do not allow what we ask. */
+    /** The brokers refused authentication or authorization. */
     void refused(RuntimeException e) {
         display.refused(e);
     }

@@ -4,7 +4,7 @@ import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.ingest.budget.IngestBudget;
 
-/** What all consumers of a table are made of. Those who put a consumer together hand each of its parts what that one uses. */
+/** The dependencies shared by all consumers of a table. The code that builds a consumer gives each component only what it uses. */
 record ConsumerSetup(KafkaTableConsumer.Identity identity, Subscription subscription, BlockRules blocks, Timing timing,
         PauseSwitch pauses, Threads threads, Failpoints failpoints, IngestBudget memory) {
 

@@ -12,7 +12,7 @@ public enum ConsumerState {
     CONSUMING,
     /** Both blocks are full: waiting for the older one to be committed. */
     COMMIT_BOUND,
-    /** The node has too little memory for all its consumers, and this one waits its turn. */
+    /** The node has too little memory for all its consumers, and this one waits for some. */
     MEMORY_BOUND,
     /** A block failed; waiting to write it again, or to read it again. */
     BACKING_OFF,

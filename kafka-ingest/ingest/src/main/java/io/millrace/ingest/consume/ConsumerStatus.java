@@ -49,7 +49,7 @@ public record ConsumerStatus(String database, String table, int index, String co
                 lastPollTime, lastCommitTime, lastRebalanceTime, lastUsed, counts, Optional.of(how));
     }
 
-    /** Whether the brokers answer, but do not believe who the consumer is, or do not allow what it asks. */
+    /** Whether the brokers answer, but refuse the consumer's authentication or authorization. */
     public boolean isRefused() {
         return state == ConsumerState.BROKER_UNREACHABLE && stateReason.startsWith(REFUSED);
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one consumer on its own thread: opens the client, steps the loop, replaces a client that failed. It never ends by itself:
- * a broker that is away is waited for. When a client hangs, the whole object is retired and another one takes over.
+ * it waits for an unreachable broker. When a client hangs, the whole object is retired and another one takes over.
  */
 final class ConsumerThread implements Runnable {
     /** A client that has lived so long has got past whatever ended the one before it. */
@@ -45,7 +45,7 @@ final class ConsumerThread implements Runnable {
     private final CommitPipeline pipeline;
     private final TopicWatch topicWatch;
     private final Retry backoff;
-    /** Between clients. A good round does not reset it, because a client makes some before the group refuses it. */
+    /** The pause between clients. A good round does not reset it, because a client has some before the group refuses it. */
     private final Retry clientBackoff;
     private final AtomicBoolean isRejoinAsked = new AtomicBoolean();
     private long openedNs;
@@ -57,7 +57,7 @@ final class ConsumerThread implements Runnable {
     private volatile boolean isRetired;
     private volatile boolean isResting;
     private volatile @Nullable Task thread;
-    /** When the loop last came round. */
+    /** When the loop last completed a round. */
     private volatile long lastRoundNs;
 
     private record Stop(long deadlineNs, Departure departure) {}
@@ -174,7 +174,7 @@ final class ConsumerThread implements Runnable {
         rouse();
     }
 
-    /** Makes a resting consumer look at its commands. */
+    /** Makes an idle consumer check its commands. */
     void rouse() {
         Optional.ofNullable(source).ifPresent(RecordSource::rouse);
     }
@@ -215,7 +215,7 @@ final class ConsumerThread implements Runnable {
         lastRoundNs = timing.nowNs();
     }
 
-    /** What only a new client can mend. */
+    /** Handles a failure that needs a new client. */
     private void failed(RuntimeException e) {
         if (e instanceof InterruptException) {
             return; // retired, or stopping
@@ -248,7 +248,7 @@ final class ConsumerThread implements Runnable {
         Optional<OutsideView> view = connection.newView(setup.subscription().topics());
         try {
             roster = view.map(OutsideView::roster).filter(told -> !told.assignor().isEmpty());
-        } catch (KafkaException | IllegalStateException e) { // the second: the table was stopped meanwhile
+        } catch (KafkaException | IllegalStateException e) { // IllegalStateException: the table was stopped meanwhile
             log.failed("the members of the group are not known", e);
         } finally {
             view.ifPresent(OutsideView::close);
@@ -265,7 +265,7 @@ final class ConsumerThread implements Runnable {
                 + " that this table does not offer; stop them, or give both the same partition_assignment_strategy";
     }
 
-    /** Our own member of before a crash still has the name. */
+    /** Removes this node's member from before a crash, which still holds the name in the group. */
     private void evict() {
         try {
             connection.evict(index);
@@ -292,7 +292,7 @@ final class ConsumerThread implements Runnable {
         }
     }
 
-    /** Whether the loop has not come round for so long that its client must be hanging. */
+    /** Whether the loop has not completed a round for so long that its client must be hanging. */
     boolean isHanging() {
         Task running = thread;
         return running != null && running.isAlive()

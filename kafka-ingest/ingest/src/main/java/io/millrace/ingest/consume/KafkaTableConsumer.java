@@ -55,7 +55,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
     private boolean isStarted;
     private volatile boolean isStopped;
 
-    /** A consumer: its face, and the thread that is it for now. */
+    /** One consumer: its status log, and the thread that currently runs it. */
     private static final class Slot {
         private final ConsumerLog log;
         private final int index;
@@ -79,14 +79,14 @@ public final class KafkaTableConsumer implements AutoCloseable {
     public record Identity(String node, String process, String database, String table, Schema schema) {}
 
     /**
-     * What a consumer needs of the world.
+     * What a consumer needs from the node.
      *
      * @param baseFormat format settings of the server; those of the table are laid over them
      */
     public record Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
             InstantSource clock, RandomGenerator random, Failpoints failpoints, Meters meters, IngestBudget memory,
             ShardRules shards) {
-        /** Nobody watches, memory is not limited, and there is one shard. */
+        /** Without metrics or a memory limit, and with one shard. */
         public Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
                 InstantSource clock, RandomGenerator random, Failpoints failpoints) {
             this(ledgers, baseFormat, tuning, threads, ticker, clock, random, failpoints, Meters.NONE,
@@ -95,7 +95,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
     }
 
     /**
-     * Contacts nobody.
+     * Contacts no broker.
      *
      * @throws io.millrace.values.error.UserException the format is unknown or its settings do not fit
      */
@@ -122,7 +122,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
             Environment environment, RecordSources connection, TopicIds topicIds) {
         this.connection = connection;
         Supplier<RecordDecoder> decoders = decoders(identity.schema(), settings, environment.baseFormat());
-        Objects.requireNonNull(decoders.get()); // tells now what is wrong with the format
+        Objects.requireNonNull(decoders.get()); // fails now if the format is wrong
         Tuning tuning = environment.tuning();
         this.setup = new ConsumerSetup(identity,
                 new Subscription(settings.group(), settings.topics(),
@@ -336,7 +336,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
             }
         }
         long deadlineNs = setup.timing().inNs(timeout);
-        // The last part of the time is for the client to take leave.
+        // The last part of the time is for the client to leave the group.
         long flushByNs = setup.timing().inNs(timeout.minus(timeout.dividedBy(4)));
         threads.forEach(thread -> thread.stop(flushByNs, departure));
         for (ConsumerThread thread : threads) {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the lag of topic partitions that stand still. A working consumer learns its lag from its fetches, and then nothing is asked
+ * Measures the lag of topic partitions that are stalled. A working consumer learns its lag from its fetches, and then nothing is asked
  * here. Owned by the thread {@code kafka-watch-<db>.<table>}, but for {@link #complete}.
  */
 final class LagWatch implements AutoCloseable {
@@ -44,7 +44,7 @@ final class LagWatch implements AutoCloseable {
      */
     private record Measured(LogBounds log, LogProbe.First first, boolean isMessage, OptionalLong retentionMs) {}
 
-    /** {@code patience}: a running topic partition without progress for so long stands still. Takes ownership of the probe. */
+    /** A running topic partition without progress for {@code patience} counts as stalled. Takes ownership of the probe. */
     LagWatch(LogProbe probe, TopicIds topicIds, InstantSource clock, Duration patience) {
         this.probe = probe;
         this.topicIds = topicIds;

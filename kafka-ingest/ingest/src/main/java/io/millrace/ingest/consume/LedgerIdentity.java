@@ -36,7 +36,7 @@ final class LedgerIdentity {
         Optional<LedgerKey> key = subscription.ledgers()
                 .names()
                 .claim(cluster, subscription.group(), tp.topic(), tp.partition(),
-                        // Not by former ids: these are told by a lagging broker, for a moment, or where another cluster took the ledgers.
+                        // Former ids do not count: only a lagging broker reports one, briefly, or another cluster has taken the ledgers.
                         ledger -> !TopicIds.areOfTwo(ledger.topicId(), topicId), isStrangeForLong(tp));
         if (key.isEmpty()) {
             strangeSinceNs.putIfAbsent(tp, timing.nowNs());
@@ -61,8 +61,8 @@ final class LedgerIdentity {
     }
 
     /**
-     * The ledger has left the topic that the brokers tell. Either one of them lags behind, or the ledger was taken for another Kafka cluster's
-     * topic, by a node that knows no clusters. Then the topic partition gets a ledger in this cluster's own path.
+     * The ledger has left the topic that the brokers report. Either one of them lags behind, or the ledger was taken for another Kafka
+     * cluster's topic, by a node that knows no clusters. Then the topic partition gets a ledger in this cluster's own path.
      *
      * @throws RetriableException as long as that is not sure; it says what is waited for
      */
@@ -106,7 +106,7 @@ final class LedgerIdentity {
         return subscription.ledgers().replace(partition.key(), held.version(), next);
     }
 
-    /** A ledger without an id takes the first that the brokers tell; {@code held} is ours. */
+    /** A ledger without an id takes the first that the brokers report; {@code held} is ours. */
     Versioned<LedgerState> learn(OwnedPartition partition, Versioned<LedgerState> held, String topicId) {
         LedgerState state = held.value();
         if (!state.topicId().equals(TopicIds.UNTOLD) || topicId.equals(TopicIds.UNTOLD)) {

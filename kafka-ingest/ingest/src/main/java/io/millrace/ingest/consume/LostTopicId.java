@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * A ledger whose topic's id was lost. The first release took an answer without an id for a topic that was created again: it put the
- * real id among the former ones and went back to the beginning. Where it had been is told by the gap that it recorded, and there
+ * real id among the former ones and went back to the beginning. Where it had been follows from the gap that it recorded, and there
  * the ledger goes on.
  */
 final class LostTopicId {

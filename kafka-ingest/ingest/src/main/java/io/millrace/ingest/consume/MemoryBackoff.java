@@ -9,25 +9,25 @@ import java.time.Duration;
  * consumer goes on polling and stays in its group. Owned by the consumer's thread.
  */
 final class MemoryBackoff {
-    /** A turn ends with its first full block, or after this time. */
+    /** A memory grant ends with its first full block, or after this time. */
     private static final long TURN_NS = Duration.ofSeconds(5).toNanos();
-    /** After the turn, what is fetched already is still read for so long. */
+    /** After the grant has ended, what is already fetched is still read for this long. */
     private static final long FINISHING_NS = Duration.ofSeconds(2).toNanos();
-    /** A turn that has brought nothing yet waits so long for its first answer. On a slow link, each turn would start it anew. */
+    /** How long a grant without input waits for its first response. On a slow link, each new grant would restart the fetch. */
     private static final long FIRST_ANSWER_NS = Duration.ofMinutes(2).toNanos();
-    /** A shorter wait is not shown. */
+    /** A shorter wait is not shown in the status. */
     private static final long SHOWN_NS = Duration.ofSeconds(1).toNanos();
     private static final long QUIET_NS = Duration.ofSeconds(20).toNanos();
-    /** Nobody wakes a holder when its memory is wanted, or a waiter when a statement ends. */
+    /** The consumer must poll: it is not woken when others want its memory, nor when a statement frees some. */
     private static final long POLL_NS = Duration.ofMillis(500).toNanos();
 
     private enum Phase {
         READING,
-        /** The turn is over: nothing more is fetched. */
+        /** The grant has ended: nothing more is fetched. */
         FINISHING,
         /** Nothing more is decoded; the blocks are committed. */
         RETURNING,
-        /** In line, holding nothing. */
+        /** Queued for memory, holding none. */
         WAITING
     }
 
@@ -42,9 +42,9 @@ final class MemoryBackoff {
     private long attendedNs;
     /** When it was last seen not to be halted. */
     private long runningNs;
-    /** Of the blocks that were cut in this turn. */
+    /** The size of the blocks that were cut during this grant. */
     private long cutBytes;
-    /** Nothing was read in this turn yet. The answer that it waited for may have timed out, and the known lag be older still. */
+    /** Nothing was read during this grant yet. The response that it waited for may have timed out, and the known lag be older still. */
     private boolean expectsInput;
 
     MemoryBackoff(ConsumerMemory memory, RecordSource source, Assignment assignment, BlockFiller filler,
@@ -163,7 +163,7 @@ final class MemoryBackoff {
         phaseNs = nowNs;
     }
 
-    /** Gives everything back, so that the rooms are measured anew. */
+    /** Gives everything back, so that the reservations are measured anew. */
     void startOver(long nowNs) {
         if (phase != Phase.WAITING) {
             become(Phase.RETURNING, nowNs);

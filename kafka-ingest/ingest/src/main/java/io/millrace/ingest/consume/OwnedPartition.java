@@ -69,7 +69,7 @@ final class OwnedPartition {
         return key;
     }
 
-    /** It is known which ledger is ours; before it is taken. */
+    /** Sets the ledger that this topic partition uses, before it is taken. */
     void countIn(LedgerKey located) {
         this.key = located;
     }
@@ -91,7 +91,7 @@ final class OwnedPartition {
         return Objects.requireNonNull(ledger, () -> topicPartition + " has no ledger in phase " + phase);
     }
 
-    /** Grows over the whole assignment: two consumers that both think it theirs must not take turns for ever. */
+    /** Grows over the whole assignment, so that two consumers that both believe they own it do not fence each other for ever. */
     Retry fencedBackoff(Timing timing) {
         if (fencedBackoff == null) {
             fencedBackoff = timing.newFencedBackoff();

@@ -17,7 +17,7 @@ final class Parking {
     private final Assignment assignment;
     private final ConsumerLog log;
     private ShardRule seen;
-    /** A rebalance was asked for because of these. Another one helps only after something has changed. */
+    /** The topic partitions for which a rebalance was requested. Another one helps only after something has changed. */
     private final Set<TopicPartition> complained = new HashSet<>();
 
     Parking(Pins pins, Timing timing, RecordSource source, Assignment assignment, ConsumerLog log) {

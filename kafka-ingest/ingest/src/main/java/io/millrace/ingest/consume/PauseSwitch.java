@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
 
-/** What an operator has paused; shared by a table's consumers. For any thread; a consumer looks at each of its rounds. */
+/** What an operator has paused; shared by a table's consumers. For any thread; a consumer checks it in each round. */
 final class PauseSwitch {
     private final Set<TopicPartition> partitions = ConcurrentHashMap.newKeySet();
     private final Set<ConsumerControl> consumers = ConcurrentHashMap.newKeySet();

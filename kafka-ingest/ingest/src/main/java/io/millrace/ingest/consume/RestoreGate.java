@@ -5,8 +5,8 @@ import io.millrace.coordination.ledger.LedgerRestores;
 import java.time.Duration;
 
 /**
- * Keeps a consumer from restored positions while its node may still have the tables of before the restore. The tables are published in
- * the DDL log no later than the ledgers are set. So a node that sees the group's count of restores, and then finds that it has applied
+ * Keeps a consumer from using restored positions while its node may still have the tables from before the restore. The tables are published
+ * in the DDL log no later than the ledgers are set. So a node that sees the group's count of restores, and then finds that it has applied
  * the whole log, has them. Owned by the consumer's thread.
  */
 final class RestoreGate {

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StallReport implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StallReport.class);
-    /** These say nothing about why a consumer stands still. Any other state is more precise than STALLED. */
+    /** These states do not explain a stall. Any other state is more precise than STALLED. */
     private static final Set<ConsumerState> VAGUE = EnumSet.of(ConsumerState.CONNECTING, ConsumerState.UNASSIGNED,
             ConsumerState.CONSUMING, ConsumerState.COMMIT_BOUND);
     private static final int NAMED_STALLS = 3;

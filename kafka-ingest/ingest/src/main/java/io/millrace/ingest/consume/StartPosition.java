@@ -5,7 +5,7 @@ import io.millrace.ingest.source.TopicIds;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.jspecify.annotations.Nullable;
 
-/** Where consumption of a topic partition starts, and by whose word. */
+/** Where consumption of a topic partition starts, and what decided that. */
 sealed interface StartPosition {
     /** The ledger's next offset. */
     record Ledger(long offset) implements StartPosition {}
@@ -16,7 +16,7 @@ sealed interface StartPosition {
     /** Someone reset the group by Kafka's tools since our last commit. */
     record GroupReset(long from, long to) implements StartPosition {}
 
-    /** Nobody knows: the table's {@link ResetPolicy}. */
+    /** No position is known: the table's {@link ResetPolicy} decides. */
     record ByPolicy() implements StartPosition {}
 
     /** The topic was deleted and created again; the ledger's offsets mean nothing in the new one. */

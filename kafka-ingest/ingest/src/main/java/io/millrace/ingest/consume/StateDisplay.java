@@ -4,7 +4,7 @@ import io.millrace.ingest.source.RecordSource;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Tells now and then, for system tables, what a consumer is doing and why nothing comes. Owned by the consumer's thread. */
+/** Periodically publishes, for system tables, what a consumer is doing and why it gets no messages. Owned by the consumer's thread. */
 final class StateDisplay {
     /** Asking for lags is not free. */
     private static final long SHOW_EVERY_NS = 200_000_000;
@@ -84,7 +84,7 @@ final class StateDisplay {
         return missing.isEmpty() ? parking.reason() : missing;
     }
 
-    /** The brokers do not believe who we are, or do not allow what we ask. */
+    /** The brokers refused authentication or authorization. */
     void refused(RuntimeException e) {
         refusal = ConsumerStatus.REFUSED + e.getMessage();
         log.become(ConsumerState.BROKER_UNREACHABLE, refusal);

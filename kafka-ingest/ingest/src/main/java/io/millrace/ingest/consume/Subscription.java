@@ -6,7 +6,7 @@ import io.millrace.ingest.source.TopicIds;
 import java.util.List;
 
 /**
- * What a table reads, and where it is written down how far it has come.
+ * What a table reads, and where its progress is recorded.
  *
  * @param positions where to read when the ledger does not say
  */

@@ -23,7 +23,7 @@ record Timing(Ticker ticker, InstantSource clock, RandomGenerator random, Durati
         return Retry.withJitter(firstPause, tuning.longestPause(), random);
     }
 
-    /** For ownership that others want, too: they must have time to lose it for good. */
+    /** The back-off after being fenced: a competing owner needs time to lose the topic partition for good. */
     Retry newFencedBackoff() {
         return Retry.withJitter(tuning.fencedPause(), tuning.longestPause(), random);
     }

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * That a ledger went over from one topic to another of that name, and where it had been. It stands as text among the ledger's gaps, since the
- * first release keeps nothing else of it; that release does not tell the cluster.
+ * Records that a ledger switched from one topic to another of that name, and where it had been. It stands as text among the ledger's gaps,
+ * since the first release keeps nothing else of it; that release does not record the cluster.
  *
  * @param formerId     the topic that the ledger counted for until then
  * @param formerOffset its next offset

@@ -18,12 +18,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks from time to time whether the topics are still those that the ledgers count for. A commit looks, too; but where a topic
- * was created again and now has exactly as many messages as were read of the one before, nothing comes to be committed. Topics that
- * do not exist are told, and now and then how long the others keep their messages is asked. Owned by the consumer's thread; brokers are asked on the executor's, one question at a time.
+ * Checks periodically that the topics are still those that the ledgers count for. A commit checks too, but nothing is committed if a
+ * recreated topic has exactly as many messages as were read of the old one. Also reports missing topics, and now and then asks for the
+ * retention of the others. Owned by the consumer's thread; brokers are asked on the executor's, one request at a time.
  */
 final class TopicWatch {
-    /** A rest ends by itself when a topic is deleted, so a resting consumer asks so many times less often. */
+    /** Deleting a topic wakes an idle consumer anyway, so an idle consumer asks this many times less often. */
     private static final int RESTING_FACTOR = 30;
     private static final long SOON_NS = 1_000_000_000;
     private static final long RETENTION_ASKED_AGAIN_NS = 300_000_000_000L;
@@ -38,7 +38,7 @@ final class TopicWatch {
     private volatile boolean isAsking;
     private volatile boolean hasAnswer;
     private volatile Set<String> missing = Set.of();
-    /** The ids that were told last; null once they were compared. */
+    /** The ids that the brokers reported last; null once they were compared. */
     private volatile @Nullable Map<String, String> told;
 
     private final Map<String, Retention> retentions = new ConcurrentHashMap<>();
@@ -60,7 +60,7 @@ final class TopicWatch {
     /** Asks for the topics of what is being read, and for those of which nothing is assigned here, if it is time. */
     void look(Assignment assignment, boolean isResting) {
         long nowNs = ticker.nanoTime();
-        // Whoever has just made a table wants to know soon.
+        // A user who has just created a table should learn soon that its topic is missing.
         long pauseNs = assignment.isEmpty() && (!hasAnswer || !missing.isEmpty()) ? Math.min(SOON_NS, intervalNs)
                 : intervalNs;
         if (isResting && !assignment.isEmpty() && hasAnswer && missing.isEmpty()) {
@@ -139,8 +139,8 @@ final class TopicWatch {
     }
 
     /**
-     * Topics of which a topic partition is read by the ledger of one before. Each answer is compared once; ledgers without an id
-     * are given the one that was told.
+     * The topics that were recreated while a topic partition is still read with the old topic's ledger. Each answer is compared once;
+     * ledgers without an id get the reported one.
      */
     Set<String> takeRecreated(Assignment assignment, LedgerIdentity identity) {
         Map<String, String> ids = told;

@@ -3,7 +3,7 @@ package io.millrace.ingest.consume;
 import java.time.Duration;
 
 /**
- * What no {@code kafka_*} setting tells.
+ * Limits and timeouts that have no {@code kafka_*} setting.
  *
  * @param maxBlockBytes  heap bytes of the columns at which a block is cut; a consumer holds the builders of one, the copy
  *                       that is being written, and a second copy while that one is sorted
@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param brokerTimeout  wait for an answer of a broker other than a poll's
  * @param longestPause   between two tries of what failed
  * @param fencedPause    before a ledger that someone else took is taken again, while the group says it is ours
- * @param hangTimeout    a consumer that has not come round for so long is given a new client; more than the time of a revocation
+ * @param hangTimeout    a consumer that has not completed a round for so long is given a new client; more than the time of a revocation
  *                       and of a ledger's write together
  * @param topicCheck     how often a consumer asks whether its topics were created again, besides before each commit;
  *                       also the measure of the {@link #stallPatience}
@@ -23,12 +23,12 @@ public record Tuning(long maxBlockBytes, Duration revokeDeadline, Duration broke
     public static final Tuning DEFAULT = new Tuning(32L << 20, Duration.ofSeconds(5), Duration.ofSeconds(10),
             Duration.ofSeconds(30), Duration.ofSeconds(5), Duration.ofSeconds(120), Duration.ofSeconds(10));
 
-    /** For how long messages may wait without progress. With the survey before it and the looks around it, that stays below a minute. */
+    /** How long messages may wait without progress. With the delays of the leader monitor and the checks, it stays below a minute. */
     Duration stallPatience() {
         return topicCheck.multipliedBy(5).dividedBy(2);
     }
 
-    /** The poll of a resting consumer. All of them end at the same moments, which costs less than waking for each. */
+    /** The poll timeout of an idle consumer. All such polls end at the same moments, which costs less than waking for each. */
     Duration restingPoll(long nowNs) {
         long periodNs = Math.min(RESTING_POLL.toNanos(), hangTimeout.toNanos() / 4);
         return Duration.ofNanos(periodNs - Math.floorMod(nowNs, periodNs));

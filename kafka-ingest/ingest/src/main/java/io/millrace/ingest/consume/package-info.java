@@ -8,7 +8,7 @@
  * <h2>Threads</h2>
  * Each consumer has two: {@code kafka-<db>.<table>-<i>} polls, decodes and decides; {@code kafka-<db>.<table>-<i>-commit} takes
  * one block at a time through the sink. Nothing is shared but the hand-over of that block and of its result.
- * A consumer that {@linkplain io.millrace.ingest.source.RecordSource#isResting rests} has neither: it waits on a light thread.
+ * An {@linkplain io.millrace.ingest.source.RecordSource#isResting idle} consumer has neither: it waits on a virtual thread.
  *
  * <h2>Steps</h2>
  * These number the consumer's loop, and are cited as {@code consume.N}, like their failpoints. A "step of the commit" has the number that
@@ -23,14 +23,14 @@
  * 6 prepare       the sink runs views and writes parts (step 1 of the commit)
  * 7 commit        the sink's one multi: targets and ledgers, each ledger expecting the version of the write before
  *                 (steps 2 to 4 of the commit; the multi is step 3)
- * 8 tell Kafka    the group's committed offset, for lag tools; its metadata carries the ledger's epoch (step 5 of the commit)
+ * 8 copy offset   the group's committed offset, for lag tools; its metadata carries the ledger's epoch (step 5 of the commit)
  * </pre>
  *
  * <h2>Steps of a revocation</h2>
  * 1. Commit what was read, if that takes no longer than a deadline, else drop it. 2. Forget the topic partition.
  *
  * <h2>Failpoints</h2>
- * {@link io.millrace.ingest.consume.ConsumerFailpoints}. Decoding and cutting change memory alone and have none, no more than the
+ * {@link io.millrace.ingest.consume.ConsumerFailpoints}. Decoding and cutting change memory alone and have none, nor has the
  * second step of a revocation. Inside consume.6 are those of insert.1, and inside consume.7 those of commit.3.
  *
  * <h2>Guarantees</h2>
@@ -48,11 +48,11 @@
  * the consumer stays in its group.</li>
  * <li>The commit cannot be sent: the block is kept and sent again.</li>
  * <li>Kafka does not say whether the topics are still those that the ledgers count for: the block is kept and asked again before
- * the commit. A topic that was created again is read from its beginning; what was read last may be of either topic and is dropped. So it
- * is when the topic does not exist for a while, since nobody will ever know. The others are read again from their ledgers.</li>
- * <li>Nothing comes of a topic: its id is asked for from time to time, since a topic that was created again may have exactly as many
+ * the commit. A topic that was created again is read from its beginning; what was read last may be of either topic and is dropped. The same
+ * happens when the topic is missing for a while, since its id can no longer be checked. The others are read again from their ledgers.</li>
+ * <li>A topic delivers no messages: its id is asked for from time to time, since a topic that was created again may have exactly as many
  * messages as were read of the one before.</li>
- * <li>Fenced: the block is dropped; the ledgers that were taken rest, and are taken again only after a pause if the group
+ * <li>Fenced: the block is dropped; the ledgers that another owner took are left alone, and are taken again only after a pause if the group
  * still says that they are ours; the others are read again.</li>
  * <li>Revoked: both blocks are committed if that takes no longer than a deadline, else dropped.</li>
  * <li>The client hangs or dies: a new one is made; whatever the old one still does is fenced.</li>

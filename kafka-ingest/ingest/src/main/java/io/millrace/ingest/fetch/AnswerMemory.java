@@ -36,7 +36,7 @@ final class AnswerMemory implements MemoryPool {
         memory = consumers;
     }
 
-    /** A new question would let its answer overtake the one that waits. */
+    /** A new request would let its response overtake the one that waits for memory. */
     boolean mayAsk() {
         return memory.mayFetch() && !isRefusing;
     }
@@ -51,7 +51,7 @@ final class AnswerMemory implements MemoryPool {
         return Math.clamp(each, 1, answerLimitBytes / 2);
     }
 
-    /** So much of earlier answers is still in memory. */
+    /** Sets how many bytes of earlier responses are still in memory. */
     void recount(long bytes) {
         heldBytes = bytes;
         memory.fetched(bytes);

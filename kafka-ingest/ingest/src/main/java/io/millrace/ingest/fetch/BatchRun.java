@@ -127,7 +127,7 @@ final class BatchRun implements MessageRun {
         return unpacked != null;
     }
 
-    /** Whether it takes the reader anywhere. */
+    /** Whether the run leaves the reader's position where it is. */
     boolean isEmpty() {
         return nextPosition.offset() == from;
     }

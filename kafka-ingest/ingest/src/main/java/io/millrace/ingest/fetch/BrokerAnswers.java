@@ -19,7 +19,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.Time;
 
-/** What brokers say of one topic partition: a run, a failure, or that another one is to be asked. Owned by the consumer's thread. */
+/** Handles a broker's response for one topic partition: a run, a failure, or a redirect. Owned by the consumer's thread. */
 final class BrokerAnswers {
     private final boolean isReadCommitted;
     private final long preferenceMs;
@@ -88,7 +88,7 @@ final class BrokerAnswers {
     }
 
     /**
-     * The broker's log has other messages than those that were read. Where they part is known only if it lies before the
+     * The broker's log has other messages than those that were read. Where they diverge is known only if it lies before the
      * position; Kafka's own client goes on as well when it does not.
      */
     private static void diverged(FetchedPartition partition, PartitionData data) {

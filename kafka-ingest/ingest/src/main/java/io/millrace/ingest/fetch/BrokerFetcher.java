@@ -40,18 +40,18 @@ import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches topic partitions from their brokers: one question at a time to each broker, about all that it leads and of which nothing
- * waits to be taken. The next question leaves before what the last one brought is decoded, so that the two overlap. Owned by the
- * consumer's thread, but for {@link #wakeup}.
+ * Fetches topic partitions from their brokers: one request at a time to each broker, for all that it leads and that have nothing buffered.
+ * The next request is sent before what the last one brought is decoded, so that the two overlap. Owned by the consumer's thread, but for
+ * {@link #wakeup}.
  */
 public final class BrokerFetcher implements AutoCloseable {
-    /** What must not be read is asked about so seldom, so that the rest is read meanwhile. */
+    /** The retry pause for a topic partition that we are not authorized to read, so that the others are read meanwhile. */
     private static final long FORBIDDEN_MS = 1000;
     private static final long TOO_LONG_MS = 5000;
 
-    /** From this one on the epoch of what was read is compared: Kafka 2.7. */
+    /** From this version of Fetch on, the broker compares the epoch of the last read message: Kafka 2.7. */
     private static final short FIRST_VERSION_WITH_EPOCHS = 12;
-    /** From the next one on a topic is named by its id. */
+    /** From the next version of Fetch on, a topic is named by its id. */
     private static final short LAST_VERSION_WITHOUT_IDS = 12;
 
     private final FetchConfig fetch;
@@ -91,7 +91,7 @@ public final class BrokerFetcher implements AutoCloseable {
             Time time) {
         this.fetch = new FetchConfig(config);
         this.retryMs = config.getLong(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG);
-        // A broker may take its time over an answer, and must not be hung up on meanwhile.
+        // A broker may hold a fetch back on purpose, and the connection must not time out meanwhile.
         int timeoutMs = config.getInt(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG);
         this.requestTimeoutMs = (int) Math.min(Integer.MAX_VALUE,
                 Math.max(timeoutMs, (long) fetch.maxWaitMs + timeoutMs / 2));
@@ -217,7 +217,7 @@ public final class BrokerFetcher implements AutoCloseable {
             }
             Optional<Node> node = node(partition, nowMs);
             if (partition.hasFetched()) {
-                node.ifPresent(asked -> busy.add(asked.id())); // one question about all of them costs less than one about each
+                node.ifPresent(asked -> busy.add(asked.id())); // one request for all costs less than one each
             } else if (node.isEmpty()) {
                 int _ = metadata.requestUpdate(false);
             } else if (partition.isToBeAsked(nowMs) && isOfItsTopic(partition)) {
@@ -344,7 +344,7 @@ public final class BrokerFetcher implements AutoCloseable {
         send(node, request, questions, nowMs, response -> take(node.id(), session, questions, response));
     }
 
-    /** @param taker runs when the questions that a seek has overtaken are removed */
+    /** @param taker runs when the parts of the request that a seek has made obsolete are removed */
     private void send(Node node, AbstractRequest.Builder<?> request, Map<TopicPartition, Question> questions,
             long nowMs,
             Consumer<ClientResponse> taker) {
@@ -355,7 +355,7 @@ public final class BrokerFetcher implements AutoCloseable {
                 response -> answered(node.id(), questions, () -> taker.accept(response))), nowMs);
     }
 
-    /** To an older broker the question cannot be put. */
+    /** Whether the broker can compare epochs; an older one cannot. */
     private boolean comparesEpochs(Node node) {
         NodeApiVersions known = network().versions().get(node.idString());
         return known == null || known.latestUsableVersion(ApiKeys.FETCH) >= FIRST_VERSION_WITH_EPOCHS;
@@ -381,7 +381,7 @@ public final class BrokerFetcher implements AutoCloseable {
             take(session, questions, answer, response.requestHeader().apiVersion());
             return;
         }
-        // The session counts on the broker having heard the question; only a new one is sure to say the same to both.
+        // The fetch session assumes that the broker got the request; only a new session puts both sides in step.
         session.handleError(new DisconnectException("no answer from broker " + node));
         if (response.authenticationException() != null) {
             failure = response.authenticationException();
@@ -401,7 +401,7 @@ public final class BrokerFetcher implements AutoCloseable {
             short version) {
         if (!session.handleResponse(answer, version)) {
             switch (answer.error()) {
-                case FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH -> {} // the next question begins another one
+                case FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH -> {} // the next request begins a new session
                 default -> askAgain(questions.values());
             }
             return;

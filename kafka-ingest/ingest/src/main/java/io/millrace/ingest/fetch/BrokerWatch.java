@@ -21,7 +21,7 @@ import org.apache.kafka.common.utils.LogContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The long poll of a {@link IdleLogWatcher} at one broker. Owned by the thread {@code kafka-lookout-<broker>}. */
+/** The long poll of an {@link IdleLogWatcher} at one broker. Owned by the thread {@code kafka-lookout-<broker>}. */
 final class BrokerWatch {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerWatch.class);
     static final String CLIENT_ID = "millrace-lookout";
@@ -102,7 +102,7 @@ final class BrokerWatch {
             if (data.metadata().isFull()) {
                 throw new KafkaException("the broker refuses a new fetch session: " + answer.error());
             }
-            return; // the next question starts a new session
+            return; // the next request starts a new session
         }
         answer.responseData(session.sessionTopicNames(), IdleLogWatcher.FIRST_VERSION_WITH_IDS).forEach((partition, told) -> {
             Watched watched = logs.get(partition);

@@ -29,7 +29,7 @@ public final class FetchSessions {
                     FetchRequest.Builder.forConsumer(ApiKeys.FETCH.latestVersion(), 0, 0, Map.of())
                             .metadata(new FetchMetadata(sessionId, FetchMetadata.FINAL_EPOCH)),
                     TIMEOUT);
-        } catch (KafkaException | IllegalStateException e) { // the second: the link was closed meanwhile
+        } catch (KafkaException | IllegalStateException e) { // IllegalStateException: the link was closed meanwhile
             LOG.debug("fetch session {} stays open at broker {}", sessionId, broker, e);
         }
     }

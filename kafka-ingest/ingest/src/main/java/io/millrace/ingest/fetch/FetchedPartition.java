@@ -19,13 +19,13 @@ final class FetchedPartition {
     private int lastEpoch = -1;
     /** The leader epoch whose leader has been asked whether its log has what lies before the position; -1 for none. */
     private int checkedEpoch = -1;
-    /** Of the topic that was there at the first question; zero if that is not known. */
+    /** The topic's id at the first request; zero if that is not known. */
     private Uuid topicId = Uuid.ZERO_UUID;
-    /** There is another topic of the name, and whoever seeks has been told so. */
+    /** The topic was recreated, and that has been reported to the caller. */
     private boolean isTopicGone;
     private boolean isPaused;
     private boolean isAsked;
-    /** Counts the positions given from outside: an answer to a question of before is not taken. */
+    /** Counts the seeks, so that a response to a request from before a seek is ignored. */
     private int seeks;
     private @Nullable BatchRun fetched;
     /** Of what was fetched, what was handed out last. */
@@ -66,7 +66,7 @@ final class FetchedPartition {
         this.isPaused = paused;
     }
 
-    /** Whether anything may come of it without further ado. */
+    /** Whether it has a position and is not paused. */
     boolean isWanted() {
         return hasPosition && !isPaused;
     }
@@ -103,7 +103,7 @@ final class FetchedPartition {
     /**
      * False if the position is one of another topic. A seek alone does not change the topic: it may only go back in the same.
      *
-     * @param present the topic's id by the latest metadata; zero if they do not tell
+     * @param present the topic's id by the latest metadata; zero if they have none
      */
     boolean isOfTopic(Uuid present) {
         if (topicId.equals(Uuid.ZERO_UUID)) {
@@ -268,7 +268,7 @@ final class FetchedPartition {
         return had;
     }
 
-    /** Whether a broker owes an answer. */
+    /** Whether a fetch request for it is in flight. */
     boolean isAsked() {
         return isAsked;
     }

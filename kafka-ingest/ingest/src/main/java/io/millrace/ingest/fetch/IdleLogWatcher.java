@@ -11,8 +11,8 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 
 /**
- * Watches the logs of idle readers, with one long poll for each broker. It passes no messages on and mends nothing: whatever happens,
- * it wakes the reader, who then asks for itself. For any thread.
+ * Watches the logs of idle readers, with one long poll for each broker. It passes no messages on and handles no errors: whatever happens,
+ * it wakes the reader, which then fetches by itself. For any thread.
  */
 public final class IdleLogWatcher {
     /** Of the fetch request: Kafka 3.1. */
@@ -28,7 +28,7 @@ public final class IdleLogWatcher {
         this.isolation = isolation;
     }
 
-    /** The caller cancels the alarm when it is not needed any more. */
+    /** The caller cancels the subscription when it is no longer needed. */
     public synchronized LogSubscription watch(List<LogEnd> logs, Runnable onChange) {
         LogSubscription alarm = new LogSubscription(logs.size(), onChange);
         for (LogEnd log : logs) {

@@ -2,13 +2,13 @@ package io.millrace.ingest.fetch;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One reader's wish to hear of any change to its logs. It goes off once. For any thread. */
+/** One reader's subscription to any change of its logs. It fires once. For any thread. */
 public final class LogSubscription {
     private final Runnable onChange;
     private final AtomicInteger unwatched;
     private volatile boolean isOver;
 
-    /** {@code onChange} is called when it is set and when it goes off, and must not block. */
+    /** {@code onChange} is called when it is set and when it fires, and must not block. */
     LogSubscription(int logCount, Runnable onChange) {
         this.unwatched = new AtomicInteger(logCount);
         this.onChange = onChange;

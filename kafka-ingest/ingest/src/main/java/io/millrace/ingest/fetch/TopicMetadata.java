@@ -48,7 +48,7 @@ final class TopicMetadata extends Metadata {
         return newestLeader(partition).epoch;
     }
 
-    /** The network client asks a broker that it is connected to. If that one is cut off from its cluster, it names itself for ever. */
+    /** The network client asks a broker that it is connected to. One that is cut off from its cluster claims to lead for ever. */
     private LeaderAndEpoch newestLeader(TopicPartition partition) {
         LeaderAndEpoch own = currentLeader(partition);
         PartitionLeader told = side.leader(partition).orElse(null);

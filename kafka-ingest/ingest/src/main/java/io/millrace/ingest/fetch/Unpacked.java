@@ -26,7 +26,7 @@ final class Unpacked {
     private static final int MAX_KEPT_BYTES = 8 << 20;
 
     private final BufferSupplier windows = BufferSupplier.create();
-    /** Is told before so much is allocated, and throws if it cannot be had. */
+    /** Called before this many bytes are allocated; throws if they are not available. */
     private final LongConsumer room;
     private byte[] bytes = new byte[0];
     private int length;
@@ -43,7 +43,7 @@ final class Unpacked {
         return length;
     }
 
-    /** The decompressors' own buffers, for who reads a batch otherwise. */
+    /** The decompressors' own buffers, for code that reads a batch in another way. */
     BufferSupplier windows() {
         return windows;
     }

@@ -1,6 +1,6 @@
 package io.millrace.ingest.group;
 
-/** Who a member is in which round of its group. */
+/** A member's id and the generation of its group. */
 record Generation(int number, String memberId) {
     static final Generation NONE = outside("");
 

@@ -22,7 +22,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A static member of a classic consumer group, and the light thread that keeps it there. Owned by the consumer's thread. */
+/** A static member of a classic consumer group, and the virtual thread that keeps it there. Owned by the consumer's thread. */
 public final class GroupMember {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
 

@@ -75,7 +75,7 @@ final class GroupRequests {
     private final @Nullable String instanceId;
     private final int sessionTimeoutMs;
     private final int rebalanceTimeoutMs;
-    /** Short enough to find a new coordinator within the session. */
+    /** A timeout short enough to find a new coordinator within the session. */
     private final Duration quick;
     private final Duration slow;
     private volatile @Nullable Node coordinator;

@@ -90,7 +90,7 @@ final class MemberLoop {
     /**
      * Does what is due. Returns the nanoseconds until the next call.
      *
-     * @throws KafkaException what joining again does not mend
+     * @throws KafkaException a failure that joining again does not repair
      */
     long doWork() {
         if (mailbox.silentNs() > maxSilenceNs) {
@@ -156,7 +156,7 @@ final class MemberLoop {
         }
     }
 
-    /** All members beat at the same moments, which costs far less than waking for each. */
+    /** All members send heartbeats at the same moments, which costs far less than waking for each. */
     private void planHeartbeat() {
         long nowNs = ticker.nanoTime();
         nextHeartbeatNs = nowNs + heartbeatNs - Math.floorMod(nowNs, heartbeatNs);

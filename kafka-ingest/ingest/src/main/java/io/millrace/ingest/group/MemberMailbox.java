@@ -81,7 +81,7 @@ final class MemberMailbox {
         }
     }
 
-    /** Those that the group has not been told yet. Both threads change the map. */
+    /** The offsets that are not committed to the group yet. Both threads change the map. */
     Map<TopicPartition, OffsetAndMetadata> offsets() {
         return offsets;
     }

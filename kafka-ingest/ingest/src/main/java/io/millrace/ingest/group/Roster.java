@@ -14,8 +14,8 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 /**
  * A group as its coordinator describes it.
  *
- * @param isStable false during a rebalance, when the members' topic partitions are not told
- * @param assignor the one that the group has agreed on; empty if that is not told
+ * @param isStable false during a rebalance, when the members' topic partitions are not reported
+ * @param assignor the one that the group has agreed on; empty if that is not reported
  */
 public record Roster(boolean isStable, String assignor, List<Member> members) {
     public Roster {

@@ -1,7 +1,7 @@
 /**
  * Membership in a classic consumer group, over shared connections.
  *
- * <p>Kafka's own consumer needs a thread and several connections for each member, and wakes ten times a second. A member here is a light
+ * <p>Kafka's own consumer needs a thread and several connections for each member, and wakes ten times a second. A member here is a virtual
  * thread that wakes once for each heartbeat. Its requests and assignors are those of Kafka's library, so both kinds can share a group.
  *
  * <h2>A rebalance</h2>

@@ -24,13 +24,13 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Asks the brokers about their topics. Each question has connections and a thread of its own, since Kafka's client, a login and the lookup
+ * Asks the brokers about their topics. Each call has connections and a thread of its own, since Kafka's client, a login and the lookup
  * of a name cannot be cancelled in another way. Any thread.
  *
  * <p>Its methods throw a {@link UserException}: NETWORK_ERROR (210) if no broker answers, AUTHENTICATION_FAILED (516) for a refused login,
  * ACCESS_DENIED (497) for a topic that the login may not read, and BAD_ARGUMENTS (36) for one that does not exist.
  *
- * @param checkRunning is called while the caller waits, and ends the question by throwing
+ * @param checkRunning is called while the caller waits, and ends the call by throwing
  */
 public record TopicPeek(KafkaClientConfig config, Runnable checkRunning) {
     static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);

@@ -172,7 +172,7 @@ final class TopicQuestions implements AutoCloseable {
         return configs;
     }
 
-    /** Somebody waits, so each broker is tried only once. A refused connection is then an error at once. */
+    /** A user is waiting, so each broker is tried only once. A refused connection is then an error at once. */
     private AbstractResponse ask(AbstractRequest.Builder<?> request) {
         KnownBrokers known = brokers();
         Deadline deadline = Deadline.after(Ticker.SYSTEM, TopicPeek.READ_TIMEOUT);

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What the brokers tell of a topic.
+ * What the brokers report about a topic.
  *
  * @param messageCount the offsets from start to end, so it includes compacted messages and the markers of transactions
  * @param isCompacted  false also if the brokers do not show the topic's configuration
- * @param retention    empty if messages are kept for ever, or if the brokers do not tell
+ * @param retention    empty if messages are kept for ever, or if the brokers do not report it
  */
 public record TopicSummary(String name, int partitionCount, long messageCount, boolean isCompacted,
         Optional<Duration> retention) {}

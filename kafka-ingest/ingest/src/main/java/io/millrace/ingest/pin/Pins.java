@@ -34,7 +34,7 @@ public record Pins(ShardRules rules, Ledgers ledgers, String group, Ticker ticke
     public LedgerState admit(int topicPartition, LedgerState found) {
         ShardRule rule = rule();
         if (rule.hasOtherShards() && !rules.isCatalogCurrent()) {
-            // Taking it would replace its owner, which may be all that tells its home.
+            // Taking the ledger would replace its owner, which may be the only record of its home shard.
             throw new RetriableException("this node has not reached the end of the DDL log");
         }
         if (rule.isPinned() && rule.isStrange(found)) {
@@ -47,7 +47,7 @@ public record Pins(ShardRules rules, Ledgers ledgers, String group, Ticker ticke
     /**
      * Step 1. A topic partition without a home is absent.
      *
-     * @param cluster the id of the Kafka cluster; empty if its brokers tell none
+     * @param cluster the id of the Kafka cluster; empty if its brokers report none
      */
     Map<TopicPartition, String> homes(String cluster, String topic, List<Integer> topicPartitions) {
         List<LedgerKey> own = topicPartitions.stream().map(each -> new LedgerKey(cluster, group, topic, each)).toList();

@@ -34,7 +34,7 @@ public final class ShardAssignor implements ConsumerPartitionAssignor, Configura
 
     private @Nullable Given given;
 
-    /** @param plain assigns while no member has anything to ask for */
+    /** @param plain the assignor to use while no member has a shard constraint */
     private record Given(Pins pins, ConsumerPartitionAssignor plain, Deadline gathering) {}
 
     /** Puts this assignor before the configured ones, which the group falls back on while some member lacks it. */

@@ -101,7 +101,7 @@ final class ShardBalance {
                 .reversed()
                 .stream()
                 .collect(Collectors.groupingBy(readers::get));
-        // Those that a busier member has reached in vain are of no use to the others.
+        // Members that a busier member has searched in vain need not be searched again.
         Set<Integer> reached = new HashSet<>();
         for (int busy : held.keySet().stream().sorted(Comparator.comparingInt(member -> -loads[member])).toList()) {
             Map<Integer, TopicPartition> gets = new HashMap<>();
@@ -127,7 +127,7 @@ final class ShardBalance {
         return false;
     }
 
-    /** Returns who had it; -1 for nobody. */
+    /** Returns the previous owner; -1 for none. */
     private int give(TopicPartition partition, int member) {
         Integer before = readers.put(partition, member);
         if (before != null) {
@@ -147,7 +147,7 @@ final class ShardBalance {
         return least < 0 ? Optional.empty() : Optional.of(least);
     }
 
-    /** Where it is parked, which costs no load. */
+    /** The member at which the topic partition is parked; that adds no load. */
     private int keeper(TopicPartition partition) {
         List<Integer> subscribed = IntStream.range(0, loads.length)
                 .filter(member -> members.get(member).topics().contains(partition.topic()))

@@ -51,7 +51,7 @@ public record ShardRule(String own, List<Shard> shards, String pinnedBy, boolean
         return writesOwn && hasOtherShards() && find(own).filter(ShardRule::isActive).isEmpty();
     }
 
-    /** Whether the topic partition is another group's business. */
+    /** Whether the topic partition belongs to another shard's group. */
     public boolean ignores(int topicPartition) {
         return isGroupOwn && !share.covers(topicPartition);
     }

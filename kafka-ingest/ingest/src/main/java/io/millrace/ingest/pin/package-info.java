@@ -13,13 +13,13 @@
  *
  * <h2>Steps</h2>
  * <ol>
- * <li>Each member tells its {@link io.millrace.ingest.pin.MemberTerms}. The leader reads the ledgers and assigns by both, so its own shard
+ * <li>Each member sends its {@link io.millrace.ingest.pin.MemberTerms}. The leader reads the ledgers and assigns by both, so its own shard
  * and catalog do not matter. A member whose terms change joins again.
  * <li>A pinned consumer takes a ledger only if the state that it replaces has no other home, and records its shard if there have been
  * messages. If it is refused although the home has a live node, it asks for one rebalance.
  * <li>After the views have run, the commit checks the rule again, and records the shard with the first message.
  * </ol>
- * A consumer that is not pinned reads anywhere, and leaves the ledger's shard as it is: a view may be away only for a moment.
+ * A consumer that is not pinned reads anywhere, and leaves the ledger's shard as it is: a view may be detached only for a moment.
  *
  * <h2>Guarantees</h2>
  * No block of a pinned table is committed outside its home. Steps 2 and 3 expect the version of the state that they have checked, so this

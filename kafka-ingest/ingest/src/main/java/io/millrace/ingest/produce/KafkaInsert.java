@@ -32,7 +32,7 @@ public final class KafkaInsert {
     private final MessageWriter writer;
     private final KeyPartitioner partitioner;
     private final TopicTimestamps timestamps;
-    /** Told of a client that the brokers did not let in. It may never work again, even with a renewed certificate. */
+    /** Called with a client that the brokers refused. It may never work again, even with a renewed certificate. */
     private final Consumer<Producer<byte[], byte[]>> refused;
     private final Deque<Future<RecordMetadata>> pending = new ArrayDeque<>();
     /** Has the messages that are not flushed yet. */
@@ -89,7 +89,7 @@ public final class KafkaInsert {
             Thread.currentThread().interrupt();
             throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "INSERT into topic " + topic + " was interrupted",
                     e);
-        } catch (KafkaException | IllegalStateException e) { // the latter if another INSERT has discarded the client
+        } catch (KafkaException | IllegalStateException e) { // IllegalStateException: another INSERT has discarded the client
             throw failed(e);
         }
         while (pending.size() > MAX_PENDING || !pending.isEmpty() && pending.peekFirst().isDone()) {
@@ -97,7 +97,7 @@ public final class KafkaInsert {
         }
     }
 
-    /** Two clients know nothing of each other: what one has is written before the other goes on. */
+    /** Picks the client for a message of this size. Two clients keep no order between them, so one is flushed before the other sends. */
     private void choose(long sizeBytes) {
         boolean isLarge = sizeBytes > ProducerProperties.MAX_USUAL_BYTES;
         if (isLarge != isForLarge) {

@@ -46,14 +46,14 @@ public final class KafkaTableProducer implements AutoCloseable {
     private @Nullable Producer<byte[], byte[]> client;
     private @Nullable Producer<byte[], byte[]> largeClient;
     private boolean isClosed;
-    /** Asked for once; what happens to it later the client tells. */
+    /** The topic's existence is checked once; the client reports later changes. */
     private volatile boolean isTopicKnown;
     private volatile @Nullable KnownRules rules;
 
     private record KnownRules(TopicRules topic, Map<String, Object> producer, Deadline expiry) {}
 
     /**
-     * Contacts nobody.
+     * Contacts no broker.
      *
      * @param schema     the table's columns
      * @param baseFormat format settings of the server; those of the table are laid over them
@@ -221,7 +221,7 @@ public final class KafkaTableProducer implements AutoCloseable {
     }
 
     /**
-     * What would go wrong at the first INSERT, as far as settings tell. Contacts nobody.
+     * What would go wrong at the first INSERT, as far as settings tell. Contacts no broker.
      *
      * @throws UserException INVALID_CONFIG_PARAMETER (318)
      */

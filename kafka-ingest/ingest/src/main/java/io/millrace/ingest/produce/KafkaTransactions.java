@@ -123,7 +123,7 @@ final class KafkaTransactions implements TopicTransactions {
     @Override
     public void commit(Progress progress) {
         try {
-            producer.flush(); // has more patience than the commit
+            producer.flush(); // waits longer than the commit would
             addProgress(progress);
             producer.commitTransaction();
             isInTransaction = false;

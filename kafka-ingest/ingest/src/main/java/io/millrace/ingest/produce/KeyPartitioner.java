@@ -54,7 +54,7 @@ enum KeyPartitioner {
             case CONSISTENT, MURMUR2, FNV1A -> false;
         };
         if (isAny) {
-            // A key that is there, if empty, the client would hash.
+            // The client would hash an empty key, so choose at random here.
             return key == null ? null : (Integer) random.nextInt(partitionCount.getAsInt());
         }
         byte[] hashed = key == null ? NO_KEY : key;

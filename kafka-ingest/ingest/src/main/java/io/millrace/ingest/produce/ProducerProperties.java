@@ -94,7 +94,7 @@ final class ProducerProperties {
                 number(properties, ProducerConfig.BUFFER_MEMORY_CONFIG, 0));
     }
 
-    /** On, unless a setting of the user's rules it out; brokers of before Kafka 2.8 may want a right for it. */
+    /** On, unless a setting of the user's rules it out; brokers before Kafka 2.8 may require an ACL for it. */
     private static void decideIdempotence(Map<String, Object> properties) {
         String against = "";
         Object acks = properties.getOrDefault(ProducerConfig.ACKS_CONFIG, "all");

@@ -74,7 +74,7 @@ record TimestampWindow(long beforeMs, long afterMs) {
         return limitMs == Long.MAX_VALUE ? limitMs : limitMs - limitMs / 20;
     }
 
-    /** Why a timestamp that is not contained is not, with the topic's setting. */
+    /** Why a timestamp is outside the window, naming the topic's setting. */
     String whyNot(long timestampMs, long nowMs) {
         if (timestampMs < 0) {
             return "before 1970";

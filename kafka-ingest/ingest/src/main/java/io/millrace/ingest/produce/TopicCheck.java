@@ -25,7 +25,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells at once what a producer finds out only after a minute: that there is no such topic, or that the brokers refuse us. */
+/** Detects at once what a producer finds out only after a minute: that there is no such topic, or that the brokers refuse us. */
 final class TopicCheck {
     private static final Logger LOG = LoggerFactory.getLogger(TopicCheck.class);
     private static final String TRANSACTION_COPIES = "transaction.state.log.replication.factor";
@@ -46,7 +46,7 @@ final class TopicCheck {
     }
 
     /**
-     * Returns if messages may be sent, also when that cannot be told: the producer has more patience.
+     * Returns if messages may be sent, also when that is not known: the producer has a longer timeout.
      *
      * @throws UserException BAD_ARGUMENTS (36): no such topic, and the brokers create none; NETWORK_ERROR (210): refused
      */
@@ -112,7 +112,7 @@ final class TopicCheck {
         return ask(admin -> answer(admin.describeCluster().nodes())).isPresent();
     }
 
-    /** Tells at once if there are too few brokers to create the log of transactions. A producer would only time out. */
+    /** Detects at once if there are too few brokers to create the log of transactions. A producer would only time out. */
     Optional<String> whyNoTransactionLog() {
         return ask(admin -> {
             int count = answer(admin.describeCluster().nodes()).size();

@@ -74,7 +74,7 @@ final class TopicTimestamps {
     }
 
     /**
-     * For an INSERT, whose author can be told.
+     * For an INSERT, whose client can be given an error.
      *
      * @param row counts from 0
      * @throws UserException BAD_ARGUMENTS (36) if the topic's settings rule the timestamp out

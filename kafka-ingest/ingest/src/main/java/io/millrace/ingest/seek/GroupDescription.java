@@ -17,7 +17,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 /** What the brokers say of a group and its topics, to somebody who is not a member. */
 public sealed interface GroupDescription {
     /**
-     * @param cluster   the id of the Kafka cluster; empty if the brokers tell none
+     * @param cluster   the id of the Kafka cluster; empty if the brokers report none
      * @param topics    those that exist, by name
      * @param committed the group's offsets, by topic and partition
      * @param members   those that may read the topics: static ones by their names, others by their client ids
@@ -31,7 +31,7 @@ public sealed interface GroupDescription {
         }
     }
 
-    /** @param isSilent whether no broker answers at all; otherwise they refused, or some are away */
+    /** @param isSilent whether no broker answers at all; otherwise they refused, or some are unreachable */
     record Unknown(String cause, boolean isSilent) implements GroupDescription {}
 
     /** @param logs by partition */
@@ -73,7 +73,7 @@ public sealed interface GroupDescription {
         }
     }
 
-    /** During a rebalance nobody tells what a member reads. */
+    /** During a rebalance the coordinator does not report what a member reads. */
     private static List<String> membersOf(Roster roster, Set<String> topics) {
         return roster.members()
                 .stream()

@@ -62,7 +62,7 @@ public final class TableSeek {
      * Finds and checks all offsets before it moves the first ledger.
      *
      * @param topics the table's topics and patterns
-     * @throws UserException the order does not fit the topics, or Kafka or ZooKeeper fails; it says what was moved
+     * @throws UserException the command does not fit the topics, or Kafka or ZooKeeper fails; it says what was moved
      */
     public List<Moved> run(List<String> topics, SeekCommand order) {
         List<Moved> moved = new ArrayList<>();

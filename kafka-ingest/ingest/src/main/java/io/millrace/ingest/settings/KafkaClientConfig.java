@@ -36,7 +36,7 @@ public final class KafkaClientConfig {
             "enable.ssl.certificate.verification", "auto.offset.reset", "partition.assignment.strategy",
             "compression.level", "queue.buffering.max.kbytes", "partitioner", "group.instance.id", "group.protocol",
             "group.member");
-    /** What must be false. */
+    /** Settings that must be false. */
     private static final Set<String> FORCED = Set.of("enable.auto.commit", "auto.commit.enable",
             "enable.auto.offset.store", "enable.partition.eof");
     private static final Set<String> TABLES_OWN = Set.of("bootstrap.servers", "metadata.broker.list", "group.id");
@@ -165,12 +165,12 @@ public final class KafkaClientConfig {
         return producer.getOrDefault("partitioner", "consistent_random");
     }
 
-    /** Connection and security only, as an admin client wants them that stands by consumers. */
+    /** Connection and security only, for an admin client that works beside consumers. */
     public Map<String, Object> admin() {
         return properties(consumer, Scope.ANY);
     }
 
-    /** The same for one that stands by a producer. */
+    /** The same for one that works beside a producer. */
     public Map<String, Object> producerAdmin() {
         return properties(producer, Scope.ANY);
     }

@@ -60,7 +60,7 @@ public record NewFieldSettings(boolean addsColumns, String keptIn, String within
     }
 
     /**
-     * Has a new decoder tell of the fields that it skips.
+     * Makes a new decoder report the fields that it skips.
      *
      * @throws UserException BAD_ARGUMENTS (36) if the format or the columns do not allow what is set
      */

@@ -47,7 +47,7 @@ public final class RenewingSslEngineFactory implements SslEngineFactory {
 
     /**
      * @param contents of all files; never shown
-     * @param unverified believes any broker, and still shows the client's own certificate; null if brokers are verified
+     * @param unverified trusts any broker, and still shows the client's own certificate; null if brokers are verified
      */
     private record Loaded(Map<String, String> contents, SslEngineFactory engines, @Nullable SSLContext unverified) {}
 

@@ -105,7 +105,7 @@ final class TlsProperties {
         String read(String given) throws IOException;
     }
 
-    /** What is read for a setting; what is wrong with it is told by the setting's name. */
+    /** What is read for a setting; what is wrong with it is reported with the setting's name. */
     private static String pem(String name, String given, Reading reading) {
         try {
             return reading.read(given);

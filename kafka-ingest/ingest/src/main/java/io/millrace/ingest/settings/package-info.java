@@ -1,5 +1,5 @@
 /**
- * What a Kafka table is told: the {@code kafka_*} settings of its CREATE statement and the server's {@code <kafka>} section,
+ * The configuration of a Kafka table: the {@code kafka_*} settings of its CREATE statement and the server's {@code <kafka>} section,
  * checked as ClickHouse checks them and translated from librdkafka's names to those of the Java client.
  *
  * <h2>Precedence, later wins</h2>

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /** Decides when an idle consumer closes its own connections, and when it works again. Owned by the consumer's thread. */
 final class IdlePolicy {
     private static final long SHORT_NS = Duration.ofSeconds(2).toNanos();
-    /** Connecting again has its price, so a topic that keeps getting messages within this time keeps its connections. */
+    /** Reconnecting is costly, so a topic that keeps getting messages within this time keeps its connections. */
     private static final long LONG_NS = Duration.ofSeconds(20).toNanos();
 
     private final BrokerFetcher fetcher;
     private final IdleLogWatcher lookout;
     private final StaggeredStart turns;
     private final Runnable onChange;
-    /** A replica that is cut off from its cluster reports neither messages nor errors, so no alarm would go off. */
+    /** A replica that is cut off from its cluster reports neither messages nor errors, so no subscription would fire. */
     private final Predicate<LogEnd> isOutOfSync;
     private List<LogEnd> watched = List.of();
     private long notBeforeNs = System.nanoTime();
@@ -43,7 +43,7 @@ final class IdlePolicy {
         return isResting;
     }
 
-    /** Call it when there is nothing to take. The fetcher goes on until the lookout has taken over, so no message is noticed late. */
+    /** Call it when there is nothing to take. The fetcher goes on until the idle log watcher has taken over, so no message is late. */
     void beginIfDue() {
         if (alarm == null && System.nanoTime() - notBeforeNs >= 0) {
             fetcher.ends().filter(logs -> logs.stream().noneMatch(isOutOfSync)).ifPresent(logs -> {
@@ -59,7 +59,7 @@ final class IdlePolicy {
         }
     }
 
-    /** Ends the rest if there is work, and its turn has come. */
+    /** Ends the idle state if there is work and the staggered start time has come. */
     void endIfDue(boolean hasOtherWork) {
         if (turnNs.isEmpty()
                 && (hasOtherWork || (alarm != null && alarm.isOver()) || watched.stream().anyMatch(isOutOfSync))) {

@@ -56,7 +56,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One Kafka table's way to its brokers: makes its consumers and asks about its topics. For any thread; connects at first use,
+ * One Kafka table's access to its brokers: makes its consumers and asks about its topics. For any thread; connects at first use,
  * so that a table can be made and dropped without a broker.
  *
  * <p>
@@ -94,7 +94,7 @@ public final class KafkaConnection implements RecordSources, TopicIds {
     private final Map<Integer, String> openedWith = new ConcurrentHashMap<>();
     /** Whether members have names that they keep across restarts; brokers know them since Kafka 2.3. */
     private volatile boolean isStatic = true;
-    /** The cluster's id as it was told last; empty if it never was. */
+    /** The cluster's id as last reported; empty if it never was. */
     private volatile String cluster = "";
     private boolean isClosed;
 
@@ -181,14 +181,14 @@ public final class KafkaConnection implements RecordSources, TopicIds {
         try {
             return isSharing ? openSharing(properties) : openAlone(properties, isNamed);
         } catch (KafkaException e) {
-            // What is wrong stands in the cause, and never of which brokers.
+            // Kafka's exception has the reason only in its cause, and never names the brokers.
             throw new KafkaException("no client for " + properties.get(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG) + ": "
                     + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
         }
     }
 
     private RecordSource openSharing(Map<String, Object> properties) {
-        SharedBrokers share = shared().another(); // the very connections whose survey the table subscribes to
+        SharedBrokers share = shared().another(); // the same connections whose leader monitor the table subscribes to
         try {
             return new SharingRecordSource(fetching(properties), share);
         } catch (RuntimeException e) {

@@ -26,7 +26,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link LogProbe} on Kafka's own client, which is made at the first question. */
+/** A {@link LogProbe} on Kafka's own client, which is made at the first request. */
 public final class KafkaLogProbe implements LogProbe {
     private static final Duration POLL = Duration.ofMillis(100);
     /** A broker sends the first batch even if it is larger. */
@@ -89,7 +89,7 @@ public final class KafkaLogProbe implements LogProbe {
     /** The same with any client. */
     public static Map<TopicPartition, Long> offsetsAt(Consumer<?, ?> client, Collection<TopicPartition> partitions,
             Instant time, Duration timeout) {
-        // The ends come first, so that a message which arrives between the two questions is not skipped.
+        // The ends come first, so that a message which arrives between the two requests is not skipped.
         Map<TopicPartition, Long> offsets = new HashMap<>(client.endOffsets(partitions, timeout));
         client.offsetsForTimes(partitions.stream().collect(Collectors.toMap(each -> each, _ -> time.toEpochMilli())),
                 timeout)

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** An {@link OutsideView} on shared connections, which are made at the first question. */
+/** An {@link OutsideView} on shared connections, which are made at the first request. */
 final class KafkaOutsideView implements OutsideView {
     private final List<String> topics;
     private final Supplier<LeaderMonitor> survey;

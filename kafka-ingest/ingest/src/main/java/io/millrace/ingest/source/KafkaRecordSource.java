@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class KafkaRecordSource implements FetchingSource {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaRecordSource.class);
-    /** While messages may come the member looks after its group so often. */
+    /** While messages may arrive, the client is polled this often for group events. */
     private static final long GROUP_EVERY_MS = 20;
     /** What the member is assigned is taken up within this time. */
     private static final long IDLE_MS = 100;
@@ -103,7 +103,7 @@ final class KafkaRecordSource implements FetchingSource {
                 isWoken = false;
                 return List.of();
             }
-            // Where nothing can come the group is all there is to wait for.
+            // If no message can arrive, only group events are waited for.
             if (fetcher.isWanted()) {
                 groupWait = Duration.ZERO;
                 fetcher.await(Math.min(leftMs, GROUP_EVERY_MS));

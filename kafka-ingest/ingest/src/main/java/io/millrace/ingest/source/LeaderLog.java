@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
 /**
  * A log, as the newest leader that could be found has it.
  *
- * @param leaderEpoch  negative if the brokers tell none
+ * @param leaderEpoch  negative if the brokers report none
  * @param isUndisputed every live broker with a replica has answered, and none knows a newer leader
  */
 public record LeaderLog(LogBounds bounds, int leaderEpoch, boolean isUndisputed) {

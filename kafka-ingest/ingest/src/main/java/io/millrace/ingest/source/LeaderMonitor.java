@@ -60,7 +60,7 @@ final class LeaderMonitor {
     private int roundCount;
     private int nextTurn;
 
-    /** One table's part of the survey. */
+    /** One table's subscription to the monitor. */
     final class Subscription implements AutoCloseable {
         private final List<String> names;
         private final Optional<Predicate<String>> pattern;
@@ -200,7 +200,7 @@ final class LeaderMonitor {
         try {
             return ((MetadataResponse) brokers.askAny(MetadataRequest.Builder.forTopicNames(List.of(), false), TIMEOUT))
                     .brokers();
-        } catch (KafkaException | IllegalStateException e) { // the second: the link was closed meanwhile
+        } catch (KafkaException | IllegalStateException e) { // IllegalStateException: the link was closed meanwhile
             LOG.debug("no broker tells which brokers there are", e);
             return List.of();
         }

@@ -29,7 +29,7 @@ public interface LogProbe extends AutoCloseable {
      */
     record First(long offset, long timestampMs) {}
 
-    /** Closes the connections. The next question opens new ones. */
+    /** Closes the connections. The next request opens new ones. */
     @Override
     void close();
 }

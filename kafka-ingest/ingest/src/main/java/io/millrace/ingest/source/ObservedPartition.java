@@ -4,10 +4,10 @@ import java.util.Optional;
 import org.apache.kafka.common.Node;
 
 /**
- * A topic partition, as brokers have lately shown it to somebody who does not read it.
+ * A topic partition, as brokers last reported it to the leader monitor.
  *
  * @param leader             empty while it has none
- * @param endOffsetExclusive as far as messages could be read; {@link #NO_END} if the leader did not tell
+ * @param endOffsetExclusive as far as messages could be read; {@link #NO_END} if the leader did not report it
  */
 public record ObservedPartition(Optional<Node> leader, long endOffsetExclusive) {
     public static final long NO_END = -1;

@@ -26,7 +26,7 @@ final class OffsetLookup {
 
     private final KnownBrokers brokers;
     private final IsolationLevel isolation;
-    /** Kept for a series of questions, such as those about the topic partitions of one assignment. */
+    /** Kept for a series of requests, such as those about the topic partitions of one assignment. */
     private final Map<TopicPartition, Leader> leaders = new HashMap<>();
     private long clearedNs = System.nanoTime();
 

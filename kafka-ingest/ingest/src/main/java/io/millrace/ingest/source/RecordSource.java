@@ -91,7 +91,7 @@ public interface RecordSource {
         return false;
     }
 
-    /** Ends the long poll of a rest. Unlike {@link #wakeup}, it never makes another call fail. Any thread. */
+    /** Ends the long poll of an idle source. Unlike {@link #wakeup}, it never makes another call fail. Any thread. */
     default void rouse() {}
 
     /** Never waits longer than {@code timeout}. Does not call the listener. */

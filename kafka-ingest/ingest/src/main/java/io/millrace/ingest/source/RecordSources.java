@@ -32,8 +32,8 @@ public interface RecordSources extends AutoCloseable {
     }
 
     /**
-     * The brokers do not know what this consumer's client asked of them: those opened from now on make do with an older protocol. Clients
-     * that were open together may all say so; that is one step.
+     * The brokers do not support what this consumer's client asked for: clients opened from now on use an older protocol. Clients
+     * that were open together may all report it; that counts as one fallback.
      */
     void fallBack(int consumerIndex);
 

@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 /** A share in the connections of all tables that have the same brokers and connection settings. For any thread. */
 final class SharedBrokers implements AutoCloseable {
     private static final int WAKES_PER_CORE_SECOND = 10;
-    /** The survey is made every {@code metadata.max.age.ms}, within these bounds. */
+    /** The leader monitor polls every {@code metadata.max.age.ms}, within these bounds. */
     private static final long SHORTEST_SURVEY_MS = 500;
     private static final long LONGEST_SURVEY_MS = 10_000;
     /** Those of the whole process. An entry goes with its last share. */
@@ -99,7 +99,7 @@ final class SharedBrokers implements AutoCloseable {
         return shared.surveys().computeIfAbsent(isolation, _ -> made);
     }
 
-    /** It tells and does nothing after this share is closed. */
+    /** After this share is closed, the channel reports and does nothing. */
     SideChannel sideChannel(IsolationLevel isolation) {
         return new SideChannel() {
             @Override

@@ -93,7 +93,7 @@ final class SharingRecordSource implements FetchingSource {
         }
     }
 
-    /** Only waits. What ends the rest is left to the next poll. */
+    /** Only waits. The event that ends the idle state is left to the next poll. */
     private void sleep(long endNs) throws InterruptedException {
         while (true) {
             long seen = news.count();
@@ -179,7 +179,7 @@ final class SharingRecordSource implements FetchingSource {
 
     @Override
     public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout) {
-        // The ends come first, so that a message which arrives between the two questions is not skipped.
+        // The ends come first, so that a message which arrives between the two requests is not skipped.
         Map<TopicPartition, Long> found = new HashMap<>(endOffsets(partitions, timeout));
         found.putAll(offsets.at(partitions, Math.max(0, time.toEpochMilli()), timeout));
         return found;

@@ -3,8 +3,8 @@ package io.millrace.ingest.source;
 import java.time.Duration;
 
 /**
- * Spreads out the consumers that start or wake together. A thousand at once would leave no CPU for heartbeats. A turn is a moment, not a
- * permit, so a stuck consumer keeps nobody waiting. For any thread.
+ * Spreads out the consumers that start or wake together. A thousand at once would leave no CPU for heartbeats. Each gets a start time, not
+ * a permit, so a stuck consumer keeps nobody waiting. For any thread.
  */
 final class StaggeredStart {
     static final int AT_ONCE = 50;

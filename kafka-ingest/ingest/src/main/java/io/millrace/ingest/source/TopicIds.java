@@ -5,11 +5,11 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** Tells Kafka's id of a topic, by which a recreated topic differs from the old one. Safe for use by many threads. */
+/** Looks up Kafka's id of a topic, by which a recreated topic differs from the old one. Safe for use by many threads. */
 @FunctionalInterface
 public interface TopicIds {
     /**
-     * The id that stands for none: brokers of before Kafka 2.8, some others, and some proxies do not tell it. It says nothing of
+     * The id that stands for none: brokers of before Kafka 2.8, some others, and some proxies do not report it. It says nothing of
      * which topic it is, neither in an answer nor in a ledger.
      */
     String UNTOLD = Uuid.ZERO_UUID.toString();
@@ -25,7 +25,7 @@ public interface TopicIds {
     /**
      * Asks a broker for the id of its cluster.
      *
-     * @return empty when the brokers tell none
+     * @return empty when the brokers report none
      * @throws RuntimeException no answer in time
      */
     default String lookupCluster() {
@@ -44,7 +44,7 @@ public interface TopicIds {
     /**
      * For how many milliseconds the topic keeps a message.
      *
-     * @return empty when for ever, by size alone, or when the brokers do not tell
+     * @return empty when for ever, by size alone, or when the brokers do not report it
      */
     default OptionalLong retentionMs(String topic) {
         return OptionalLong.empty();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class ViewDeserializer implements Deserializer<ByteBuffer>, ClusterResourceListener {
     private volatile String cluster = "";
 
-    /** The client tells it with everything that it learns of topics. */
+    /** The client calls this with each metadata update. */
     @Override
     public void onUpdate(ClusterResource resource) {
         if (resource.clusterId() != null) {
@@ -22,7 +22,7 @@ public final class ViewDeserializer implements Deserializer<ByteBuffer>, Cluster
         }
     }
 
-    /** Id of the Kafka cluster that the client is connected to; empty while it is not, or if the brokers tell none. */
+    /** Id of the Kafka cluster that the client is connected to; empty while it is not, or if the brokers report none. */
     public String cluster() {
         return cluster;
     }

@@ -1,7 +1,7 @@
 package io.millrace.ingest.stall;
 
 /**
- * A topic partition that a consumer of this node has, as that consumer has shown it last.
+ * A topic partition that a consumer of this node has, as that consumer last reported it.
  *
  * @param waitsIn          the phase in which it waits; empty while it is being read
  * @param committedOffset negative while the ledger is not taken

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OwnerWatch {
     private static final Logger LOG = LoggerFactory.getLogger(OwnerWatch.class);
-    /** Between two rounds a group is stable for a moment. */
+    /** More than one check, because a group is briefly stable between the two rounds of a rebalance. */
     private static final int LOOKS = 2;
 
     private final OutsideView view;
@@ -36,7 +36,7 @@ public final class OwnerWatch {
         this.backoff = backoff;
     }
 
-    /** Makes the next look ask the coordinator, even if nothing has changed here. */
+    /** Makes the next check ask the coordinator, even if nothing has changed here. */
     public void doubt() {
         verified = null;
     }

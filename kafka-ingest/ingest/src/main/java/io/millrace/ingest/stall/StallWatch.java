@@ -23,7 +23,7 @@ public final class StallWatch {
     private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
     /** While a consumer works off a backlog, a topic partition may wait so many times longer for its turn. */
     private static final int TURN_FACTOR = 12;
-    /** A single look may fall into a rebalance. */
+    /** More than one check, because a single one may fall into a rebalance. */
     private static final int OWNERLESS_LOOKS = 2;
 
     private final OutsideView view;
@@ -33,7 +33,7 @@ public final class StallWatch {
     /** By consumer, when it last made progress in a backlog. */
     private final Map<Integer, Long> busyMs = new HashMap<>();
 
-    /** {@code patience}: for how long messages may wait without any progress. A block that a rebalance drops takes a second flush interval. */
+    /** Messages may wait for {@code patience} without progress. A block that a rebalance drops takes a second flush interval. */
     public StallWatch(OutsideView view, Duration patience, Duration flushInterval) {
         this.view = view;
         this.patienceMs = patience.toMillis();
@@ -101,7 +101,7 @@ public final class StallWatch {
                 busyMs.put(here.consumerIndex(), nowMs);
             }
         }
-        // A log whose end nobody tells may be growing. One that is shorter than the position is not being read either.
+        // A log with an unknown end may be growing. One that is shorter than the position is not being read either.
         boolean isDoubtful = here != null
                 && (end == ObservedPartition.NO_END || !here.isRunning() && end < here.committedOffset());
         clock.run(isDoubtful || clock.isBehind(end), nowMs);
