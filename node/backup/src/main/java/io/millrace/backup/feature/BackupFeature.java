@@ -10,6 +10,7 @@ import io.millrace.backup.place.BackupPlaces;
 import io.millrace.backup.restore.Restores;
 import io.millrace.backup.schedule.BackupSchedule;
 import io.millrace.backup.schedule.BackupScheduler;
+import io.millrace.backup.schedule.ScheduleStatus;
 import io.millrace.backup.statement.ArchiveTasks;
 import io.millrace.backup.statement.JobStarter;
 import io.millrace.backup.statement.RestoreTask;
@@ -44,15 +45,17 @@ public record BackupFeature(Supplier<BackupConfig> config, Supplier<Optional<Bac
         ReplicaContext context = node.storage().context();
         JobHistory history = new JobHistory(context.znodes());
         BackupJobs jobs = new BackupJobs(history, context.fence(), context.threads(), context.clock());
-        BackupScheduler scheduler = new BackupScheduler(schedule, context, history, node.meters());
+        ScheduleStatus status = new ScheduleStatus(schedule, context, history, node.meters());
         registry.provide(BackupJobs.class, jobs);
         registry.addSystemTables(List.of(BackupTables.jobs(jobs::all), BackupTables.log(jobs::all)));
-        registry.addWarning(() -> scheduler.warning().map(why -> ShardWarning.of(NO_BACKUPS, why)));
+        registry.addWarning(() -> status.warning().map(why -> ShardWarning.of(NO_BACKUPS, why)));
         registry.whenOpen(open -> {
             ArchiveTasks archives = addStatements(node, open, registry.keep(jobs));
             registry.whenServing(statements -> {
+                BackupScheduler scheduler = new BackupScheduler(schedule, context, status,
+                        new ScheduledStatements(statements, archives));
                 registry.whenReloaded(scheduler::configurationChanged);
-                registry.keep(scheduler).start(new ScheduledStatements(statements, archives));
+                registry.keep(scheduler).start();
             });
         });
     }
@@ -62,19 +65,19 @@ public record BackupFeature(Supplier<BackupConfig> config, Supplier<Optional<Bac
         BackupPlaces places = new BackupPlaces(config);
         BackupReaders readers = new BackupReaders(new BackupSites(places), open.self(), storage.calls(),
                 storage.ticker());
-        WrittenPlaces written = new WrittenPlaces(places, node.tables());
+        WrittenPlaces written = new WrittenPlaces(places, node.tables(), node.services());
         JobStarter starter = new JobStarter(jobs, storage);
         ArchiveTasks archives = new ArchiveTasks(
                 new Archives(readers, node.cuts(), node.heldCuts(), node.services(), open.self()), written, starter);
-        RowLoader loader = new RowLoader(node.tables(), node.catalog(), readers);
+        RowLoader loader = new RowLoader(node.tables(), node.services(), node.catalog(), readers);
         loader.serve();
         StatementTasks tasks = open.statements();
         tasks.add(Statement.Backup.class, archives::backup);
         tasks.add(Statement.ShowBackups.class, archives::show);
         tasks.add(Statement.CheckBackup.class, archives::check);
         tasks.add(Statement.DropBackup.class, archives::drop);
-        tasks.add(Statement.Restore.class, new RestoreTask(new Restores(node.tables(), open.staging(), loader), readers,
-                written, starter, open.ddl()));
+        Restores restores = new Restores(node.tables(), node.services(), open.staging(), loader);
+        tasks.add(Statement.Restore.class, new RestoreTask(restores, readers, written, starter, open.ddl()));
         return archives;
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.backup.format;
 
-import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.log.PartFact;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -11,7 +12,8 @@ import java.util.regex.Pattern;
  * @param holder the id of the backup in whose folder the file lies
  * @param name   below that folder
  */
-public record BackupFile(String holder, String name, long offset, long sizeBytes, String checksum) {
+public record BackupFile(String holder, String name, long offset, @Stored("bytes") long sizeBytes, String checksum) {
+    static final JsonCodec<BackupFile> CODEC = JsonCodec.bare(BackupFile.class);
     private static final Pattern NAME = Pattern
             .compile("parts/([0-9a-f]{32}|pack)-[0-9a-f]{32}|contents-[0-9a-f]{32}|definitions-[0-9a-f]{32}\\.sql");
     private static final long MAX_BYTES = 1L << 56;
@@ -43,18 +45,5 @@ public record BackupFile(String holder, String name, long offset, long sizeBytes
     /** In the holder's place. */
     public String key() {
         return holder + "/" + name;
-    }
-
-    Fields fields() {
-        return new Fields().with("holder", holder)
-                .with("name", name)
-                .with("offset", offset)
-                .with("bytes", sizeBytes)
-                .with("checksum", checksum);
-    }
-
-    static BackupFile of(Fields f) {
-        return new BackupFile(f.string("holder"), f.string("name"), f.longValue("offset"), f.longValue("bytes"),
-                f.string("checksum"));
     }
 }

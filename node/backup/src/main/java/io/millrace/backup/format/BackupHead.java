@@ -3,6 +3,8 @@ package io.millrace.backup.format;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -24,13 +26,15 @@ import java.util.regex.Pattern;
  * @param sizeBytes of all its parts
  * @param ownBytes  of those that no other backup holds
  */
-public record BackupHead(String id, Instant time, String release, Optional<BackupLink> base, List<BackupLink> holders,
-        Optional<BackupKey.Recipe> key, BackupFile overview, Optional<BackupFile> sql, long tableCount, long partCount,
-        long sizeBytes,
+public record BackupHead(String id, @Stored("timeMs") Instant time, String release, Optional<BackupLink> base,
+        List<BackupLink> holders, Optional<BackupKey.Recipe> key, BackupFile overview, Optional<BackupFile> sql,
+        @Stored("tables") long tableCount, @Stored("parts") long partCount, @Stored("bytes") long sizeBytes,
         long ownBytes) {
     public static final String NAME = "manifest";
 
     private static final ValueFormat FORMAT = new ValueFormat("backup", 1);
+    /** Only for reading: the file has the format level among these fields. */
+    private static final JsonCodec<BackupHead> READER = JsonCodec.bare(BackupHead.class);
     private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
     private static final Pattern VERSION = Pattern.compile("\\{\"millrace\":\"backup/(\\d{1,9})\"");
 
@@ -50,11 +54,11 @@ public record BackupHead(String id, Instant time, String release, Optional<Backu
                 .with("timeMs", time.toEpochMilli())
                 .with("release", release)
                 .with("formatLevel", FormatLevel.CURRENT);
-        base.ifPresent(link -> f.with("base", link.fields()));
-        f.withObjects("holders", holders.stream().map(BackupLink::fields).toList());
-        sql.ifPresent(file -> f.with("sql", file.fields()));
-        key.ifPresent(recipe -> f.with("key", recipe.fields()));
-        f.with("overview", overview.fields())
+        base.ifPresent(link -> f.with("base", BackupLink.CODEC.fields(link)));
+        f.withObjects("holders", holders.stream().map(BackupLink.CODEC::fields).toList());
+        sql.ifPresent(file -> f.with("sql", BackupFile.CODEC.fields(file)));
+        key.ifPresent(recipe -> f.with("key", BackupKey.Recipe.CODEC.fields(recipe)));
+        f.with("overview", BackupFile.CODEC.fields(overview))
                 .with("tables", tableCount)
                 .with("parts", partCount)
                 .with("bytes", sizeBytes)
@@ -74,12 +78,7 @@ public record BackupHead(String id, Instant time, String release, Optional<Backu
             if (f.longValue("formatLevel") > FormatLevel.CURRENT) {
                 throw tooNew(place, "format level " + f.longValue("formatLevel"), FormatLevel.CURRENT);
             }
-            return new BackupHead(f.string("id"), Instant.ofEpochMilli(f.longValue("timeMs")), f.string("release"),
-                    ContentsCodec.optional(f, "base").map(BackupLink::of),
-                    f.objects("holders").stream().map(BackupLink::of).toList(),
-                    ContentsCodec.optional(f, "key").map(BackupKey.Recipe::of), BackupFile.of(f.object("overview")),
-                    ContentsCodec.optional(f, "sql").map(BackupFile::of),
-                    f.longValue("tables"), f.longValue("parts"), f.longValue("bytes"), f.longValue("ownBytes"));
+            return READER.from(f);
         });
     }
 

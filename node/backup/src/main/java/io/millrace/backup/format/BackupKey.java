@@ -1,6 +1,8 @@
 package io.millrace.backup.format;
 
-import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
+import io.millrace.coordination.codec.StoredAs;
 import io.millrace.coordination.failure.CorruptionException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +33,11 @@ public final class BackupKey {
     static final int SALT_BYTES = 16;
     static final int TAG_BYTES = 16;
 
+    /** For messages to other nodes. It has the secret: never store it. */
+    public static final StoredAs<BackupKey, ?> IN_MESSAGES = new StoredAs<>(BackupKey.class, Sent.class,
+            key -> new Sent(key.recipe, HexFormat.of().formatHex(key.secret)),
+            sent -> new BackupKey(HexFormat.of().parseHex(sent.secret), sent.recipe.salt, sent.recipe.iterations));
+
     private static final int MAX_ITERATIONS = 20_000_000;
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -43,18 +50,12 @@ public final class BackupKey {
      * @param check tells a wrong password from damage
      */
     public record Recipe(String salt, int iterations, String check) {
+        static final JsonCodec<Recipe> CODEC = JsonCodec.bare(Recipe.class);
+
         public Recipe {
             if (iterations < 1 || iterations > MAX_ITERATIONS || HexFormat.of().parseHex(salt).length != SALT_BYTES) {
                 throw new IllegalArgumentException("salt=" + salt + " iterations=" + iterations);
             }
-        }
-
-        public Fields fields() {
-            return new Fields().with("salt", salt).with("iterations", iterations).with("check", check);
-        }
-
-        public static Recipe of(Fields f) {
-            return new Recipe(f.string("salt"), f.intValue("iterations"), f.string("check"));
         }
 
         /** Empty for a wrong password. It takes its time. */
@@ -62,6 +63,8 @@ public final class BackupKey {
             return Optional.of(derive(password, salt, iterations)).filter(key -> key.recipe.equals(this));
         }
     }
+
+    private record Sent(@Stored(inline = true) Recipe recipe, String secret) {}
 
     private BackupKey(byte[] secret, String salt, int iterations) {
         this.secret = secret;
@@ -85,15 +88,6 @@ public final class BackupKey {
 
     public Recipe recipe() {
         return recipe;
-    }
-
-    /** For another node, with the secret: never store it. */
-    public Fields fields() {
-        return recipe.fields().with("secret", HexFormat.of().formatHex(secret));
-    }
-
-    public static BackupKey of(Fields f) {
-        return new BackupKey(HexFormat.of().parseHex(f.string("secret")), f.string("salt"), f.intValue("iterations"));
     }
 
     /** How much of a file a piece takes. */

@@ -1,5 +1,8 @@
 package io.millrace.backup.format;
 
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
+import io.millrace.coordination.codec.StoredAs;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import java.util.UUID;
@@ -9,4 +12,8 @@ import java.util.UUID;
  *
  * @param kafkaCluster the id of its Kafka cluster; empty if that is not known
  */
-public record BackupLedger(UUID kafkaTable, LedgerKey key, LedgerState state, String kafkaCluster) {}
+public record BackupLedger(@Stored("table") UUID kafkaTable, @Stored(inline = true) LedgerKey key, LedgerState state,
+        String kafkaCluster) {
+    static final JsonCodec<BackupLedger> CODEC = JsonCodec.bare(BackupLedger.class,
+            StoredAs.text(LedgerState.class, LedgerState::encode, text -> LedgerState.decode(text, "ledger")));
+}

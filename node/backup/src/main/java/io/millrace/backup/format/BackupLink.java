@@ -2,7 +2,7 @@ package io.millrace.backup.format;
 
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.BackupPlaces;
-import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 
@@ -12,6 +12,7 @@ import io.millrace.values.error.UserException;
  * @param where {@code ../name} for a neighbour, so that copies of both find each other; else the place as in SQL
  */
 public record BackupLink(String id, String where) {
+    static final JsonCodec<BackupLink> CODEC = JsonCodec.bare(BackupLink.class);
     private static final String UP = "../";
 
     public BackupLink {
@@ -35,13 +36,5 @@ public record BackupLink(String id, String where) {
                 .filter(_ -> where.indexOf('/', UP.length()) < 0)
                 .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS, where + " is no neighbour of " + from))
                 .child(where.substring(UP.length()));
-    }
-
-    public Fields fields() {
-        return new Fields().with("id", id).with("where", where);
-    }
-
-    public static BackupLink of(Fields f) {
-        return new BackupLink(f.string("id"), f.string("where"));
     }
 }

@@ -107,7 +107,7 @@ public final class BackupReader implements AutoCloseable {
 
     /** For {@link BackupReaders#join} on any node, while this reader is open. It has keys and credentials: never store it. */
     public byte[] handle() {
-        return handle.encode();
+        return ReaderHandle.CODEC.encode(handle);
     }
 
     private <T> List<T> lines(BackupFile file, Function<String, T> parser) {

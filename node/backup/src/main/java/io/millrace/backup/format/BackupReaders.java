@@ -68,7 +68,7 @@ public final class BackupReaders {
             throw e;
         }
         String id = UUID.randomUUID().toString();
-        BackupReader reader = new BackupReader(new ReaderHandle(id, self, place, head, key, holders.places()), holders,
+        BackupReader reader = new BackupReader(new ReaderHandle(id, self, place, head, holders.places(), key), holders,
                 Optional.empty(),
                 sites.places().secretKey(), () -> open.remove(id));
         open.put(id, reader);
@@ -77,7 +77,7 @@ public final class BackupReaders {
 
     /** A second reader of a backup that some node has open, from {@link BackupReader#handle}. The caller closes it. */
     public BackupReader join(byte[] encoded) {
-        ReaderHandle handle = ReaderHandle.decode(encoded);
+        ReaderHandle handle = ReaderHandle.CODEC.decode(encoded);
         return new BackupReader(handle, new BackupHolders(sites, handle.place(), handle.head(), handle.holders()),
                 open.containsKey(handle.id()) ? Optional.empty() : Optional.of(new BackupRelay(handle, calls, ticker)),
                 sites.places().secretKey(), () -> {});

@@ -1,7 +1,7 @@
 package io.millrace.backup.format;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
@@ -13,7 +13,6 @@ import io.millrace.values.error.UserException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -29,7 +28,6 @@ import java.util.function.Supplier;
 final class BackupRelay implements AutoCloseable {
     static final String SERVICE = "backup-read";
 
-    private static final ValueFormat REQUEST = new ValueFormat("backup-read", 1);
     private static final int MESSAGE_BYTES = 256 << 10;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
     /** A node that has died is noticed much sooner. */
@@ -41,26 +39,22 @@ final class BackupRelay implements AutoCloseable {
     private final Queue<PeerCall> idle = new ConcurrentLinkedQueue<>();
     private volatile boolean isClosed;
 
+    record Request(String reader, BackupFile file, @Stored("bytes") long storedBytes) {
+        static final JsonCodec<Request> CODEC = JsonCodec.of("backup-read", 1, Request.class);
+    }
+
     BackupRelay(ReaderHandle reader, PeerCalls calls, Ticker ticker) {
         this.reader = reader;
         this.calls = calls;
         this.ticker = ticker;
     }
 
-    static byte[] request(String reader, BackupFile file, long storedBytes) {
-        return REQUEST
-                .encode(new Fields().with("reader", reader).with("file", file.fields()).with("bytes", storedBytes))
-                .getBytes(StandardCharsets.UTF_8);
-    }
-
     /** Until the caller closes the call. */
     static void serve(PeerCall call, Function<String, BackupReader> readers, Ticker ticker) {
         while (true) {
-            call.poll(Deadline.after(ticker, PATIENCE)).ifPresent(message -> {
-                Fields request = REQUEST.decode(new String(message, StandardCharsets.UTF_8), SERVICE);
-                send(call, readers.apply(request.string("reader")), BackupFile.of(request.object("file")),
-                        request.longValue("bytes"));
-            });
+            call.poll(Deadline.after(ticker, PATIENCE))
+                    .map(Request.CODEC::decode)
+                    .ifPresent(request -> send(call, readers.apply(request.reader), request.file, request.storedBytes));
         }
     }
 
@@ -89,7 +83,7 @@ final class BackupRelay implements AutoCloseable {
         boolean exists = false;
         try {
             exists = reaching(() -> {
-                answer.call.send(request(reader.id(), file, storedBytes));
+                answer.call.send(Request.CODEC.encode(new Request(reader.id(), file, storedBytes)));
                 return answer.next()[0] == 1;
             });
             return exists ? Optional.of(answer) : Optional.empty();

@@ -1,5 +1,6 @@
 package io.millrace.backup.format;
 
+import io.millrace.coordination.codec.Stored;
 import io.millrace.coordination.log.MutationList;
 
 /**
@@ -10,5 +11,5 @@ import io.millrace.coordination.log.MutationList;
  * @param mutations only those that a saved part lacks
  * @param list      the piece that names the parts
  */
-public record BackupRows(String shard, long partCount, long rowCount, long sizeBytes, MutationList mutations,
-        BackupFile list) {}
+public record BackupRows(String shard, @Stored("parts") long partCount, @Stored("rows") long rowCount,
+        @Stored("bytes") long sizeBytes, MutationList mutations, BackupFile list) {}

@@ -1,6 +1,11 @@
 package io.millrace.backup.format;
 
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
+import io.millrace.coordination.codec.StoredAs;
+import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.shard.Placement;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -14,8 +19,15 @@ import java.util.UUID;
  * @param mayRepeat  whether it may have rows of messages after the saved ledgers, or of ledgers that are not saved
  * @param hadPolicies whether row policies guarded it, saved or not
  */
-public record BackupTable(UUID uuid, List<String> partitions, Optional<Placement> placement, List<BackupRows> rows,
-        Optional<BackupFile> keeperRows, boolean mayRepeat, boolean hadPolicies) {
+public record BackupTable(UUID uuid, List<String> partitions, @Stored(last = true) Optional<Placement> placement,
+        List<BackupRows> rows, @Stored(last = true) Optional<BackupFile> keeperRows,
+        @Stored(last = true, orElse = "false", omitDefault = true) boolean mayRepeat,
+        @Stored(last = true, orElse = "false", omitDefault = true) boolean hadPolicies) {
+    static final JsonCodec<BackupTable> CODEC = JsonCodec.bare(BackupTable.class,
+            StoredAs.text(Placement.class, Placement::encode, text -> Placement.decode(text, "placement")),
+            StoredAs.text(MutationList.class, list -> new String(list.encode(), StandardCharsets.UTF_8),
+                    text -> MutationList.decode(text.getBytes(StandardCharsets.UTF_8))));
+
     public BackupTable {
         partitions = List.copyOf(partitions);
         rows = List.copyOf(rows);

@@ -1,13 +1,13 @@
 package io.millrace.backup.format;
 
 import io.millrace.backup.place.BackupPlace;
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.StoredAs;
 import io.millrace.coordination.member.NodeInfo;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * What another node needs to read an open backup.
@@ -15,29 +15,17 @@ import java.util.TreeMap;
  * @param id      names the reader on {@code node}
  * @param holders their places, by id
  */
-record ReaderHandle(String id, NodeInfo node, BackupPlace place, BackupHead head, Optional<BackupKey> key,
-        Map<String, BackupPlace> holders) {
-    private static final ValueFormat FORMAT = new ValueFormat("backup-reader", 1);
+record ReaderHandle(String id, NodeInfo node, BackupPlace place, BackupHead head, Map<String, BackupPlace> holders,
+        Optional<BackupKey> key) {
+    /** A head needs a place only for its error messages, and the handle has a checksum of its own. */
+    private static final BackupPlace NO_PLACE = new BackupPlace(BackupPlace.Engine.FILE, "", "", List.of(), false);
+    static final JsonCodec<ReaderHandle> CODEC = JsonCodec.of("backup-reader", 1, ReaderHandle.class,
+            NodeInfo.CODEC.asText(),
+            StoredAs.text(BackupHead.class, head -> new String(head.encode(), StandardCharsets.UTF_8),
+                    text -> BackupHead.decode(text.getBytes(StandardCharsets.UTF_8), NO_PLACE)),
+            BackupPlace.IN_MESSAGES, BackupKey.IN_MESSAGES);
 
-    byte[] encode() {
-        Map<String, String> places = new TreeMap<>();
-        holders.forEach((holder, at) -> places.put(holder, at.encode()));
-        Fields f = new Fields().with("id", id)
-                .with("node", node.encode())
-                .with("place", place.encode())
-                .with("head", new String(head.encode(), StandardCharsets.UTF_8))
-                .withMap("holders", places);
-        key.ifPresent(each -> f.with("key", each.fields()));
-        return FORMAT.encode(f).getBytes(StandardCharsets.UTF_8);
-    }
-
-    static ReaderHandle decode(byte[] bytes) {
-        Fields f = FORMAT.decode(new String(bytes, StandardCharsets.UTF_8), "the handle of a backup");
-        BackupPlace place = BackupPlace.decode(f.string("place"));
-        Map<String, BackupPlace> holders = new TreeMap<>();
-        f.map("holders").forEach((holder, at) -> holders.put(holder, BackupPlace.decode(at)));
-        return new ReaderHandle(f.string("id"), NodeInfo.CODEC.parse(f.string("node"), "the handle of a backup"), place,
-                BackupHead.decode(f.string("head").getBytes(StandardCharsets.UTF_8), place),
-                ContentsCodec.optional(f, "key").map(BackupKey::of), holders);
+    ReaderHandle {
+        holders = Map.copyOf(holders);
     }
 }

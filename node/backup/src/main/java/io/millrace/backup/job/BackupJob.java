@@ -1,5 +1,7 @@
 package io.millrace.backup.job;
 
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.GrantTarget;
@@ -15,8 +17,9 @@ import java.util.stream.IntStream;
  * @param endedAtMs 0 while it runs
  * @param error with its code; empty unless it has failed or was cancelled
  */
-public record BackupJob(Start start, Status status, String phase, Counts counts, List<String> notices, String error,
-        long endedAtMs) {
+public record BackupJob(@Stored(inline = true) Start start, Status status, String phase,
+        @Stored(inline = true) Counts counts, List<String> notices, String error, long endedAtMs) {
+    static final JsonCodec<BackupJob> CODEC = JsonCodec.of("backup-job", 1, BackupJob.class);
 
     public BackupJob {
         notices = List.copyOf(notices);
@@ -72,7 +75,8 @@ public record BackupJob(Start start, Status status, String phase, Counts counts,
      *
      * @param instanceId the run of the node's process
      */
-    public record Start(Wish wish, String queryId, String user, String node, String instanceId, long atMs) {}
+    public record Start(@Stored(inline = true) Wish wish, String queryId, String user, String node, String instanceId,
+            @Stored("startedAtMs") long atMs) {}
 
     /** Files and their bytes. */
     public record Amount(long files, long bytes) {

@@ -48,7 +48,7 @@ public final class JobHistory {
         // After the jobs, so that the node of each is known.
         Set<String> live = Members.live(znodes).stream().map(NodeInfo::instanceId).collect(Collectors.toSet());
         return stored.stream().map(znode -> {
-            BackupJob job = BackupJobCodec.decode(znode.text(), ROOT);
+            BackupJob job = BackupJob.CODEC.parse(znode.text(), ROOT);
             return job.isRunning() && !live.contains(job.start().instanceId()) ? orphaned(job, znode.writtenAtMs())
                     : job;
         }).sorted(Comparator.comparingLong(job -> job.start().atMs())).toList();
@@ -136,11 +136,11 @@ public final class JobHistory {
                 znodes.ensurePath(ROOT);
                 ops.add(create(job));
             } else {
-                BackupJob before = BackupJobCodec.decode(stored.get().text(), path(job));
+                BackupJob before = BackupJob.CODEC.parse(stored.get().text(), path(job));
                 if (!before.isRunning() || !before.start().equals(job.start()) || before.equals(job)) {
                     return List.of();
                 }
-                ops.add(new ZnodeOp.SetData(path(job), BackupJobCodec.encode(job), stored.get().version()));
+                ops.add(new ZnodeOp.SetData(path(job), BackupJob.CODEC.text(job), stored.get().version()));
             }
             if (isGood) {
                 Znode head = head();
@@ -176,7 +176,7 @@ public final class JobHistory {
     }
 
     private static ZnodeOp create(BackupJob job) {
-        return new ZnodeOp.Create(path(job), BackupJobCodec.encode(job), ZnodeOp.CreateMode.PERSISTENT);
+        return new ZnodeOp.Create(path(job), BackupJob.CODEC.text(job), ZnodeOp.CreateMode.PERSISTENT);
     }
 
     private static String path(BackupJob job) {

@@ -1,34 +1,25 @@
 package io.millrace.backup.load;
 
 import io.millrace.backup.job.BackupWatch;
-import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Shard;
-import io.millrace.coordination.time.Deadline;
 import io.millrace.database.table.definition.StorageServices;
-import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.call.FanOut;
 import io.millrace.storage.call.PeerLostException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** The coordinator's calls of one step, at most one to each node. All nodes work at once. Owned by one thread; closing stops them. */
 final class LoadCalls implements AutoCloseable {
-    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration POLL = Duration.ofMillis(50);
-
     private final StorageServices storage;
     private final BackupWatch watch;
-    private final BiConsumer<String, RuntimeException> onLost;
-    private final Map<String, PeerCall> calls = new LinkedHashMap<>();
+    private final FanOut<LoadMessage, LoadMessage> calls;
     /** By the node's name. */
     private final Map<String, String> shards = new HashMap<>();
 
@@ -36,7 +27,19 @@ final class LoadCalls implements AutoCloseable {
     LoadCalls(StorageServices storage, BackupWatch watch, BiConsumer<String, RuntimeException> onLost) {
         this.storage = storage;
         this.watch = watch;
-        this.onLost = onLost;
+        this.calls = new FanOut<>(LoadMessage.SERVICE, storage.calls(), watch::checkCancelled,
+                (node, failure) -> onLost.accept(node, asLoss(failure)));
+    }
+
+    /** @throws UserException the failure itself, if the fault is in the restore and not in the node */
+    private static RuntimeException asLoss(RuntimeException failure) {
+        if (!(failure instanceof UserException error) || error.code() == ErrorCode.ABORTED) {
+            return failure;
+        }
+        if (error.code() == ErrorCode.QUERY_WAS_CANCELLED) { // by the end of its calls, not by the user
+            return new PeerLostException("it is stopping", error);
+        }
+        throw error;
     }
 
     /** Calls to nodes whose loss fails the restore. */
@@ -59,33 +62,21 @@ final class LoadCalls implements AutoCloseable {
 
     void begin(NodeInfo node, Shard shard, LoadMessage first) {
         shards.put(node.name(), shard.name());
-        attempt(node.name(), () -> {
-            PeerCall call = storage.calls().open(node, LoadMessage.SERVICE, after(OPEN_TIMEOUT));
-            calls.put(node.name(), call);
-            call.send(first.encode());
-        });
+        calls.open(List.of(node), _ -> first);
     }
 
     /** Sends the next request to all. */
     void send(LoadMessage next) {
-        Map.copyOf(calls).forEach((node, call) -> attempt(node, () -> call.send(next.encode())));
+        calls.send(next);
     }
 
     /** Waits for the answer of each node that is not lost. By the node's name. */
     <T extends LoadMessage> Map<String, T> answers(Class<T> type) {
         Map<String, T> answers = new HashMap<>();
-        while (true) {
-            List<String> waiting = calls.keySet().stream().filter(node -> !answers.containsKey(node)).toList();
-            if (waiting.isEmpty()) {
-                return answers;
-            }
-            watch.checkCancelled();
-            Deadline deadline = after(POLL);
-            for (String node : waiting) {
-                attempt(node, () -> answerOf(Objects.requireNonNull(calls.get(node)), deadline)
-                        .ifPresent(answer -> answers.put(node, type.cast(answer))));
-            }
-        }
+        calls.await((_, message) -> takeAsProgress(message))
+                .answers()
+                .forEach((node, answer) -> answers.put(node, type.cast(answer)));
+        return answers;
     }
 
     /** As {@link #answers}, by shard. */
@@ -96,46 +87,19 @@ final class LoadCalls implements AutoCloseable {
         return outcomes;
     }
 
-    private Optional<LoadMessage> answerOf(PeerCall call, Deadline deadline) {
-        while (true) {
-            Optional<LoadMessage> message = call.poll(deadline).map(LoadMessage::decode);
-            if (message.orElse(null) instanceof LoadMessage.Read(long files, long bytes)) {
-                watch.copied(files, bytes);
-            } else if (message.orElse(null) instanceof LoadMessage.Notice(String text)) {
-                watch.notice(text);
-            } else {
-                return message;
+    private boolean takeAsProgress(LoadMessage message) {
+        switch (message) {
+            case LoadMessage.Read(long files, long bytes) -> watch.copied(files, bytes);
+            case LoadMessage.Notice(String text) -> watch.notice(text);
+            default -> {
+                return false;
             }
         }
-    }
-
-    private void attempt(String node, Runnable action) {
-        try {
-            action.run();
-        } catch (PeerLostException | RetriableException e) {
-            lose(node, e);
-        } catch (UserException e) {
-            if (e.code() == ErrorCode.QUERY_WAS_CANCELLED) { // by the end of its calls, not by the user
-                lose(node, new PeerLostException("it is stopping", e));
-            } else if (e.code() == ErrorCode.ABORTED) {
-                lose(node, e);
-            } else {
-                throw e;
-            }
-        }
-    }
-
-    private void lose(String node, RuntimeException cause) {
-        onLost.accept(node, cause);
-        Optional.ofNullable(calls.remove(node)).ifPresent(PeerCall::close);
-    }
-
-    private Deadline after(Duration timeout) {
-        return Deadline.after(storage.ticker(), timeout);
+        return true;
     }
 
     @Override
     public void close() {
-        calls.values().forEach(PeerCall::close);
+        calls.close();
     }
 }

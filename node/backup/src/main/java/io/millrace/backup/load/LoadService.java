@@ -14,6 +14,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.keyvalue.BackedSource;
@@ -21,7 +22,7 @@ import io.millrace.database.table.mergetree.AttachedRows;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.sql.table.TableSource;
-import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.call.TypedCall;
 import io.millrace.storage.load.LoadFailpoints;
 import io.millrace.storage.load.LoadReport;
 import io.millrace.storage.load.LoadTarget;
@@ -48,25 +49,28 @@ final class LoadService implements LoadReport {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final LiveTables tables;
+    private final TableServices services;
     private final StorageServices storage;
     private final Catalog catalog;
-    private final PeerCall call;
+    private final TypedCall<LoadMessage, LoadMessage> call;
     /** Cancelled when the call breaks. */
     private final Allowance allowance;
 
-    private LoadService(LiveTables tables, Catalog catalog, PeerCall call, Allowance allowance) {
+    private LoadService(LiveTables tables, TableServices services, Catalog catalog,
+            TypedCall<LoadMessage, LoadMessage> call, Allowance allowance) {
         this.tables = tables;
-        this.storage = tables.services().storage();
+        this.services = services;
+        this.storage = services.storage();
         this.catalog = catalog;
         this.call = call;
         this.allowance = allowance;
     }
 
-    static void serve(PeerCall call, LiveTables tables, Catalog catalog, BackupReaders readers) {
-        try (Allowance allowance = tables.services().storage().merging().merges().newAllowance()) {
-            call.onBroken(allowance::cancel);
-            LoadService service = new LoadService(tables, catalog, call, allowance);
-            LoadMessage request = service.receive();
+    static void serve(LoadMessage request, TypedCall<LoadMessage, LoadMessage> call, LiveTables tables,
+            TableServices services, Catalog catalog, BackupReaders readers) {
+        try (Allowance allowance = services.storage().merging().merges().newAllowance()) {
+            call.raw().onBroken(allowance::cancel);
+            LoadService service = new LoadService(tables, services, catalog, call, allowance);
             if (request instanceof LoadMessage.Load(String backup, List<LoadMessage.Task> tasks)) {
                 try (BackupReader reader = readers.join(Base64.getDecoder().decode(backup))) {
                     service.answer(tasks.stream().map(task -> service.load(task, new SavedRows(reader))).toList());
@@ -83,24 +87,24 @@ final class LoadService implements LoadReport {
     }
 
     private LoadMessage receive() {
-        return LoadMessage.decode(call.receive(Deadline.after(storage.ticker(), SILENCE)));
+        return call.receive(Deadline.after(storage.ticker(), SILENCE));
     }
 
     private void answer(List<Outcome> outcomes) {
-        call.send(new LoadMessage.Done(outcomes).encode());
+        call.send(new LoadMessage.Done(outcomes));
     }
 
     @Override
     public void read(long files, long bytes) {
         allowance.checkRunning();
         if (files > 0 || bytes > 0) {
-            call.send(new LoadMessage.Read(files, bytes).encode());
+            call.send(new LoadMessage.Read(files, bytes));
         }
     }
 
     @Override
     public void notice(String text) {
-        call.send(new LoadMessage.Notice(text).encode());
+        call.send(new LoadMessage.Notice(text));
     }
 
     // steps 2 and 3
@@ -141,7 +145,7 @@ final class LoadService implements LoadReport {
             while (receive() instanceof LoadMessage.Offer) {
                 LoadMessage.Pledged pledged = pledge(List.copyOf(handovers.values()));
                 storage.context().failpoints().reach(LoadFailpoints.BEFORE_PLEDGE);
-                call.send(pledged.encode());
+                call.send(pledged);
             }
             storage.context().failpoints().reach(LoadFailpoints.BEFORE_APPLY);
             List<Outcome> applied = handovers.entrySet()
@@ -169,7 +173,7 @@ final class LoadService implements LoadReport {
     private LoadTarget targetOf(UUID table) {
         Optional<TableEntry> owner = catalog.stagedTable(table);
         if (owner.isPresent()
-                && tables.newEngine(owner.get(), tables.services(), tables) instanceof OutboxEngine engine) {
+                && tables.newEngine(owner.get(), services, tables) instanceof OutboxEngine engine) {
             return Outbox.stage(owner.get(), engine.outboxLayout(), storage);
         }
         PartitionTable open = open(table);
@@ -182,7 +186,7 @@ final class LoadService implements LoadReport {
         TableSource rows = engine.rows();
         return AttachedRows.partitionTable(BackingTable.entryOf(engine.entry()),
                 rows instanceof BackedSource backed ? backed.parts() : (MergeTreeSource) rows, merges,
-                storage.policies(), tables.services().contexts());
+                storage.policies(), services.contexts());
     }
 
     private UserException notOpen(UUID table) {

@@ -26,6 +26,7 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ShardPaths;
 import io.millrace.database.table.keyvalue.KeeperPut;
 import io.millrace.database.table.keyvalue.KeeperRows;
@@ -56,21 +57,24 @@ public final class RowLoader {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final LiveTables tables;
+    private final TableServices services;
     private final StorageServices storage;
     private final Supplier<Catalog> catalogs;
     private final BackupReaders readers;
 
     /** @param catalogs gives the catalog that this node has applied */
-    public RowLoader(LiveTables tables, Supplier<Catalog> catalogs, BackupReaders readers) {
+    public RowLoader(LiveTables tables, TableServices services, Supplier<Catalog> catalogs, BackupReaders readers) {
         this.tables = tables;
-        this.storage = tables.services().storage();
+        this.services = services;
+        this.storage = services.storage();
         this.catalogs = catalogs;
         this.readers = readers;
     }
 
     /** Works for the restores of all nodes from now on. Once for each node. */
     public void serve() {
-        storage.calls().serve(LoadMessage.SERVICE, call -> LoadService.serve(call, tables, catalogs.get(), readers));
+        LoadMessage.SERVICE.serve(storage.calls(),
+                (request, call) -> LoadService.serve(request, call, tables, services, catalogs.get(), readers));
     }
 
     /** What the plan must say about rows. Changes nothing. */

@@ -1,7 +1,8 @@
 package io.millrace.backup.place;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
+import io.millrace.coordination.codec.StoredAs;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.s3.S3Address;
 import java.util.List;
@@ -16,9 +17,11 @@ import java.util.Optional;
  * @param keysBelow   if the credentials are those of a named collection, its URL. They open nothing outside it
  * @param isShared    whether every node reaches the same files, as in S3
  */
-public record BackupPlace(Engine engine, String root, String path, List<String> credentials, Optional<String> keysBelow,
-        boolean isShared) {
-    private static final ValueFormat FORMAT = new ValueFormat("backup-place", 1);
+public record BackupPlace(Engine engine, String root, String path, List<String> credentials,
+        @Stored(last = true) Optional<String> keysBelow, boolean isShared) {
+    /** For messages to other nodes. It has the credentials: never store it. */
+    public static final StoredAs<BackupPlace, String> IN_MESSAGES = JsonCodec.of("backup-place", 1, BackupPlace.class)
+            .asText();
 
     public enum Engine {
         FILE, DISK, S3
@@ -78,23 +81,6 @@ public record BackupPlace(Engine engine, String root, String path, List<String> 
 
     private BackupPlace at(String other) {
         return lendTo(new BackupPlace(engine, root, other, List.of(), isShared));
-    }
-
-    /** For another node, with the credentials: never store it. */
-    public String encode() {
-        Fields fields = new Fields().with("engine", engine.name())
-                .with("root", root)
-                .with("path", path)
-                .withStrings("credentials", credentials)
-                .with("shared", isShared);
-        return FORMAT.encode(keysBelow.map(url -> fields.with("keysBelow", url)).orElse(fields));
-    }
-
-    public static BackupPlace decode(String text) {
-        Fields fields = FORMAT.decode(text, "the place of a backup");
-        return new BackupPlace(Engine.valueOf(fields.string("engine")), fields.string("root"), fields.string("path"),
-                fields.strings("credentials"), fields.optionalString("keysBelow"),
-                fields.booleanValue("shared"));
     }
 
     @Override

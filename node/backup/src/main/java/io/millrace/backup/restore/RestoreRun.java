@@ -34,6 +34,7 @@ import io.millrace.database.cut.FeedingTables;
 import io.millrace.database.session.UserErrors;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.kafka.LentCredentials;
 import io.millrace.database.table.newfield.LentAlters;
 import io.millrace.sql.settings.QuerySettings;
@@ -70,7 +71,7 @@ final class RestoreRun {
     private static final int EARLY_NOTICES = 8;
     private static final String OF_BACKUP = "backup";
 
-    record Services(LiveTables tables, StagingLog log, RowSurvey survey, RowLoader loader) {}
+    record Services(LiveTables tables, TableServices ofTables, StagingLog log, RowSurvey survey, RowLoader loader) {}
 
     private final Services services;
     private final StorageServices storage;
@@ -89,7 +90,7 @@ final class RestoreRun {
 
     RestoreRun(Services services, Restores.Wish wish, BackupReader reader, QueryContext context, BackupWatch watch) {
         this.services = services;
-        this.storage = services.tables().services().storage();
+        this.storage = services.ofTables().storage();
         storage.rescue().requireOff();
         services.log().requireLevel();
         this.settings = wish.settings();
@@ -105,7 +106,7 @@ final class RestoreRun {
         this.source = new OpenBackup(reader, new RestoredGroups(reader.manifest().withFeeders(),
                 services.log().current(timeout), settings.kafkaGroupName(), services.tables().collections()),
                 storage.macros(), storage.policies(), context);
-        this.offsets = new OffsetPlanner(services.tables().services(), reader.manifest(), settings, watch);
+        this.offsets = new OffsetPlanner(services.ofTables(), reader.manifest(), settings, watch);
         this.shards = activeShards();
     }
 
@@ -129,10 +130,10 @@ final class RestoreRun {
                 .map(text -> PlanLine.notice(OF_BACKUP, reader.place().text(), "The BACKUP said: " + text))
                 .toList());
         needs.check(plan);
-        new LentCredentials(services.tables().services()).check(request.author(), plan.before(), plan.after());
-        new LentAlters(services.tables().services()).check(request.author(), plan.before(), plan.after());
+        new LentCredentials(services.ofTables()).check(request.author(), plan.before(), plan.after());
+        new LentAlters(services.ofTables()).check(request.author(), plan.before(), plan.after());
         if (refusals(plan.lines()).isEmpty()) {
-            plan = plan.withLines(new RunnableCheck(services.tables(), plan, request.author()).lines())
+            plan = plan.withLines(new RunnableCheck(services.tables(), services.ofTables(), plan, request.author()).lines())
                     .withLines(services.loader().check(plan, reader, settings));
         }
         return new Planned(plan, refusals(plan.lines()).isEmpty() ? Optional.of(planOffsets(plan)) : Optional.empty());
@@ -240,7 +241,7 @@ final class RestoreRun {
         while (true) {
             watch.phase("publishing");
             RestorePlan plan = confirm(first);
-            refuse(new RunnableCheck(services.tables(), plan, request.author()).lines());
+            refuse(new RunnableCheck(services.tables(), services.ofTables(), plan, request.author()).lines());
             OffsetPlan kafka = planOffsets(plan);
             refuse(kafka.lines());
             if (!held.containsAll(kafka.held())) {

@@ -8,6 +8,7 @@ import io.millrace.backup.plan.PlanLine;
 import io.millrace.catalog.ddl.StagingLog;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.sql.syntax.BackupElement;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.QueryContext;
@@ -21,10 +22,10 @@ public final class Restores {
     private final RestoreRun.Services services;
 
     /** Serves the calls of other nodes' RESTOREs from now on. */
-    public Restores(LiveTables tables, StagingLog log, RowLoader loader) {
-        RowSurvey survey = new RowSurvey(tables);
+    public Restores(LiveTables tables, TableServices ofTables, StagingLog log, RowLoader loader) {
+        RowSurvey survey = new RowSurvey(tables, ofTables.storage());
         survey.serve();
-        this.services = new RestoreRun.Services(tables, log, survey, loader);
+        this.services = new RestoreRun.Services(tables, ofTables, log, survey, loader);
     }
 
     /**

@@ -5,80 +5,53 @@ import io.millrace.backup.plan.RowAmount;
 import io.millrace.catalog.definition.KeeperMapDefinition;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.keyvalue.ZnodeMap;
+import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Shard;
-import io.millrace.coordination.time.Deadline;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.outbox.Outbox;
-import io.millrace.storage.call.PeerCall;
-import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.call.Replies;
+import io.millrace.storage.call.Service;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/**
- * Asks all live nodes what they have of some tables, and answers such calls. Changes nothing. Any thread.
- *
- * <pre>
- * restore-survey/1   the question: tables, byPartition, whole
- *                    the answer:   free, amounts (table, partition, rows, bytes), problems (by table)
- * </pre>
- */
+/** Asks all live nodes what they have of some tables, and answers such calls. Changes nothing. Any thread. */
 final class RowSurvey {
-    private static final String SERVICE = "restore-survey";
-    private static final ValueFormat FORMAT = new ValueFormat(SERVICE, 1);
     private static final Duration PATIENCE = Duration.ofSeconds(15);
-    private static final Duration LOOK_UP_EVERY = Duration.ofMillis(200);
+    static final Service<Question, PresentRows.OfNode> SERVICE = new Service<>("restore-survey-2",
+            JsonCodec.of("restore-survey", 2, Question.class),
+            JsonCodec.of("restore-survey", 2, PresentRows.OfNode.class), PATIENCE);
     private static final String ALL_PARTITIONS = "";
 
     private final LiveTables tables;
     private final StorageServices storage;
 
     /** @param isWhole a node first waits until it has the table's parts, and not only their names */
-    record Question(List<UUID> tables, boolean isByPartition, boolean isWhole) {
-        byte[] encode() {
-            return bytes(new Fields().withStrings("tables", tables.stream().map(UUID::toString).toList())
-                    .with("byPartition", isByPartition)
-                    .with("whole", isWhole));
-        }
+    record Question(List<UUID> tables, boolean isByPartition, boolean isWhole) {}
 
-        static Question decode(byte[] message) {
-            Fields fields = fields(message);
-            return new Question(fields.strings("tables").stream().map(UUID::fromString).toList(),
-                    fields.booleanValue("byPartition"), fields.booleanValue("whole"));
-        }
-    }
-
-    RowSurvey(LiveTables tables) {
+    RowSurvey(LiveTables tables, StorageServices storage) {
         this.tables = tables;
-        this.storage = tables.services().storage();
+        this.storage = storage;
     }
 
     void serve() {
-        storage.calls()
-                .serve(SERVICE, call -> call
-                        .send(encode(
-                                answer(Question.decode(call.receive(Deadline.after(storage.ticker(), PATIENCE)))))));
+        SERVICE.serve(storage.calls(), this::answer);
     }
 
     /**
@@ -87,47 +60,19 @@ final class RowSurvey {
      * @throws RetriableException no node of some shard has answered
      */
     PresentRows ask(List<Shard> shards, Question question, Runnable checkCancelled) {
-        List<PresentRows.OfNode> answers = new ArrayList<>();
-        Map<String, String> failures = new HashMap<>();
-        Map<PeerCall, Shard> calls = new LinkedHashMap<>();
-        try {
-            for (Shard shard : shards) {
-                shard.liveNodes().forEach(node -> attempt(shard, failures, () -> {
-                    PeerCall call = storage.calls().open(node, SERVICE, Deadline.after(storage.ticker(), PATIENCE));
-                    calls.put(call, shard);
-                    call.send(question.encode());
-                }));
-            }
-            calls.forEach((call, shard) -> attempt(shard, failures,
-                    () -> answers.add(decode(call.peer(), shard.name(), await(call, checkCancelled)))));
-        } finally {
-            calls.keySet().forEach(PeerCall::close);
-        }
+        List<NodeInfo> nodes = shards.stream().flatMap(shard -> shard.liveNodes().stream()).toList();
+        Replies<PresentRows.OfNode> replies = SERVICE
+                .askAll(storage.calls(), nodes, question, Service.NO_TIMEOUT, checkCancelled)
+                .requireNoUserError();
         for (Shard shard : shards) {
-            if (answers.stream().noneMatch(answer -> answer.shard().equals(shard.name()))) {
+            List<String> names = shard.liveNodes().stream().map(NodeInfo::name).toList();
+            if (names.stream().noneMatch(replies.answers()::containsKey)) {
                 throw new RetriableException("shard " + shard.name() + " does not answer: "
-                        + failures.getOrDefault(shard.name(), "none of its nodes is running"));
+                        + (names.isEmpty() ? "none of its nodes is running"
+                                : Objects.requireNonNull(replies.failures().get(names.getLast())).getMessage()));
             }
         }
-        return new PresentRows(answers);
-    }
-
-    private static void attempt(Shard shard, Map<String, String> failures, Runnable action) {
-        try {
-            action.run();
-        } catch (PeerLostException | RetriableException e) {
-            failures.put(shard.name(), String.valueOf(e.getMessage()));
-        }
-    }
-
-    private byte[] await(PeerCall call, Runnable checkCancelled) {
-        while (true) {
-            checkCancelled.run();
-            Optional<byte[]> answer = call.poll(Deadline.after(storage.ticker(), LOOK_UP_EVERY));
-            if (answer.isPresent()) {
-                return answer.get();
-            }
-        }
+        return new PresentRows(List.copyOf(replies.answers().values()));
     }
 
     private PresentRows.OfNode answer(Question question) {
@@ -148,9 +93,9 @@ final class RowSurvey {
                 break; // a node that is far behind would take as long for each further table
             }
         }
-        return new PresentRows.OfNode(storage.nodeName(), storage.macros().shard(), tables.diskRoom().freeBytes(),
-                amounts,
-                problems);
+        amounts.values().removeIf(Map::isEmpty); // an empty replica must not hide the problem of another one
+        return new PresentRows.OfNode(storage.nodeName(), storage.macros().shard(), storage.replicas().diskRoom().freeBytes(),
+                amounts, problems);
     }
 
     private Map<String, RowAmount> count(TableEngine engine, Question question) {
@@ -182,40 +127,5 @@ final class RowSurvey {
             throw new UserException(ErrorCode.CANNOT_RESTORE_TABLE,
                     "its replica is " + phase + "; see system.replicas");
         }
-    }
-
-    static byte[] encode(PresentRows.OfNode answer) {
-        List<Fields> amounts = new ArrayList<>();
-        answer.tables()
-                .forEach((table, partitions) -> partitions.forEach((partition, amount) -> amounts
-                        .add(new Fields().with("table", table.toString())
-                                .with("partition", partition)
-                                .with("rows", amount.rowCount())
-                                .with("bytes", amount.sizeBytes()))));
-        Map<String, String> problems = new TreeMap<>();
-        answer.problems().forEach((table, problem) -> problems.put(table.toString(), problem));
-        return bytes(new Fields().with("free", answer.freeBytes())
-                .withObjects("amounts", amounts)
-                .withMap("problems", problems));
-    }
-
-    static PresentRows.OfNode decode(String node, String shard, byte[] message) {
-        Fields fields = fields(message);
-        Map<UUID, Map<String, RowAmount>> amounts = new HashMap<>();
-        for (Fields each : fields.objects("amounts")) {
-            amounts.computeIfAbsent(UUID.fromString(each.string("table")), _ -> new HashMap<>())
-                    .put(each.string("partition"), new RowAmount(each.longValue("rows"), each.longValue("bytes")));
-        }
-        Map<UUID, String> problems = new HashMap<>();
-        fields.map("problems").forEach((table, problem) -> problems.put(UUID.fromString(table), problem));
-        return new PresentRows.OfNode(node, shard, fields.longValue("free"), amounts, problems);
-    }
-
-    private static byte[] bytes(Fields fields) {
-        return FORMAT.encode(fields).getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static Fields fields(byte[] message) {
-        return FORMAT.decode(new String(message, StandardCharsets.UTF_8), "a call");
     }
 }

@@ -44,7 +44,7 @@ final class RunnableCheck implements TableResolver {
     /** With a new definition. The open table speaks for one that is replaced by its like. */
     private final Set<QualifiedName> published;
 
-    RunnableCheck(LiveTables live, RestorePlan plan, Principal author) {
+    RunnableCheck(LiveTables live, TableServices present, RestorePlan plan, Principal author) {
         this.author = author;
         this.live = live;
         this.plan = plan;
@@ -54,7 +54,7 @@ final class RunnableCheck implements TableResolver {
                         && (!table.isSame() || plan.before().attached(table.name()).isEmpty()))
                 .map(RestoredTable::name)
                 .collect(Collectors.toSet());
-        TableServices under = live.services().under(plan.after());
+        TableServices under = present.under(plan.after());
         this.services = new TableServices(
                 under.server()
                         .withDictionaries(this)

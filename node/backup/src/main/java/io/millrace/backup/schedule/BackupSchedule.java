@@ -18,7 +18,7 @@ import java.util.Optional;
 public record BackupSchedule(List<BackupElement> what, BackupClause.Place to, Optional<String> password, Duration every,
         Duration offset,
         Duration fullEvery, int keep, Duration keepFor) {
-    /** The diary must fit into a znode. */
+    /** The state of the schedule must fit into a znode. */
     public static final int MAX_KEPT = 750;
 
     public BackupSchedule {

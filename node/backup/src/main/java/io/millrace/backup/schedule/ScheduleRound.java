@@ -4,6 +4,8 @@ import io.millrace.backup.job.StatementWatch;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.schedule.ScheduleState.Entry;
 import io.millrace.backup.schedule.ScheduleState.Folder;
+import io.millrace.coordination.fence.StoredValue;
+import io.millrace.coordination.znode.Versioned;
 import io.millrace.database.session.UserErrors;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -17,6 +19,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,13 +30,14 @@ final class ScheduleRound {
             .withZone(ZoneOffset.UTC);
     private static final int RANDOM_CHARS = 8;
 
-    private final DiaryZnode stored;
+    private final StoredValue<ScheduleState> stored;
     private final ScheduleSite site;
     private final String node;
     private final InstantSource clock;
     private final BooleanSupplier isStopping;
 
-    ScheduleRound(DiaryZnode stored, ScheduleSite site, String node, InstantSource clock, BooleanSupplier isStopping) {
+    ScheduleRound(StoredValue<ScheduleState> stored, ScheduleSite site, String node, InstantSource clock,
+            BooleanSupplier isStopping) {
         this.stored = stored;
         this.site = site;
         this.node = node;
@@ -43,7 +47,8 @@ final class ScheduleRound {
 
     /** Steps 1 to 3, if they are due. Only for the runner. Says whether they were. */
     boolean backUp(BackupSchedule schedule) {
-        ScheduleState before = stored.read();
+        Optional<Versioned<ScheduleState>> found = stored.readVersioned();
+        ScheduleState before = found.map(Versioned::value).orElse(ScheduleState.EMPTY);
         long nowMs = clock.millis();
         // A backup of nothing would pass for the latest good one, and push those with rows out.
         if (nowMs < before.dueAtMs(schedule) || !(schedule.namesEachTable() || site.hasTables())
@@ -60,7 +65,7 @@ final class ScheduleRound {
         String name = NAME.format(Instant.ofEpochMilli(nowMs)) + "-"
                 + UUID.randomUUID().toString().substring(0, RANDOM_CHARS);
         ScheduleState after = before.attempted(schedule, folderOf(place), name, nowMs);
-        if (stored.replace(before, after)) { // step 1
+        if (stored.replace(found, after, List::of)) { // step 1
             attempt(schedule, place, after.unfinished().orElseThrow(), nowMs);
         }
         return true;
@@ -75,27 +80,27 @@ final class ScheduleRound {
             UserException error = UserErrors.of(e);
             // The code is also that of a backup which another node is still writing.
             if (error.code() == ErrorCode.BACKUP_ALREADY_EXISTS && site.isFinished(folder.child(entry.name()))) {
-                stored.update(diary -> diary.succeeded(entry, entry.atMs()));
+                update(state -> state.succeeded(entry, entry.atMs()));
             } else {
                 fail(schedule, error);
             }
             return;
         }
-        stored.update(diary -> diary.succeeded(entry, nowMs)); // step 3
+        update(state -> state.succeeded(entry, nowMs)); // step 3
     }
 
     private void fail(BackupSchedule schedule, UserException error) {
         if (!isStopping.getAsBoolean()) {
             LOG.warn("The scheduled backup has failed: {}", error.describe());
-            stored.update(diary -> diary.failed(schedule, error.code(), StatementWatch.shortened(error.describe()),
+            update(state -> state.failed(schedule, error.code(), StatementWatch.shortened(error.describe()),
                     clock.millis()));
         }
     }
 
     /** Step 4. @throws UserException for the first backup that could not be dropped, after all others were tried */
     void dropExpired(BackupSchedule schedule, boolean isRunner) {
-        ScheduleState diary = stored.read();
-        if (diary.entries().size() < 2) {
+        ScheduleState state = state();
+        if (state.entries().size() < 2) {
             return;
         }
         BackupPlace place = site.folder(schedule);
@@ -103,14 +108,14 @@ final class ScheduleRound {
             return;
         }
         List<UserException> failures = new ArrayList<>();
-        for (Entry entry : diary.expired(schedule, folderOf(place), clock.millis())) {
+        for (Entry entry : state.expired(schedule, folderOf(place), clock.millis())) {
             if (isStopping.getAsBoolean()) {
                 return;
             }
             try {
                 site.drop(place.child(entry.name()));
                 LOG.info("The scheduled backup {} has expired, and is deleted", place.child(entry.name()));
-                stored.update(now -> now.without(entry));
+                update(now -> now.without(entry));
             } catch (UserException e) {
                 failures.add(new UserException(e.code(),
                         "The expired backup " + entry.name() + " is not deleted: " + e.getMessage(), e));
@@ -119,6 +124,14 @@ final class ScheduleRound {
         if (!failures.isEmpty()) {
             throw failures.getFirst();
         }
+    }
+
+    ScheduleState state() {
+        return stored.read().orElse(ScheduleState.EMPTY);
+    }
+
+    private void update(UnaryOperator<ScheduleState> change) {
+        stored.update(state -> Optional.of(change.apply(state.orElse(ScheduleState.EMPTY))));
     }
 
     private Folder folderOf(BackupPlace place) {

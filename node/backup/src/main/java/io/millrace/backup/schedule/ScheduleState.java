@@ -1,7 +1,9 @@
 package io.millrace.backup.schedule;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
+import io.millrace.coordination.fence.StoredValue;
+import io.millrace.coordination.fence.WriterFence;
 import io.millrace.values.error.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +19,8 @@ import java.util.Set;
  * @param error of the last attempt; empty after a success
  * @param retryAtMs no attempt begins earlier
  */
-record ScheduleState(List<Entry> entries, int failureCount, String error, long retryAtMs) {
-    static final String PATH = "/cluster/backups/schedule";
+record ScheduleState(List<Entry> entries, @Stored("failures") int failureCount, String error, long retryAtMs) {
+    private static final String PATH = "/cluster/backups/schedule";
     static final ScheduleState EMPTY = new ScheduleState(List.of(), 0, "", 0);
     /** Then a new backup is begun, in case the fault lies in what the unfinished one has. */
     static final int MAX_ATTEMPTS = 10;
@@ -26,7 +28,7 @@ record ScheduleState(List<Entry> entries, int failureCount, String error, long r
     private static final Duration LONGEST_RETRY = Duration.ofHours(1);
     /** Beside those that are kept there may be some that only a node which is gone could delete. */
     private static final int MAX_ENTRIES = BackupSchedule.MAX_KEPT + 250;
-    private static final ValueFormat FORMAT = new ValueFormat("backup-schedule", 1);
+    static final JsonCodec<ScheduleState> CODEC = JsonCodec.of("backup-schedule", 1, ScheduleState.class);
     /** The base may be the cause, and a full backup needs none. */
     private static final Set<ErrorCode> OF_BASE = Set.of(ErrorCode.BACKUP_NOT_FOUND, ErrorCode.BACKUP_DAMAGED,
             ErrorCode.NO_BASE_BACKUP,
@@ -34,6 +36,11 @@ record ScheduleState(List<Entry> entries, int failureCount, String error, long r
 
     ScheduleState {
         entries = List.copyOf(entries);
+    }
+
+    /** Where it is stored. Without the znode it is {@link #EMPTY}. */
+    static StoredValue<ScheduleState> znode(WriterFence fence) {
+        return new StoredValue<>(fence, PATH, CODEC);
     }
 
     /**
@@ -51,7 +58,8 @@ record ScheduleState(List<Entry> entries, int failureCount, String error, long r
      * @param base the name of its base; empty for a full backup
      * @param fullAtMs when the full backup began that it is or goes back to
      */
-    record Entry(String name, Folder folder, long atMs, String base, long fullAtMs, int attemptCount, boolean isGood) {
+    record Entry(String name, @Stored(inline = true) Folder folder, long atMs, String base, long fullAtMs,
+            @Stored("attempts") int attemptCount, boolean isGood) {
         /** Of the last attempt. */
         String jobId() {
             return "scheduled-" + name + (attemptCount > 1 ? "-" + attemptCount : "");
@@ -139,32 +147,5 @@ record ScheduleState(List<Entry> entries, int failureCount, String error, long r
         }
         return new ScheduleState(next.subList(Math.max(0, next.size() - MAX_ENTRIES), next.size()), failureCount, error,
                 retryAtMs);
-    }
-
-    String encode() {
-        return FORMAT.encode(new Fields()
-                .withObjects("entries", entries.stream()
-                        .map(entry -> new Fields().with("name", entry.name)
-                                .with("place", entry.folder.place)
-                                .with("node", entry.folder.node)
-                                .with("atMs", entry.atMs)
-                                .with("base", entry.base)
-                                .with("fullAtMs", entry.fullAtMs)
-                                .with("attempts", entry.attemptCount)
-                                .with("good", entry.isGood))
-                        .toList())
-                .with("failures", failureCount)
-                .with("error", error)
-                .with("retryAtMs", retryAtMs));
-    }
-
-    static ScheduleState decode(String text) {
-        Fields all = FORMAT.decode(text, PATH);
-        return new ScheduleState(all.objects("entries")
-                .stream()
-                .map(f -> new Entry(f.string("name"), new Folder(f.string("place"), f.string("node")),
-                        f.longValue("atMs"), f.string("base"),
-                        f.longValue("fullAtMs"), f.intValue("attempts"), f.booleanValue("good")))
-                .toList(), all.intValue("failures"), all.string("error"), all.longValue("retryAtMs"));
     }
 }

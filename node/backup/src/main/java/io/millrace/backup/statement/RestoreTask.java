@@ -58,6 +58,6 @@ public record RestoreTask(Restores restores, BackupReaders readers, WrittenPlace
     }
 
     private Map<String, NamedCollection> collections(Catalog catalog) {
-        return places.tables().services().kafka().setup().under(catalog).collections();
+        return places.services().kafka().setup().under(catalog).collections();
     }
 }

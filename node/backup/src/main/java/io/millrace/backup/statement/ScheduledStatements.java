@@ -39,7 +39,7 @@ public final class ScheduledStatements implements ScheduleSite {
 
     @Override
     public BackupPlace folder(BackupSchedule schedule) {
-        return tasks.places().folder(schedule.to(), tasks.places().tables().services().contexts().get());
+        return tasks.places().folder(schedule.to(), tasks.places().services().contexts().get());
     }
 
     @Override

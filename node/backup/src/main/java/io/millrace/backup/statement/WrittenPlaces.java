@@ -4,6 +4,7 @@ import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.BackupPlaces;
 import io.millrace.database.system.TextRows;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.s3.S3Place;
 import io.millrace.sql.access.Need;
 import io.millrace.sql.settings.QuerySettings;
@@ -25,7 +26,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Makes places of what statements say: computes the arguments, and looks up named collections. Any thread. */
-public record WrittenPlaces(BackupPlaces places, LiveTables tables) {
+public record WrittenPlaces(BackupPlaces places, LiveTables tables, TableServices services) {
 
     /** The backup that a statement means, and its {@code base_backup}. */
     record Named(BackupPlace place, Optional<BackupPlace> base) {}

@@ -1,15 +1,13 @@
 package io.millrace.backup.write;
 
 import io.millrace.backup.format.BackupLink;
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.storage.object.ObjectStore;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,8 +20,12 @@ import java.util.regex.Pattern;
  * @param names    below the holder's folder
  */
 record Claim(BackupLink claimant, Set<String> names) {
-    private static final ValueFormat FORMAT = new ValueFormat("backup-claim", 1);
+    static final JsonCodec<Claim> CODEC = JsonCodec.of("backup-claim", 1, Claim.class);
     private static final Pattern NAME = Pattern.compile("[0-9a-f]{32}-[0-9a-f]{32}");
+
+    Claim {
+        names = Set.copyOf(names);
+    }
 
     private static String folder(String holder) {
         return holder + "/claims/";
@@ -41,22 +43,16 @@ record Claim(BackupLink claimant, Set<String> names) {
                 .toList();
     }
 
-    String encode() {
-        return FORMAT.encode(new Fields().with("claimant", claimant.fields())
-                .withStrings("names", names.stream().sorted().toList()));
-    }
-
     void write(ObjectStore store, String holder, String run) {
-        store.put(keyOf(holder, claimant.id(), run), encode().getBytes(StandardCharsets.UTF_8));
+        store.put(keyOf(holder, claimant.id(), run), CODEC.encode(this));
     }
 
     /** @throws UserException BACKUP_DAMAGED (601): then nobody knows which files may go */
     static Optional<Claim> read(ObjectStore store, String key) {
         return store.open(key, 0).map(stream -> {
             try (stream) {
-                Fields f = FORMAT.decode(new String(stream.readAllBytes(), StandardCharsets.UTF_8), key);
-                return new Claim(BackupLink.of(f.object("claimant")), Set.copyOf(f.strings("names")));
-            } catch (CorruptionException | IllegalArgumentException | IOException e) {
+                return CODEC.decode(stream.readAllBytes());
+            } catch (CorruptionException | IOException e) {
                 throw new UserException(ErrorCode.BACKUP_DAMAGED, "The file " + store.location() + "/" + key
                         + " cannot be read. It says what"
                         + " the increment with the id in its name needs, so no file beside it is deleted before that increment is",

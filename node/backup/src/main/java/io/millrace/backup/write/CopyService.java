@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * Copies this node's parts for a backup of another node. A call carries one {@link FileRequest.Request} after the other.
+ * Copies this node's parts for a backup of another node. A call carries one {@link FileRequest.Sent} after the other.
  * <p>
  * With a place, this node writes the file. Before each piece it sends the number of its bytes, and waits for an empty message; it sends an
  * empty message when the file is there. Without a place it sends the bytes, and an empty message after each part that has its checksum.
@@ -26,13 +26,13 @@ record CopyService(ArchiveNode node, CopySource files) {
     /** Until the caller closes the call. All its requests have the same place. */
     void serve(PeerCall call) {
         byte[] buffer = new byte[CopySource.BUFFER_BYTES];
-        FileRequest.Request request = FileRequest.Request.decode(next(call));
-        try (ObjectStore store = request.place().map(node.sites().stores()).orElse(null)) {
-            for (;; request = FileRequest.Request.decode(next(call))) {
+        FileRequest.Sent sent = FileRequest.Sent.CODEC.decode(next(call));
+        try (ObjectStore store = sent.place().map(node.sites().stores()).orElse(null)) {
+            for (;; sent = FileRequest.Sent.CODEC.decode(next(call))) {
                 if (store == null) {
-                    send(call, request.order(), buffer);
+                    send(call, sent.request(), buffer);
                 } else {
-                    write(call, request.order(), store, buffer);
+                    write(call, sent.request(), store, buffer);
                 }
             }
         }
@@ -47,23 +47,23 @@ record CopyService(ArchiveNode node, CopySource files) {
         }
     }
 
-    private void send(PeerCall call, FileRequest order, byte[] buffer) {
-        for (FileRequest.Wanted part : order.parts()) {
+    private void send(PeerCall call, FileRequest request, byte[] buffer) {
+        for (FileRequest.Wanted part : request.parts()) {
             FileHash hash = new FileHash();
-            files.read(order.cut(), part, buffer, (bytes, count) -> {
+            files.read(request.cut(), part, buffer, (bytes, count) -> {
                 hash.update(bytes, 0, count);
                 call.send(Arrays.copyOf(bytes, count));
             });
             if (!hash.finish().equals(part.checksum())) {
-                throw files.damaged(order.cut(), part);
+                throw files.damaged(request.cut(), part);
             }
             call.send(new byte[0]);
         }
     }
 
-    private void write(PeerCall call, FileRequest order, ObjectStore store, byte[] buffer) {
-        long totalBytes = order.parts().stream().mapToLong(FileRequest.Wanted::sizeBytes).sum();
-        files.copy(order, store, buffer, new LongConsumer() {
+    private void write(PeerCall call, FileRequest request, ObjectStore store, byte[] buffer) {
+        long totalBytes = request.parts().stream().mapToLong(FileRequest.Wanted::sizeBytes).sum();
+        files.copy(request, store, buffer, new LongConsumer() {
             private long doneBytes;
             private long allowedBytes;
 

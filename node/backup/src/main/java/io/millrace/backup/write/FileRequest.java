@@ -2,15 +2,14 @@ package io.millrace.backup.write;
 
 import io.millrace.backup.format.BackupFile;
 import io.millrace.backup.format.BackupKey;
-import io.millrace.backup.format.ContentsCodec;
 import io.millrace.backup.format.PieceWriter;
 import io.millrace.backup.place.BackupPlace;
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
+import io.millrace.coordination.codec.Stored;
+import io.millrace.coordination.codec.StoredAs;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.object.ObjectStore;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +24,7 @@ import java.util.function.LongConsumer;
  * @param name   below its folder
  */
 record FileRequest(String cut, String holder, String name, List<Wanted> parts, Optional<BackupKey> key) {
-    private static final ValueFormat FORMAT = new ValueFormat("backup-copy", 1);
-
-    record Wanted(PartId id, long sizeBytes, String checksum) {
+    record Wanted(PartId id, @Stored("bytes") long sizeBytes, String checksum) {
         static Wanted of(PartFact fact) {
             return new Wanted(fact.partId(), fact.sizeBytes(), fact.fileChecksum());
         }
@@ -81,35 +78,19 @@ record FileRequest(String cut, String holder, String name, List<Wanted> parts, O
         }
     }
 
-    /** An order as another node gets it. Without a place, that node sends the bytes, and gets no key. */
-    record Request(FileRequest order, Optional<BackupPlace> place) {
-        byte[] encode() {
-            Fields f = new Fields().with("cut", order.cut)
-                    .with("holder", order.holder)
-                    .with("name", order.name)
-                    .withObjects("parts",
-                            order.parts.stream()
-                                    .map(part -> new Fields().with("id", part.id().toString())
-                                            .with("bytes", part.sizeBytes())
-                                            .with("checksum", part.checksum()))
-                                    .toList());
-            place.ifPresent(at -> {
-                f.with("place", at.encode());
-                order.key.ifPresent(key -> f.with("key", key.fields()));
-            });
-            return FORMAT.encode(f).getBytes(StandardCharsets.UTF_8);
-        }
+    /** The request as another node gets it. Without a place, that node sends the bytes, and gets no key. */
+    Sent sentFor(Optional<BackupPlace> place) {
+        return new Sent(cut, holder, name, parts, place, place.flatMap(_ -> key));
+    }
 
-        static Request decode(byte[] message) {
-            Fields f = FORMAT.decode(new String(message, StandardCharsets.UTF_8), CopyService.NAME);
-            return new Request(new FileRequest(f.string("cut"), f.string("holder"), f.string("name"),
-                    f.objects("parts")
-                            .stream()
-                            .map(part -> new Wanted(PartId.parse(part.string("id")), part.longValue("bytes"),
-                                    part.string("checksum")))
-                            .toList(),
-                    ContentsCodec.optional(f, "key").map(BackupKey::of)),
-                    f.optionalString("place").map(BackupPlace::decode));
+    record Sent(String cut, String holder, String name, List<Wanted> parts, Optional<BackupPlace> place,
+            Optional<BackupKey> key) {
+        static final JsonCodec<Sent> CODEC = JsonCodec.of("backup-copy", 1, Sent.class,
+                StoredAs.text(PartId.class, PartId::toString, PartId::parse), BackupPlace.IN_MESSAGES,
+                BackupKey.IN_MESSAGES);
+
+        FileRequest request() {
+            return new FileRequest(cut, holder, name, parts, key);
         }
     }
 }

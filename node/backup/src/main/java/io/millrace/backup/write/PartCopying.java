@@ -169,7 +169,8 @@ final class PartCopying {
                 .orElseGet(() -> node.calls()
                         .open(peer.info, CopyService.NAME, Deadline.after(node.ticker(), CONNECT_TIMEOUT)));
         try {
-            call.send(new FileRequest.Request(order, Optional.of(site.place()).filter(BackupPlace::isShared)).encode());
+            call.send(FileRequest.Sent.CODEC
+                    .encode(order.sentFor(Optional.of(site.place()).filter(BackupPlace::isShared))));
             if (site.place().isShared()) {
                 for (byte[] asked = next(call); asked.length > 0; asked = next(call)) {
                     progress.accept(ByteBuffer.wrap(asked).getLong());

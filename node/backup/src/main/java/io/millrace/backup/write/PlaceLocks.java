@@ -2,8 +2,7 @@ package io.millrace.backup.write;
 
 import io.millrace.backup.format.BackupSite;
 import io.millrace.backup.job.BackupWatch;
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.thread.Signal;
@@ -37,7 +36,7 @@ final class PlaceLocks {
     static final String FOLDER = "locks/";
 
     private static final Logger LOG = LoggerFactory.getLogger(PlaceLocks.class);
-    private static final ValueFormat FORMAT = new ValueFormat("backup-lock", 1);
+    private static final JsonCodec<Holder> CODEC = JsonCodec.of("backup-lock", 1, Holder.class);
     private static final Pattern LOCK = Pattern.compile("lock-\\d{1,9}");
     private static final Pattern BEAT = Pattern.compile("beat-[0-9a-f]{32}");
     private static final Duration BEAT_INTERVAL = Duration.ofSeconds(2);
@@ -47,14 +46,14 @@ final class PlaceLocks {
     private final ArchiveNode node;
     private final Set<String> running = ConcurrentHashMap.newKeySet();
 
+    private record Holder(String run, String node, String installation) {}
+
     PlaceLocks(ArchiveNode node) {
         this.node = node;
     }
 
     static String encode(String run, NodeInfo holder) {
-        return FORMAT.encode(new Fields().with("run", run)
-                .with("node", holder.name())
-                .with("installation", holder.installationId()));
+        return CODEC.text(new Holder(run, holder.name(), holder.installationId()));
     }
 
     static boolean isLocked(ObjectStore store, String folder) {
@@ -111,14 +110,14 @@ final class PlaceLocks {
     }
 
     private void awaitDeath(BackupSite site, Map<Integer, String> locks, BackupWatch watch) {
-        List<Fields> holders = locks.values().stream().flatMap(text -> holder(text).stream()).toList();
-        String who = holders.isEmpty() ? "another statement" : "node " + holders.getLast().string("node");
-        if (holders.stream().anyMatch(holder -> running.contains(holder.string("run")))) {
+        List<Holder> holders = locks.values().stream().flatMap(text -> holder(text).stream()).toList();
+        String who = holders.isEmpty() ? "another statement" : "node " + holders.getLast().node();
+        if (holders.stream().anyMatch(holder -> running.contains(holder.run()))) {
             throw busy(site, who);
         }
         if (holders.size() == locks.size()
                 && holders.stream()
-                        .allMatch(holder -> holder.string("installation").equals(node.self().installationId()))) {
+                        .allMatch(holder -> holder.installation().equals(node.self().installationId()))) {
             return;
         }
         watch.phase("waiting for the lock of " + who);
@@ -136,9 +135,9 @@ final class PlaceLocks {
     }
 
     /** Empty for a lock that is damaged or of a later release. Its beat tells all the same. */
-    private static Optional<Fields> holder(String text) {
+    private static Optional<Holder> holder(String text) {
         try {
-            return Optional.of(FORMAT.decode(text, FOLDER));
+            return Optional.of(CODEC.parse(text, FOLDER));
         } catch (CorruptionException e) {
             LOG.warn("The lock of a backup cannot be read: {}", e.getMessage());
             return Optional.empty();

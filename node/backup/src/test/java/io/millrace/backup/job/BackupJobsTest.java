@@ -185,8 +185,8 @@ final class BackupJobsTest {
                 new BackupJob.Counts(new BackupJob.Amount(3, 30), new BackupJob.Amount(1, 10),
                         new BackupJob.Amount(2, 20)),
                 List.of("n"), "e", 6);
-        String text = BackupJobCodec.encode(job);
-        assertThat(BackupJobCodec.decode(text, "")).isEqualTo(job);
+        String text = BackupJob.CODEC.text(job);
+        assertThat(BackupJob.CODEC.parse(text, "")).isEqualTo(job);
         a.history.save(job, true);
         GoldenFile.check("backup-jobs-v1.txt",
                 (zooKeeper.read("/cluster/backups/jobs").orElseThrow().text() + "\n" + text + "\n")

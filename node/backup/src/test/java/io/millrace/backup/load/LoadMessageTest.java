@@ -39,10 +39,10 @@ final class LoadMessageTest {
                         other,
                         Map.of("a", 4),
                         List.of(new LogEntry.PartsDropped("token", "r1", List.of(new PartId(5, 6)), "RESTORE"))))))) {
-            assertThat(LoadMessage.decode(message.encode())).isEqualTo(message);
-            all.write(message.encode());
+            assertThat(LoadMessage.CODEC.decode(LoadMessage.CODEC.encode(message))).isEqualTo(message);
+            all.write(LoadMessage.CODEC.encode(message));
             all.write('\n');
         }
-        GoldenFile.check("load-call-1.txt", all.toByteArray());
+        GoldenFile.check("load-call-2.txt", all.toByteArray());
     }
 }

@@ -36,9 +36,9 @@ class RestoreMessagesTest {
         PresentRows.OfNode answer = new PresentRows.OfNode("n1", "01", 9,
                 Map.of(table, Map.of("all", new RowAmount(1, 2))),
                 Map.of(new UUID(0, 2), "not open"));
-        GoldenFile.check("restore-question-v1.txt", question.encode());
-        GoldenFile.check("restore-answer-v1.txt", RowSurvey.encode(answer));
-        assertThat(RowSurvey.Question.decode(GoldenFile.read("restore-question-v1.txt"))).isEqualTo(question);
-        assertThat(RowSurvey.decode("n1", "01", GoldenFile.read("restore-answer-v1.txt"))).isEqualTo(answer);
+        GoldenFile.check("restore-question-v2.txt", RowSurvey.SERVICE.questions().encode(question));
+        GoldenFile.check("restore-answer-v2.txt", RowSurvey.SERVICE.answers().encode(answer));
+        assertThat(RowSurvey.SERVICE.questions().decode(GoldenFile.read("restore-question-v2.txt"))).isEqualTo(question);
+        assertThat(RowSurvey.SERVICE.answers().decode(GoldenFile.read("restore-answer-v2.txt"))).isEqualTo(answer);
     }
 }

@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.backup.place.BackupPlace;
+import io.millrace.coordination.fence.StoredValue;
+import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.sql.syntax.BackupClause;
 import io.millrace.sql.syntax.BackupElement;
 import io.millrace.storage.part.GoldenFile;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,7 +29,9 @@ final class ScheduleRoundTest {
     private static final BackupPlace DIRECTORY = new BackupPlace(BackupPlace.Engine.FILE, "", "auto", List.of(), false);
 
     private Instant now = Instant.parse("2026-01-05T10:20:00Z");
-    private final DiaryZnode diary = new DiaryZnode(new MemoryZooKeeper(() -> now).connect());
+    private final StoredValue<ScheduleState> stored = ScheduleState.znode(
+            WriterFence.open(new MemoryZooKeeper(() -> now).connect(), Ticker.SYSTEM, "n1",
+            "installation", "instance", Duration.ofSeconds(10)));
     private BackupSchedule schedule = schedule(2, Duration.ZERO);
     private BackupPlace folder = BUCKET;
     /** Whether each is finished, by name. */
@@ -98,7 +102,7 @@ final class ScheduleRoundTest {
     }
 
     private ScheduleRound on(String node) {
-        return new ScheduleRound(diary, new Site(), node, () -> now, () -> false);
+        return new ScheduleRound(stored, new Site(), node, () -> now, () -> false);
     }
 
     private void runOn(String time, String node) {
@@ -149,13 +153,13 @@ final class ScheduleRoundTest {
         };
         at("12:15", "12:16", "12:17", "12:18", "20:00");
         assertThat(attempts).filteredOn("1215<1115"::equals).hasSize(4);
-        assertThat(diary.read().error()).contains("full");
+        assertThat(stored.read().orElseThrow().error()).contains("full");
         assertThat(kept()).containsExactly("1020", "1115", "1215");
 
         whileCopying = () -> {};
         at("20:10", "20:11", "20:12");
-        assertThat(diary.read().error()).isEmpty();
-        assertThat(diary.read().lastGood().orElseThrow().atMs())
+        assertThat(stored.read().orElseThrow().error()).isEmpty();
+        assertThat(stored.read().orElseThrow().lastGood().orElseThrow().atMs())
                 .isEqualTo(Instant.parse("2026-01-05T20:10:00Z").toEpochMilli());
         assertThat(kept()).containsExactly("1215");
     }
@@ -185,7 +189,7 @@ final class ScheduleRoundTest {
         runOn("10:23", "c");
         runOn("10:24", "c");
         assertThat(attempts).containsExactly("1020", "1020", "1020");
-        assertThat(diary.read().lastGood()).isPresent();
+        assertThat(stored.read().orElseThrow().lastGood()).isPresent();
     }
 
     @Test
@@ -205,7 +209,7 @@ final class ScheduleRoundTest {
             throw new UserException(ErrorCode.BACKUP_ALREADY_EXISTS, "locked");
         };
         at("10:20", "10:21");
-        assertThat(diary.read().lastGood()).isEmpty();
+        assertThat(stored.read().orElseThrow().lastGood()).isEmpty();
     }
 
     @Test
@@ -246,7 +250,7 @@ final class ScheduleRoundTest {
                 List.of(new ScheduleState.Entry("b", new ScheduleState.Folder("File('auto')", "n"), 2, "a", 1, 3,
                         true)),
                 4, "e", 5);
-        assertThat(ScheduleState.decode(written.encode())).isEqualTo(written);
-        GoldenFile.check("backup-schedule-v1.txt", written.encode().getBytes(StandardCharsets.UTF_8));
+        assertThat(ScheduleState.CODEC.decode(ScheduleState.CODEC.encode(written))).isEqualTo(written);
+        GoldenFile.check("backup-schedule-v1.txt", ScheduleState.CODEC.encode(written));
     }
 }

@@ -17,6 +17,7 @@ import io.millrace.backup.format.PieceWriter;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.catalog.access.Directories;
 import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
@@ -167,15 +168,16 @@ final class BackupFormatTest {
     void theFilesOfARunAndItsRequestsKeepTheirForm() throws IOException {
         start(false);
         BackupLink link = new BackupLink(ID, "../base");
-        BackupKey key = BackupKey.of(new BackupKey.Recipe(ID, 2, "").fields().with("secret", ID + ID));
+        BackupKey key = JsonCodec.bare(BackupKey.class, BackupKey.IN_MESSAGES)
+                .from(new Fields().with("salt", ID).with("iterations", 2).with("check", "").with("secret", ID + ID));
         FileRequest order = new PartGroup(scene.partsOf("02")).order("cut", ID, Optional.of(key));
-        FileRequest.Request request = new FileRequest.Request(order, Optional.of(scene.s3("a")));
-        assertThat(FileRequest.Request.decode(request.encode()).encode()).isEqualTo(request.encode());
+        JsonCodec<FileRequest.Sent> requests = FileRequest.Sent.CODEC;
+        String request = requests.text(order.sentFor(Optional.of(scene.s3("a"))));
+        assertThat(requests.text(requests.parse(request, ""))).isEqualTo(request);
         GoldenFile.check("backup-work-v1.txt", String.join("\n", PlaceLocks.encode(RUN, BackupScene.info("n1")),
-                new WorkNote(false, Optional.of(key.recipe()), List.of(link)).encode(),
-                new Claim(link, Set.of(order.name())).encode(),
-                new String(request.encode(), StandardCharsets.UTF_8),
-                new String(new FileRequest.Request(order, Optional.empty()).encode(), StandardCharsets.UTF_8), "")
+                WorkNote.CODEC.text(new WorkNote(false, Optional.of(key.recipe()), List.of(link))),
+                Claim.CODEC.text(new Claim(link, Set.of(order.name()))), request,
+                requests.text(order.sentFor(Optional.empty())), "")
                 .getBytes(StandardCharsets.UTF_8));
     }
 

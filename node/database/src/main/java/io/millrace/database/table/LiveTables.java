@@ -25,7 +25,6 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import io.millrace.sql.table.TopicTables;
-import io.millrace.storage.store.DiskRoom;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
@@ -169,10 +168,6 @@ public final class LiveTables implements TableResolver {
     /** See {@link ReplicaCatchUp#await}. */
     public void catchUp(TableEntry table) {
         ReplicaCatchUp.await(liveOf(table).rows(), services.storage());
-    }
-
-    public DiskRoom diskRoom() {
-        return services.storage().replicas().diskRoom();
     }
 
     public Optional<TableEngine> engine(UUID table) {

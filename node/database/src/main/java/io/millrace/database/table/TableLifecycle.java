@@ -228,7 +228,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
         TableEngine table = engines.remove(entry.uuid());
         tables.failures().remove(entry.uuid());
         Objects.requireNonNullElseGet(table, () -> engineOf(entry)).drop();
-        Placements placements = tables.services().storage().placements();
+        Placements placements = services.storage().placements();
         if (!entry.kind().has(TableKind.Feature.REPLICA) && placements.known(entry.uuid()).isPresent()) {
             try {
                 placements.delete(entry.uuid()); // that of a table with a replica goes with its log

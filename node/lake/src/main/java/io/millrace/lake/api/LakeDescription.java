@@ -14,7 +14,6 @@ import java.util.List;
 public record LakeDescription(Schema columns, List<LakePartitionField> partitioning, LakePlace place, long fileBytes,
         Duration snapshotLifetime) {
     public static final long USUAL_FILE_BYTES = 256L << 20;
-    public static final Duration USUAL_SNAPSHOT_LIFETIME = Duration.ofDays(1);
 
     public LakeDescription {
         partitioning = List.copyOf(partitioning);

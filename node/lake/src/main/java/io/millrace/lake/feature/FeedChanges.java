@@ -5,6 +5,7 @@ import io.millrace.catalog.definition.CatalogStep;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.ViewSources;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.lake.api.LakeSources;
@@ -30,13 +31,15 @@ import java.util.stream.Collectors;
  */
 final class FeedChanges {
     private final LiveTables tables;
+    private final TableServices services;
     private final QueryContext context;
     private final boolean allowsRepeats;
     /** What is to be done if the statement succeeds. */
     private final List<Runnable> afterwards = new ArrayList<>();
 
-    FeedChanges(DdlStatement statement, LiveTables tables, QueryContext context) {
+    FeedChanges(DdlStatement statement, LiveTables tables, TableServices services, QueryContext context) {
         this.tables = tables;
+        this.services = services;
         this.context = context;
         // A SETTINGS clause at the end of CREATE VIEW belongs to the view's query.
         List<Setting> written = SyntaxTrees.nodes(statement)
@@ -50,15 +53,15 @@ final class FeedChanges {
     /** Before the statement is logged, and again whenever another one comes first. New tables must be in their lakes. */
     void check(Catalog before, CatalogStep step) {
         afterwards.clear();
-        List<LakeFeed> old = LakeFeed.allIn(before, tables.services());
-        List<LakeFeed> next = LakeFeed.allIn(step.next(), tables.services());
+        List<LakeFeed> old = LakeFeed.allIn(before, services);
+        List<LakeFeed> next = LakeFeed.allIn(step.next(), services);
         for (LakeFeed feed : next) {
             List<LakeFeed> earlier = old.stream().filter(each -> each.endsIn(feed.lake())).toList();
             if (!feed.group().isEmpty()
                     && earlier.stream()
                             .noneMatch(each -> each.group().equals(feed.group())
                                     && each.topics().containsAll(feed.topics()))
-                    && tables.newEngine(feed.lake(), tables.services().under(step.next()),
+                    && tables.newEngine(feed.lake(), services.under(step.next()),
                             tables) instanceof IcebergEngine lake) {
                 connect(feed, earlier, lake);
             }

@@ -17,6 +17,6 @@ public final class LakeFeature implements Feature {
 
     @Override
     public void register(FeatureContext node, FeatureRegistry registry) {
-        registry.addDdlHook(new LakeStatements(node.tables()));
+        registry.addDdlHook(new LakeStatements(node.tables(), node.services()));
     }
 }

@@ -11,6 +11,7 @@ import io.millrace.coordination.shard.Shard;
 import io.millrace.database.statement.define.DdlHook;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ShardRemains;
 import io.millrace.database.table.engine.OutboxEngine;
 import io.millrace.database.table.iceberg.IcebergArguments;
@@ -34,7 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the node that got a statement does for Iceberg tables before it logs it. Only this and {@link FeedChanges} wait for a lake. Any thread. */
-record LakeStatements(LiveTables tables) implements DdlHook {
+record LakeStatements(LiveTables tables, TableServices services) implements DdlHook {
     /** Writes the name that the table has in a REST catalog into its definition, so that a RENAME or a copy keeps it. */
     @Override
     public DdlStatement complete(DdlStatement statement, String database) {
@@ -58,7 +59,7 @@ record LakeStatements(LiveTables tables) implements DdlHook {
 
     @Override
     public Guard guard(DdlStatement statement, QueryContext context) {
-        FeedChanges feeds = new FeedChanges(statement, tables, context);
+        FeedChanges feeds = new FeedChanges(statement, tables, services, context);
         return new Guard() {
             @Override
             public void check(Catalog before, CatalogStep step) {
@@ -94,7 +95,7 @@ record LakeStatements(LiveTables tables) implements DdlHook {
     }
 
     private Optional<IcebergEngine> checked(TableEntry table, CatalogStep step, boolean isNew) {
-        if (!(tables.newEngine(table, tables.services().under(step.next()), tables) instanceof IcebergEngine engine)) {
+        if (!(tables.newEngine(table, services.under(step.next()), tables) instanceof IcebergEngine engine)) {
             return Optional.empty();
         }
         engine.check(step.next(), isNew);
@@ -120,7 +121,7 @@ record LakeStatements(LiveTables tables) implements DdlHook {
         }
         Optional<Outbox> outbox = tables.engine(table.uuid()).flatMap(OutboxEngine::outboxOf);
         outbox.ifPresent(Outbox::requireSent);
-        long rowCount = outbox.isPresent() ? 0 : Outbox.rowsLeftIn(table, tables.services().storage());
+        long rowCount = outbox.isPresent() ? 0 : Outbox.rowsLeftIn(table, services.storage());
         if (rowCount > 0) {
             throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED,
                     "Nothing was dropped. Iceberg table " + table.name()
@@ -145,7 +146,7 @@ record LakeStatements(LiveTables tables) implements DdlHook {
 
     /** A Kafka table that reads on for its other views would leave a hole in the lake. */
     private String safeOrder(TableEntry lake, TableEntry writer, String kind, Catalog catalog, Principal author) {
-        String detach = LakeFeed.allIn(catalog, tables.services())
+        String detach = LakeFeed.allIn(catalog, services)
                 .stream()
                 .filter(feed -> feed.endsIn(lake) && feed.isComplete() && !feed.queue().isDetached())
                 .map(LakeFeed::queue)
@@ -162,7 +163,7 @@ record LakeStatements(LiveTables tables) implements DdlHook {
 
     /** The shards that run are asked, and send their own rows. */
     private Optional<String> stoppedShardWithRows(TableEntry table, Catalog catalog) {
-        StorageServices storage = tables.services().storage();
+        StorageServices storage = services.storage();
         return storage.topologies()
                 .current()
                 .withEmptied()

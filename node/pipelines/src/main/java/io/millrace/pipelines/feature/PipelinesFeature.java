@@ -15,9 +15,9 @@ public final class PipelinesFeature implements Feature {
     @Override
     public void register(FeatureContext node, FeatureRegistry registry) {
         ReplicaContext context = node.storage().context();
-        registry.provide(TopicTables.class, new TopicFunctions(node.catalog(), node.tables(),
+        registry.provide(TopicTables.class, new TopicFunctions(node.catalog(), node.tables(), node.services(),
                 new RecentLevel(new ClusterLevel(context.znodes()), context.ticker())));
-        ClusterPipelines pipelines = new ClusterPipelines(node.facts(), node.tables(), context.clock());
+        ClusterPipelines pipelines = new ClusterPipelines(node.facts(), node.tables(), node.services());
         registry.addSystemTables(pipelines.systemTables());
         registry.whenOpen(_ -> registry.keep(pipelines.start()));
     }

@@ -6,14 +6,14 @@ import io.millrace.database.system.NodeFacts;
 import io.millrace.database.system.RowTable;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.access.Principal;
-import io.millrace.storage.part.ByteReader;
-import io.millrace.storage.part.ByteWriter;
+import io.millrace.storage.call.Service;
+import io.millrace.storage.part.BinaryCodec;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,18 +23,22 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The pipelines of the whole cluster, as this node finds them. Any thread. */
 public final class ClusterPipelines {
-    private static final String SHARES = "pipelines";
-    private static final String HISTORY = "pipeline-history";
+    private static final Service<AllTables, NodeShares> SHARES = new Service<>("pipelines",
+            BinaryCodec.of(AllTables.class), NodeShares.CODEC, NodePoll.PATIENCE);
+    private static final Service<List<UUID>, List<Trace>> HISTORY = new Service<>("pipeline-history",
+            new SequenceCodec<>((table, out) -> out.text(table.toString()), in -> UUID.fromString(in.text())),
+            new SequenceCodec<>(Trace::write, Trace::read), NodePoll.PATIENCE);
 
     private final NodeFacts node;
     private final LiveTables tables;
-    private final InstantSource clock;
+    private final StorageServices storage;
     private final OwnShares own;
     private volatile Known known = new Known(new Flows(Catalog.EMPTY), ConcurrentHashMap.newKeySet());
+
+    private record AllTables() {}
 
     /** Of one catalog. Looking for a flaw may plan a view, so the tables without one are remembered. */
     private record Known(Flows flows, Set<UUID> flawless) {}
@@ -43,11 +47,11 @@ public final class ClusterPipelines {
     record Pipeline(Flow flow, Optional<KafkaTableSettings> settings, PipelineFacts facts,
             List<PipelineShare> shares) {}
 
-    public ClusterPipelines(NodeFacts node, LiveTables tables, InstantSource clock) {
+    public ClusterPipelines(NodeFacts node, LiveTables tables, TableServices services) {
         this.node = node;
         this.tables = tables;
-        this.clock = clock;
-        this.own = new OwnShares(node, tables, () -> known().flows(), clock);
+        this.storage = services.storage();
+        this.own = new OwnShares(node, tables, services, () -> known().flows());
     }
 
     public List<RowTable> systemTables() {
@@ -56,19 +60,9 @@ public final class ClusterPipelines {
 
     /** From now on the node answers other nodes. It keeps the history until the result is closed. */
     public AutoCloseable start() {
-        NodePoll.serve(storage(), SHARES, _ -> own.now().encode());
-        NodePoll.serve(storage(), HISTORY, question -> {
-            ByteWriter out = new ByteWriter(8192);
-            for (ByteReader in = new ByteReader(question); in.remaining() > 0;) {
-                own.history(UUID.fromString(in.text())).write(out);
-            }
-            return out.copyBytes();
-        });
+        SHARES.serve(storage.calls(), _ -> own.now());
+        HISTORY.serve(storage.calls(), own::histories);
         return own.start();
-    }
-
-    private StorageServices storage() {
-        return tables.services().storage();
     }
 
     private Known known() {
@@ -86,7 +80,7 @@ public final class ClusterPipelines {
     }
 
     long endStepExclusive() {
-        return Trace.stepAt(clock.millis()) + 1;
+        return Trace.stepAt(storage.context().clock().millis()) + 1;
     }
 
     /** Asks all nodes, unless no table is wanted. */
@@ -96,7 +90,7 @@ public final class ClusterPipelines {
         if (flows.isEmpty()) {
             return List.of();
         }
-        NodePoll<NodeShares> poll = NodePoll.ask(storage(), SHARES, new byte[0], NodeShares::decode, own::now);
+        NodePoll<NodeShares> poll = NodePoll.ask(storage, SHARES, new AllTables(), own::now);
         Map<String, NodeShares.Condition> hindered = poll.answers()
                 .stream()
                 .filter(each -> each.condition() != NodeShares.Condition.WELL)
@@ -145,11 +139,7 @@ public final class ClusterPipelines {
 
     /** Each answer has a trace for each of the flows, in their order. */
     NodePoll<List<Trace>> history(List<Flow> flows) {
-        ByteWriter question = new ByteWriter(40 * flows.size());
-        flows.forEach(flow -> question.text(flow.table().uuid().toString()));
-        return NodePoll.ask(storage(), HISTORY, question.copyBytes(), answer -> {
-            ByteReader in = new ByteReader(answer);
-            return Stream.generate(() -> Trace.read(in)).limit(flows.size()).toList();
-        }, () -> flows.stream().map(flow -> own.history(flow.table().uuid())).toList());
+        List<UUID> ids = flows.stream().map(flow -> flow.table().uuid()).toList();
+        return NodePoll.ask(storage, HISTORY, ids, () -> own.histories(ids));
     }
 }

@@ -1,24 +1,18 @@
 package io.millrace.pipelines.state;
 
-import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.shard.ShardNode;
 import io.millrace.coordination.shard.Topology;
-import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.table.definition.StorageServices;
-import io.millrace.storage.call.PeerCall;
-import io.millrace.storage.call.PeerLostException;
+import io.millrace.storage.call.FanOut;
+import io.millrace.storage.call.Service;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,23 +25,15 @@ import org.slf4j.LoggerFactory;
 record NodePoll<T>(List<T> answers, List<String> away) {
     private static final Logger LOG = LoggerFactory.getLogger(NodePoll.class);
     /** A page is better shown without one node than late. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    static final Duration PATIENCE = Duration.ofSeconds(2);
 
     NodePoll {
         answers = List.copyOf(answers);
         away = List.copyOf(away);
     }
 
-    /** From now on this node answers. */
-    static void serve(StorageServices storage, String service, UnaryOperator<byte[]> answer) {
-        storage.calls()
-                .serve(service,
-                        call -> call.send(answer.apply(call.receive(Deadline.after(storage.ticker(), PATIENCE)))));
-    }
-
     /** @throws UserException QUERY_WAS_CANCELLED (394) after an interrupt */
-    static <T> NodePoll<T> ask(StorageServices storage, String service, byte[] question, Function<byte[], T> decode,
-            Supplier<T> own) {
+    static <Q, T> NodePoll<T> ask(StorageServices storage, Service<Q, T> service, Q question, Supplier<T> own) {
         List<ShardNode> others = storage.topologies()
                 .known()
                 .stream()
@@ -56,37 +42,20 @@ record NodePoll<T>(List<T> answers, List<String> away) {
                 .filter(node -> !node.name().equals(storage.nodeName()))
                 .toList();
         Deadline deadline = Deadline.after(storage.ticker(), PATIENCE);
-        Map<String, byte[]> arrived = new ConcurrentHashMap<>();
-        List<Task> calls = others.stream()
-                .flatMap(node -> node.live().stream())
-                .map(node -> storage.context().threads().startLight("ask-" + service, () -> {
-                    try (PeerCall call = storage.calls().open(node, service, deadline)) {
-                        call.send(question);
-                        arrived.put(node.name(), call.receive(deadline));
-                    } catch (PeerLostException | RetriableException | UserException e) {
-                        LOG.debug("Node {} counts as away: {}", node.name(), e.getMessage());
-                    }
-                }))
-                .toList();
-        List<T> answers = new ArrayList<>(List.of(own.get()));
-        await(calls, deadline);
-        List<String> away = new ArrayList<>();
-        for (ShardNode node : others) {
-            Optional.ofNullable(arrived.get(node.name()))
-                    .map(decode)
-                    .ifPresentOrElse(answers::add, () -> away.add(node.name()));
+        try (FanOut<Q, T> calls = new FanOut<>(service, storage.calls(), NodePoll::checkInterrupt,
+                (node, e) -> LOG.debug("Node {} counts as away: {}", node, e.getMessage()))) {
+            calls.open(others.stream().flatMap(node -> node.live().stream()).toList(), _ -> question);
+            T ownAnswer = own.get();
+            Map<String, T> arrived = calls.await(deadline, (_, _) -> false).answers();
+            checkInterrupt();
+            return new NodePoll<>(Stream.concat(Stream.of(ownAnswer), arrived.values().stream()).toList(),
+                    others.stream().map(ShardNode::name).filter(name -> !arrived.containsKey(name)).sorted().toList());
         }
-        return new NodePoll<>(answers, away.stream().sorted().toList());
     }
 
-    private static void await(List<Task> calls, Deadline deadline) {
-        try {
-            for (Task call : calls) {
-                var _ = call.join(Duration.ofNanos(Math.max(0, deadline.remainingNs())));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "Query was cancelled", e);
+    private static void checkInterrupt() {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "Query was cancelled");
         }
     }
 

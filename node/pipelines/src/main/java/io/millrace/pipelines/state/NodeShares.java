@@ -1,5 +1,6 @@
 package io.millrace.pipelines.state;
 
+import io.millrace.coordination.codec.Codec;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.storage.part.ByteReader;
 import io.millrace.storage.part.ByteWriter;
@@ -17,6 +18,19 @@ import java.util.UUID;
  */
 record NodeShares(String node, String shard, Condition condition, Map<UUID, PipelineShare> tables,
         Optional<Map<QualifiedName, Long>> letters) {
+    /** Written by hand: the bytes leave out the node's name in each share, so they do not follow the records. */
+    static final Codec<NodeShares> CODEC = new Codec<>() {
+        @Override
+        public byte[] encode(NodeShares shares) {
+            return shares.encode();
+        }
+
+        @Override
+        public NodeShares decode(byte[] bytes) {
+            return NodeShares.decode(bytes);
+        }
+    };
+
     /** What keeps the whole node from consuming. */
     enum Condition {
         WELL, DRAINED, WITHOUT_ZOOKEEPER, IN_RESCUE_MODE

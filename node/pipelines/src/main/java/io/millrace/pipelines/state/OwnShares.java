@@ -1,11 +1,14 @@
 package io.millrace.pipelines.state;
 
 import io.millrace.catalog.definition.TableEntry;
-import io.millrace.coordination.thread.Signal;
-import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.database.system.NodeFacts;
 import io.millrace.database.table.Consumption;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.ingest.consume.ConsumerStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,15 +24,12 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** This node's shares of all pipelines, now and over time. The thread {@code pipeline-history} notes them; any thread may ask. */
+/** This node's shares of all pipelines, now and over time. The loop {@code pipeline-history} notes them; any thread may ask. */
 final class OwnShares {
-    private static final Logger LOG = LoggerFactory.getLogger(OwnShares.class);
-
     private final NodeFacts node;
     private final LiveTables tables;
+    private final StorageServices storage;
     private final Supplier<Flows> flows;
     private final InstantSource clock;
     private final WaitingLetters letters;
@@ -38,29 +38,27 @@ final class OwnShares {
     private final Map<UUID, List<PartitionShare>> waiting = new ConcurrentHashMap<>();
     private volatile long notedMs;
 
-    OwnShares(NodeFacts node, LiveTables tables, Supplier<Flows> flows, InstantSource clock) {
+    OwnShares(NodeFacts node, LiveTables tables, TableServices services, Supplier<Flows> flows) {
         this.node = node;
         this.tables = tables;
+        this.storage = services.storage();
         this.flows = flows;
-        this.clock = clock;
-        this.letters = new WaitingLetters(tables, node::catalog);
+        this.clock = storage.context().clock();
+        this.letters = new WaitingLetters(tables, services, node::catalog);
         this.notedMs = clock.millis();
     }
 
     /** Notes each step until the result is closed. */
     AutoCloseable start() {
-        Threads threads = tables.services().storage().context().threads();
-        Signal stop = threads.newSignal();
-        var _ = threads.start("pipeline-history", () -> {
-            try {
-                while (!stop.awaitBeyond(0, untilNextStep())) {
-                    note();
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
-        return stop::raise;
+        Loop loop = storage.context()
+                .loops()
+                .create(new LoopSpec("pipeline-history", "noting the history of the pipelines", OnFailure.RETRY,
+                        Duration.ofSeconds(Trace.STEP_SECONDS), untilNextStep(), false, () -> false), self -> {
+                            note();
+                            self.pauseFor(untilNextStep());
+                        })
+                .start();
+        return loop::signalStop;
     }
 
     /** A little more, since a wait that ends early would note the same step twice. */
@@ -70,23 +68,17 @@ final class OwnShares {
     }
 
     private void note() { // step 1
-        try {
-            long nowMs = clock.millis();
-            Set<UUID> consumed = new HashSet<>();
-            for (Consumption.Consumed table : tables.consumption().consumed()) {
-                consumed.add(table.table().uuid());
-                historyOf(table).note(ShareHistory.Progress.of(table.consumers(), nowMs),
-                        Lag.of(partitions(table, nowMs)));
-            }
-            notedMs = nowMs;
-            waiting.keySet().retainAll(consumed);
-            if (histories.size() > consumed.size()) {
-                Set<UUID> existing = node.catalog().tables().map(TableEntry::uuid).collect(Collectors.toSet());
-                histories.entrySet()
-                        .removeIf(each -> !existing.contains(each.getKey()) || each.getValue().hasExpired(nowMs));
-            }
-        } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.warn("The history of the pipelines misses a step", e);
+        long nowMs = clock.millis();
+        Set<UUID> consumed = new HashSet<>();
+        for (Consumption.Consumed table : tables.consumption().consumed()) {
+            consumed.add(table.table().uuid());
+            historyOf(table).note(ShareHistory.Progress.of(table.consumers(), nowMs), Lag.of(partitions(table, nowMs)));
+        }
+        notedMs = nowMs;
+        waiting.keySet().retainAll(consumed);
+        if (histories.size() > consumed.size()) {
+            Set<UUID> existing = node.catalog().tables().map(TableEntry::uuid).collect(Collectors.toSet());
+            histories.entrySet().removeIf(each -> !existing.contains(each.getKey()) || each.getValue().hasExpired(nowMs));
         }
     }
 
@@ -110,7 +102,7 @@ final class OwnShares {
         Flows known = flows.get();
         Map<UUID, PipelineShare> shares = new HashMap<>();
         tables.consumption().consumed().forEach(table -> shares.put(table.table().uuid(), share(table, known, nowMs)));
-        return new NodeShares(node.nodeName(), tables.services().storage().macros().shard(), condition(), shares,
+        return new NodeShares(node.nodeName(), storage.macros().shard(), condition(), shares,
                 letters.counts());
     }
 
@@ -143,12 +135,14 @@ final class OwnShares {
         if (tables.consumption().isDrained()) {
             return NodeShares.Condition.DRAINED;
         }
-        return tables.services().storage().context().znodes().sessionState().isConnected()
+        return storage.context().znodes().sessionState().isConnected()
                 ? NodeShares.Condition.WELL
                 : NodeShares.Condition.WITHOUT_ZOOKEEPER;
     }
 
-    Trace history(UUID table) {
-        return Optional.ofNullable(histories.get(table)).map(ShareHistory::all).orElse(Trace.EMPTY);
+    List<Trace> histories(List<UUID> ids) {
+        return ids.stream()
+                .map(id -> Optional.ofNullable(histories.get(id)).map(ShareHistory::all).orElse(Trace.EMPTY))
+                .toList();
     }
 }

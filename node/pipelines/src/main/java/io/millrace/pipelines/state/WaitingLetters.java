@@ -6,6 +6,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.system.TextRows;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.values.error.UserException;
@@ -35,6 +36,7 @@ final class WaitingLetters {
     private static final int PAUSE_FACTOR_AFTER_REPLAY = 5;
 
     private final LiveTables tables;
+    private final TableServices services;
     private final Supplier<Catalog> catalog;
     private final AtomicBoolean isCounting = new AtomicBoolean();
     private volatile @Nullable Count last;
@@ -49,8 +51,9 @@ final class WaitingLetters {
         }
     }
 
-    WaitingLetters(LiveTables tables, Supplier<Catalog> catalog) {
+    WaitingLetters(LiveTables tables, TableServices services, Supplier<Catalog> catalog) {
         this.tables = tables;
+        this.services = services;
         this.catalog = catalog;
     }
 
@@ -60,7 +63,7 @@ final class WaitingLetters {
         if (sizes.letters() == 0) {
             return Optional.of(Map.of());
         }
-        Ticker ticker = tables.services().storage().ticker();
+        Ticker ticker = services.storage().ticker();
         Count known = last;
         if ((known == null || known.isOutdated(sizes, ticker.nanoTime())) && !isCounting.getAndSet(true)) {
             try {
@@ -79,7 +82,7 @@ final class WaitingLetters {
     private long rowCount(QualifiedName name) {
         return catalog.get()
                 .attached(name)
-                .flatMap(table -> tables.services().storage().replicas().find(table.uuid()))
+                .flatMap(table -> services.storage().replicas().find(table.uuid()))
                 .map(replica -> {
                     try (PartSnapshot parts = replica.storage().snapshot()) {
                         return parts.rowCount();
@@ -91,7 +94,7 @@ final class WaitingLetters {
     private Optional<Map<QualifiedName, Long>> count() {
         Map<QualifiedName, Long> counts = new HashMap<>();
         try {
-            TextRows.of(COUNT, tables.services().contexts().get(), tables)
+            TextRows.of(COUNT, services.contexts().get(), tables)
                     .forEach(row -> counts.put(QualifiedName.of(row.get(0), row.get(1)), Long.parseLong(row.get(2))));
             return Optional.of(counts);
         } catch (UserException | RetriableException e) {

@@ -9,6 +9,7 @@ import io.millrace.database.system.Disclosure;
 import io.millrace.database.system.RowTable;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.peek.TopicPeek;
 import io.millrace.ingest.peek.TopicSample;
@@ -48,7 +49,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /** Answers the table functions. Rights are asked when a query is analyzed, and the brokers as late as its columns allow. Any thread. */
-public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, RecentLevel level) implements TopicTables {
+public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, TableServices services,
+        RecentLevel level) implements TopicTables {
     private static final int SAMPLED_TOPICS = 10;
 
     @Override
@@ -69,7 +71,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Recen
 
     @Override
     public Schema columnsOf(DdlStatement.CreateTable create, QueryContext context) {
-        TransientKafkaTable table = new TransientKafkaTable(create, context.currentDatabase(), tables.services());
+        TransientKafkaTable table = new TransientKafkaTable(create, context.currentDatabase(), services);
         return discreetly(table, context, () -> {
             TopicPeek peek = allowedPeek(table, context);
             List<KeptMessage> messages = new ArrayList<>();
@@ -101,7 +103,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Recen
     }
 
     private FormatSettings sessionFormats(QueryContext context) {
-        return context.settings().formats(tables.services().server().formats());
+        return context.settings().formats(services.server().formats());
     }
 
     /** The options with the format that the messages have, unless they or their collection name one. */
@@ -121,7 +123,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Recen
     }
 
     private TransientKafkaTable tableOf(TopicOptions options, QueryContext context) {
-        return TransientKafkaTable.of(options, context.currentDatabase(), tables.services());
+        return TransientKafkaTable.of(options, context.currentDatabase(), services);
     }
 
     private TableSource rows(TopicOptions options, TopicSample sample, QueryContext context) {
@@ -143,7 +145,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Recen
         return new PipelineRequest(options.call().brokers(), options.settings(), leftOut(table, context), database,
                 options.text("table"), options.text("group"), options.structure(),
                 name -> principal.maySee(database, name) && now.entry(QualifiedName.of(database, name)).isPresent(),
-                !tables.services().storage().topologies().current().isOneShard(),
+                !services.storage().topologies().current().isOneShard(),
                 HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()),
                 options.lake(name -> lakeCollection(name, principal)));
     }
@@ -169,14 +171,14 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Recen
 
     /** With the server's settings and not the session's, since those are the ones that a pipeline has. */
     private Proposal propose(TopicOptions given, TopicSample sample, QueryContext context) {
-        ServerDefaults server = tables.services().server();
+        ServerDefaults server = services.server();
         TopicOptions options = withFormat(given, sample, context);
         TransientKafkaTable table = tableOf(options, context);
         PipelineRequest request = request(options, table, context);
         SampleParser parser = table.parser(server.formats());
         Proposal proposal = new PipelineProposer(sample, parser, request).propose(context.now());
         return new DryRun(
-                queue -> new TransientKafkaTable(queue, request.database(), tables.services()).parser(server.formats()), tables,
+                queue -> new TransientKafkaTable(queue, request.database(), services).parser(server.formats()), tables,
                 () -> server.contexts().get().as(context.principal())).of(proposal, sample.messages());
     }
 

@@ -3,16 +3,28 @@ package io.millrace.rebalance.feature;
 import io.millrace.database.feature.Feature;
 import io.millrace.database.feature.FeatureContext;
 import io.millrace.database.feature.FeatureRegistry;
+import io.millrace.rebalance.job.RebalanceWork;
 import io.millrace.rebalance.job.Rebalancer;
 import io.millrace.rebalance.move.LiveMoves;
+import io.millrace.sql.syntax.SystemAction;
+import java.util.List;
+import java.util.Set;
 
 /** Moves rows between shards when shards are added or removed. */
 public final class RebalanceFeature implements Feature {
     @Override
     public void register(FeatureContext node, FeatureRegistry registry) {
-        new LiveMoves(node.tables()).serve();
-        Rebalancer rebalancer = new Rebalancer(node.tables(), node.catalog(), node.resources(), node.meters());
+        LiveMoves moves = new LiveMoves(node.tables(), node.services());
+        moves.serve();
+        new RebalanceWork(node.tables(), node.services(), node.catalog(), node.resources(), moves).serve();
+        Rebalancer rebalancer = new Rebalancer(node.services(), node.catalog(), node.meters());
         registry.provide(Rebalancer.class, rebalancer);
-        registry.whenOpen(_ -> registry.keep(rebalancer).follow());
+        registry.addSystemTables(List.of(RebalanceTable.of(rebalancer)));
+        registry.whenOpen(open -> {
+            RebalanceStatements statements = new RebalanceStatements(rebalancer);
+            open.statements().add(Set.of(SystemAction.START_SHARD_REBALANCE), statements::start);
+            open.statements().add(Set.of(SystemAction.STOP_SHARD_REBALANCE), (_, call) -> statements.stop(call));
+            registry.keep(rebalancer).follow();
+        });
     }
 }

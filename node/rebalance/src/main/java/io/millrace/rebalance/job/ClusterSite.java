@@ -4,6 +4,8 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.shard.Placement;
 import io.millrace.coordination.shard.Placements;
@@ -13,13 +15,15 @@ import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.TablePlacements;
 import io.millrace.rebalance.job.RebalanceJob.RemovedShard;
 import io.millrace.rebalance.job.RebalanceMessages.Survey;
 import io.millrace.rebalance.move.MoveRequest;
 import io.millrace.rebalance.move.MoveWatch;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -32,25 +36,34 @@ final class ClusterSite implements RebalanceSite {
     private static final long PARTS_PER_MOVE_BYTES = 4L << 30;
     private static final long EVERYTHING_BYTES = Long.MAX_VALUE / 4;
 
-    private final LiveTables tables;
+    private final TableServices services;
     private final Supplier<Catalog> catalog;
     private final StorageServices storage;
     private final WorkCalls calls;
 
-    ClusterSite(LiveTables tables, Supplier<Catalog> catalog) {
-        this.tables = tables;
+    ClusterSite(TableServices services, Supplier<Catalog> catalog) {
+        this.services = services;
         this.catalog = catalog;
-        this.storage = tables.services().storage();
-        this.calls = new WorkCalls(storage.calls(), storage.ticker());
+        this.storage = services.storage();
+        this.calls = new WorkCalls(storage.calls());
     }
 
     @Override
     public RebalancePlan plan(List<UUID> only, MoveWatch watch) {
+        requireUpgraded(); // for a job that began before the upgrade; its status shows the refusal
         return plan(only, storage.topologies().fresh().shards(), shard -> shard.state() == ShardState.LEAVING, watch);
     }
 
     RebalancePlan plan(List<UUID> only, List<Shard> shards, Predicate<Shard> isLeaving, MoveWatch watch) {
-        return new ClusterSurvey(tables.services(), catalog.get(), shards, isLeaving, calls, watch).plan(only);
+        return new ClusterSurvey(services, catalog.get(), shards, isLeaving, calls, watch).plan(only);
+    }
+
+    /** @throws UserException SUPPORT_IS_DISABLED (344): an older node does not know these calls */
+    void requireUpgraded() {
+        List<NodeBehind> behind = new ClusterLevel(storage.context().znodes()).behind();
+        if (!behind.isEmpty()) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, NodeBehind.refusal("A rebalance", behind));
+        }
     }
 
     @Override
@@ -75,7 +88,7 @@ final class ClusterSite implements RebalanceSite {
     private void place(RebalanceStep step) {
         Catalog now = catalog.get();
         TableEntry table = tableOf(step, now);
-        MoveRules rules = new MoveRules(now, tables.services().contexts());
+        MoveRules rules = new MoveRules(now, services.contexts());
         Versioned<Placement> found = new TablePlacements(storage, now).ensure(table,
                 rules.namedKeyOf(table).orElseThrow(ClusterSite::changed));
         Placement named = rules.withNamedKey(table, found.value());
@@ -137,7 +150,7 @@ final class ClusterSite implements RebalanceSite {
     }
 
     private void requireEmpty(Shard shard, UUID table, MoveWatch watch) {
-        TableShare share = Survey.of(calls.ask(calls.replicaOf(shard), RebalanceMessages.survey(List.of(table)), watch))
+        TableShare share = calls.ask(shard, new RebalanceMessages.SurveyTables(List.of(table)), Survey.class, watch)
                 .shares()
                 .get(table);
         if (share == null || share.rowCount() > 0) {
@@ -192,10 +205,8 @@ final class ClusterSite implements RebalanceSite {
     }
 
     private long move(RebalanceStep step, MoveRequest.Rows rows, MoveWatch watch) {
-        return calls
-                .ask(calls.replicaOf(shard(step.from())),
-                        RebalanceMessages.move(new MoveRequest(step.table(), step.to(), rows)), watch)
-                .longValue("bytes");
+        RebalanceMessages.Move move = new RebalanceMessages.Move(new MoveRequest(step.table(), step.to(), rows));
+        return calls.ask(shard(step.from()), move, RebalanceMessages.Moved.class, watch).sizeBytes();
     }
 
     private Shard shard(String name) {
@@ -216,7 +227,7 @@ final class ClusterSite implements RebalanceSite {
                                         + " is stopped. Start it, or remove it with SYSTEM DROP REPLICA '" + node.name()
                                         + "'")))
                 .toList();
-        calls.askEach(nodes, RebalanceMessages.ask(RebalanceMessages.Ask.SEAL), watch);
+        calls.askEach(nodes, new RebalanceMessages.Seal(), RebalanceMessages.Sealed.class, watch);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.millrace.database.table.distributed.ShardingKey;
 import io.millrace.rebalance.job.RebalanceMessages.SlotCounts;
 import io.millrace.rebalance.job.RebalanceMessages.Survey;
 import io.millrace.rebalance.move.MoveWatch;
+import io.millrace.storage.call.Replies;
 import io.millrace.values.error.UserException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -87,18 +88,19 @@ final class ClusterSurvey {
     }
 
     private void survey(List<UUID> tables) {
-        WorkCalls.Replies replies = calls.tryEach(shards.stream().flatMap(shard -> shard.liveNodes().stream()).toList(),
-                RebalanceMessages.survey(tables), watch);
+        Replies<RebalanceMessages.Answer> replies = calls.tryEach(
+                shards.stream().flatMap(shard -> shard.liveNodes().stream()).toList(),
+                new RebalanceMessages.SurveyTables(tables), watch);
         for (Shard shard : shards) {
             List<Survey> answers = shard.liveNodes()
                     .stream()
                     .map(node -> replies.answers().get(node.name()))
                     .filter(Objects::nonNull)
-                    .map(Survey::of)
+                    .map(Survey.class::cast)
                     .toList();
             if (answers.isEmpty()) {
                 throw new RetriableException("shard " + shard.name() + " does not answer: "
-                        + replies.failures().get(calls.replicaOf(shard).name()));
+                        + Objects.requireNonNull(replies.failures().get(calls.replicaOf(shard).name())).getMessage());
             }
             surveys.put(shard.name(), answers);
         }
@@ -218,10 +220,7 @@ final class ClusterSurvey {
     static Map<String, SlotCounts> countSlots(WorkCalls calls, List<Shard> shards, UUID table, Placement placement,
             MoveWatch watch) {
         List<SlotCounts> answers = calls.askEach(shards.stream().map(calls::replicaOf).toList(),
-                RebalanceMessages.count(table, placement.key(), placement.slotCount()), watch)
-                .stream()
-                .map(SlotCounts::of)
-                .toList();
+                new RebalanceMessages.CountSlots(table, placement.key(), placement.slotCount()), SlotCounts.class, watch);
         Map<String, SlotCounts> byShard = new LinkedHashMap<>();
         shards.forEach(shard -> byShard.put(shard.name(), answers.get(byShard.size())));
         return byShard;

@@ -1,118 +1,50 @@
 package io.millrace.rebalance.job;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.codec.JsonCodec;
 import io.millrace.rebalance.move.MoveRequest;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import io.millrace.storage.call.Service;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
-/**
- * What the runner and other nodes say in a call. Each message is {@code rebalance-call/1}, written as a znode's value is. The first asks
- * one of four things. While the callee works it may report {@link #SENT} bytes, and waits for an empty message after each report. Any
- * other message is its answer.
- */
+/** The messages between the runner and the nodes that work for it. */
 final class RebalanceMessages {
-    static final String SERVICE = "rebalance";
-    static final String ASK = "ask";
-    static final String SENT = "sent";
-    private static final ValueFormat FORMAT = new ValueFormat("rebalance-call", 1);
-
-    enum Ask {
-        SURVEY, COUNT, MOVE, SEAL
-    }
-
-    /** @param shares lacks the tables that the node cannot tell of; {@code problems} says why */
-    record Survey(long freeBytes, long totalBytes, Map<UUID, TableShare> shares, Map<UUID, String> problems) {
-        Fields fields() {
-            return new Fields().with("free", freeBytes)
-                    .with("total", totalBytes)
-                    .withObjects("shares", shares.entrySet()
-                            .stream()
-                            .map(share -> share.getValue().fields().with("table", share.getKey().toString()))
-                            .toList())
-                    .withMap("problems", problems.entrySet()
-                            .stream()
-                            .collect(Collectors.toMap(problem -> problem.getKey().toString(), Map.Entry::getValue)));
-        }
-
-        static Survey of(Fields fields) {
-            return new Survey(fields.longValue("free"), fields.longValue("total"),
-                    fields.objects("shares")
-                            .stream()
-                            .collect(Collectors.toMap(RebalanceMessages::tableOf, TableShare::of)),
-                    fields.map("problems")
-                            .entrySet()
-                            .stream()
-                            .collect(Collectors.toMap(problem -> UUID.fromString(problem.getKey()),
-                                    Map.Entry::getValue)));
-        }
-    }
-
-    /** @param isMutating a mutation may still change the rows' slots */
-    record SlotCounts(Map<Integer, Long> rowsBySlot, boolean isMutating) {
-        Fields fields() {
-            return new Fields().with("mutating", isMutating)
-                    .withMap("rows", rowsBySlot.entrySet()
-                            .stream()
-                            .collect(Collectors.toMap(slot -> slot.getKey().toString(),
-                                    slot -> slot.getValue().toString())));
-        }
-
-        static SlotCounts of(Fields fields) {
-            return new SlotCounts(fields.map("rows")
-                    .entrySet()
-                    .stream()
-                    .collect(Collectors.toMap(slot -> Integer.valueOf(slot.getKey()),
-                            slot -> Long.valueOf(slot.getValue()))),
-                    fields.booleanValue("mutating"));
-        }
-    }
+    static final Service<Question, Answer> SERVICE = new Service<>("rebalance-2",
+            JsonCodec.of("rebalance-question", 1, Question.class), JsonCodec.of("rebalance-answer", 1, Answer.class),
+            Duration.ofSeconds(3));
 
     private RebalanceMessages() {}
 
-    static byte[] encode(Fields fields) {
-        return FORMAT.encode(fields).getBytes(StandardCharsets.UTF_8);
-    }
+    sealed interface Question {}
 
-    static Fields decode(byte[] message) {
-        return FORMAT.decode(new String(message, StandardCharsets.UTF_8), "in a call of the rebalance");
-    }
+    /** Answered by {@link Survey}. */
+    record SurveyTables(List<UUID> tables) implements Question {}
 
-    static Fields ask(Ask ask) {
-        return new Fields().with(ASK, ask.name());
-    }
+    /** Answered by {@link SlotCounts}. */
+    record CountSlots(UUID table, String key, int slotCount) implements Question {}
 
-    static Fields survey(List<UUID> tables) {
-        return ask(Ask.SURVEY).withStrings("tables", tables.stream().map(UUID::toString).toList());
-    }
+    /** Answered by {@link Moved}, after any number of {@link Sent}. */
+    record Move(MoveRequest request) implements Question {}
 
-    static Fields count(UUID table, String key, int slotCount) {
-        return ask(Ask.COUNT).with("table", table.toString()).with("key", key).with("slotCount", slotCount);
-    }
+    /** Answered by {@link Sealed}. */
+    record Seal() implements Question {}
 
-    static Fields move(MoveRequest order) {
-        Fields fields = ask(Ask.MOVE).with("table", order.table().toString()).with("to", order.toShard());
-        return switch (order.rows()) {
-            case MoveRequest.Slots slots ->
-                fields.with("slots",
-                        slots.slots().stream().sorted().map(String::valueOf).collect(Collectors.joining(",")));
-            case MoveRequest.WholeParts parts -> fields.with("bytes", parts.aboutBytes());
-        };
-    }
+    /** The reply to {@link Sent}. The runner delays it to limit the rate. */
+    record Proceed() implements Question {}
 
-    static MoveRequest orderOf(Fields fields) {
-        return new MoveRequest(tableOf(fields), fields.string("to"), fields.has("slots")
-                ? new MoveRequest.Slots(Arrays.stream(fields.string("slots").split(",", -1))
-                        .map(Integer::valueOf)
-                        .collect(Collectors.toSet()))
-                : new MoveRequest.WholeParts(fields.longValue("bytes")));
-    }
+    sealed interface Answer {}
 
-    static UUID tableOf(Fields fields) {
-        return UUID.fromString(fields.string("table"));
-    }
+    /** @param shares lacks the tables that the node cannot report on; {@code problems} says why */
+    record Survey(long freeBytes, long totalBytes, Map<UUID, TableShare> shares,
+            Map<UUID, String> problems) implements Answer {}
+
+    /** @param isMutating a mutation may still change the rows' slots */
+    record SlotCounts(Map<Integer, Long> rowsBySlot, boolean isMutating) implements Answer {}
+
+    record Sent(long sizeBytes) implements Answer {}
+
+    record Moved(long sizeBytes) implements Answer {}
+
+    record Sealed() implements Answer {}
 }

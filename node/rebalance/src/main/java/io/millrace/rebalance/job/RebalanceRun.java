@@ -200,7 +200,7 @@ final class RebalanceRun {
     private static List<RefusedTable> shortened(List<RefusedTable> all) {
         long chars = 0;
         for (int i = 0; i < all.size(); i++) {
-            chars += all.get(i).fields().toJson().length();
+            chars += RefusedTable.CODEC.text(all.get(i)).length();
             if (chars > MOST_REFUSAL_CHARS) {
                 return Stream
                         .concat(all.stream().limit(i), Stream.of(new RefusedTable((all.size() - i) + " more tables",
@@ -259,8 +259,8 @@ final class RebalanceRun {
             nextTelling = Deadline.after(ticker, TELL_EVERY);
             try {
                 tell(State.RUNNING, List.of());
-            } catch (RetriableException e) {
-                LOG.debug("The progress of the rebalance is told later: {}", e.getMessage());
+            } catch (RetriableException | UnknownOutcomeException e) {
+                LOG.debug("The progress of the rebalance is reported later: {}", e.getMessage());
             }
         }
     }

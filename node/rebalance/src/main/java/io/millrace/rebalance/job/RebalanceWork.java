@@ -3,8 +3,8 @@ package io.millrace.rebalance.job;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
-import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
@@ -16,12 +16,16 @@ import io.millrace.database.resource.QueryResources;
 import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ShardingKey;
 import io.millrace.database.table.file.FileTable;
 import io.millrace.database.table.outbox.Outbox;
+import io.millrace.rebalance.job.RebalanceMessages.Answer;
+import io.millrace.rebalance.job.RebalanceMessages.Question;
 import io.millrace.rebalance.job.RebalanceMessages.SlotCounts;
 import io.millrace.rebalance.job.RebalanceMessages.Survey;
 import io.millrace.rebalance.move.LiveMoves;
+import io.millrace.rebalance.move.MoveRequest;
 import io.millrace.sql.access.Principal;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
@@ -32,6 +36,7 @@ import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.call.PeerCall;
+import io.millrace.storage.call.TypedCall;
 import io.millrace.storage.mergescheduler.TargetDisk;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
@@ -54,29 +59,33 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** What a node does for the runner, on the thread of the call. Stateless. */
-record RebalanceWork(LiveTables tables, Supplier<Catalog> catalog, QueryResources resources) {
+public record RebalanceWork(LiveTables tables, TableServices services, Supplier<Catalog> catalog,
+        QueryResources resources, LiveMoves moves) {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    /** For the runner's leave to send more. A low rate makes that wait long; a dead runner breaks the call. */
+    /** For the runner's permission to send more. A low rate makes that wait long; a dead runner breaks the call. */
     private static final Duration LONGEST_HOLD = Duration.ofDays(1);
 
-    void serve(PeerCall call) {
-        Fields request = RebalanceMessages.decode(call.receive(Deadline.after(storage().ticker(), PATIENCE)));
+    /** Works for the runners of all nodes from now on. Once for each node. */
+    public void serve() {
+        RebalanceMessages.SERVICE.serve(storage().calls(), this::answer);
+    }
+
+    private void answer(Question question, TypedCall<Answer, Question> call) {
         try {
-            call.send(RebalanceMessages
-                    .encode(switch (RebalanceMessages.Ask.valueOf(request.string(RebalanceMessages.ASK))) {
-                        case SURVEY ->
-                            survey(request.strings("tables").stream().map(UUID::fromString).toList()).fields();
-                        case COUNT -> count(request, call).fields();
-                        case MOVE -> move(request, call);
-                        case SEAL -> seal();
-                    }));
+            call.send(switch (question) {
+                case RebalanceMessages.SurveyTables(List<UUID> asked) -> survey(asked);
+                case RebalanceMessages.CountSlots request -> count(request, call.raw());
+                case RebalanceMessages.Move(MoveRequest request) -> move(request, call);
+                case RebalanceMessages.Seal _ -> seal();
+                case RebalanceMessages.Proceed _ -> throw new CorruptionException("a call cannot begin with " + question);
+            });
         } catch (UnknownOutcomeException | ConflictException e) {
             throw new RetriableException(String.valueOf(e.getMessage()), e); // the runner plans anew from what is there
         }
     }
 
     private StorageServices storage() {
-        return tables.services().storage();
+        return services.storage();
     }
 
     private Survey survey(List<UUID> asked) {
@@ -94,7 +103,7 @@ record RebalanceWork(LiveTables tables, Supplier<Catalog> catalog, QueryResource
                 problems.put(uuid, String.valueOf(e.getMessage()));
             }
         }
-        DiskRoom disk = tables.diskRoom();
+        DiskRoom disk = storage().replicas().diskRoom();
         return new Survey(disk.freeBytes(), disk.totalBytes(), shares, problems);
     }
 
@@ -108,7 +117,7 @@ record RebalanceWork(LiveTables tables, Supplier<Catalog> catalog, QueryResource
             return storage().replicas().find(outbox).isPresent() ? shareOf(outbox, TargetDisk.LOCAL) : TableShare.NONE;
         }
         if (table.kind() == TableKind.FILE) { // its rows are not counted; each file stands for one
-            List<DataFile> files = new FileTable(table, tables.services().server()).ownFiles();
+            List<DataFile> files = new FileTable(table, services.server()).ownFiles();
             return new TableShare(files.size(), files.stream().mapToLong(DataFile::sizeBytes).sum(), 0, 0, false);
         }
         if (table.kind() == TableKind.MEMORY) {
@@ -144,8 +153,8 @@ record RebalanceWork(LiveTables tables, Supplier<Catalog> catalog, QueryResource
         return !replica.storage().index().mutations().unfinished().isEmpty();
     }
 
-    private SlotCounts count(Fields request, PeerCall call) {
-        UUID uuid = RebalanceMessages.tableOf(request);
+    private SlotCounts count(RebalanceMessages.CountSlots request, PeerCall call) {
+        UUID uuid = request.table();
         TableEntry table = catalog.get()
                 .tables()
                 .filter(each -> each.uuid().equals(uuid))
@@ -153,14 +162,14 @@ record RebalanceWork(LiveTables tables, Supplier<Catalog> catalog, QueryResource
                 .orElseThrow(RebalanceWork::gone);
         tables.catchUp(table);
         boolean isMutating = isMutating(storage().replicas().find(uuid).orElseThrow(RebalanceWork::gone));
-        String slot = ShardingKey.parse(request.string("key"), table, tables.services().contexts())
-                .slotSql(request.intValue("slotCount"));
+        String slot = ShardingKey.parse(request.key(), table, services.contexts())
+                .slotSql(request.slotCount());
         Statement.SelectStatement select = (Statement.SelectStatement) SqlParser
                 .parse("SELECT toUInt64(" + slot + "), count() FROM " + SqlText.name(table.name()) + " GROUP BY "
                         + slot)
                 .statement();
         QueryContext context = resources.newContext(Principal.NODE, SettingValues.DEFAULTS)
-                .serverZone(tables.services().server().zone())
+                .serverZone(services.server().zone())
                 .build();
         Map<Integer, Long> rowsBySlot = new HashMap<>();
         try (Allowance allowance = context.allowance()) {
@@ -178,21 +187,19 @@ record RebalanceWork(LiveTables tables, Supplier<Catalog> catalog, QueryResource
         return new SlotCounts(rowsBySlot, isMutating);
     }
 
-    private Fields move(Fields request, PeerCall call) {
-        long movedBytes = new LiveMoves(tables)
-                .run(RebalanceMessages.orderOf(request), sizeBytes -> {
-                    call.send(RebalanceMessages.encode(new Fields().with(RebalanceMessages.SENT, sizeBytes)));
-                    call.receive(Deadline.after(storage().ticker(), LONGEST_HOLD));
-                });
-        return new Fields().with("bytes", movedBytes);
+    private Answer move(MoveRequest request, TypedCall<Answer, Question> call) {
+        return new RebalanceMessages.Moved(moves.run(request, sizeBytes -> {
+            call.send(new RebalanceMessages.Sent(sizeBytes));
+            call.receive(Deadline.after(storage().ticker(), LONGEST_HOLD));
+        }));
     }
 
     /** Step 5. A commit that is tried again afterwards finds that the shard is leaving. */
-    private Fields seal() {
+    private Answer seal() {
         if (storage().topologies().fresh().own().state() != ShardState.LEAVING) {
             throw new RetriableException("the shard of node " + storage().nodeName() + " is not leaving");
         }
         var _ = storage().context().fence().settle(Optional::empty, Deadline.after(storage().ticker(), PATIENCE));
-        return new Fields();
+        return new RebalanceMessages.Sealed();
     }
 }

@@ -3,23 +3,19 @@ package io.millrace.rebalance.job;
 import io.millrace.catalog.definition.Catalog;
 import io.millrace.catalog.definition.TableEntry;
 import io.millrace.catalog.definition.TableKind;
-import io.millrace.coordination.ephemeral.Hold;
-import io.millrace.coordination.ephemeral.HoldState;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.lease.Leases;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
+import io.millrace.coordination.loop.Loop;
+import io.millrace.coordination.loop.LoopSpec;
+import io.millrace.coordination.loop.OnFailure;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.shard.Shard;
 import io.millrace.coordination.shard.ShardState;
 import io.millrace.coordination.shard.Topology;
-import io.millrace.coordination.thread.Signal;
-import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Watch;
-import io.millrace.database.resource.QueryResources;
-import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.rebalance.job.RebalanceJob.Progress;
 import io.millrace.rebalance.job.RebalanceJob.State;
 import io.millrace.sql.syntax.QualifiedName;
@@ -36,32 +32,29 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in the rebalance: it plans, starts and stops one, for any thread. While one is running, the thread {@code rebalance}
+ * This node's part in the rebalance: it plans, starts and stops one, for any thread. While one is running, the loop {@code rebalance}
  * contends for its lease.
  */
 public final class Rebalancer implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
     private static final long DEFAULT_BYTES_PER_SECOND = 100 << 20;
     private static final String LEASE = "rebalance";
     /** A watch's notice can be lost. */
     private static final Duration IDLE_LOOK = Duration.ofSeconds(60);
-    private static final Duration LEASE_LOOK = Duration.ofMillis(200);
-    private static final Duration FAILURE_PAUSE = Duration.ofSeconds(1);
+    private static final Duration FIRST_LEASE_LOOK = Duration.ofMillis(200);
+    /** While another node is the runner. */
+    private static final Duration LEASE_LOOK = Duration.ofSeconds(1);
     private static final Duration PLAN_TIMEOUT = Duration.ofHours(1);
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Supplier<Catalog> catalog;
     private final StorageServices storage;
     private final ReplicaContext context;
     private final JobZnode znode;
     private final ClusterSite site;
-    private final Signal changed;
-    private volatile @Nullable Task thread;
-    private volatile boolean isClosed;
+    private final Loop loop;
+    /** Null until the tables are open. */
+    private volatile @Nullable Watch watch;
 
     /**
      * What the user wants.
@@ -83,15 +76,17 @@ public final class Rebalancer implements AutoCloseable {
         }
     }
 
-    /** Serves the calls of other runners from now on. */
-    public Rebalancer(LiveTables tables, Supplier<Catalog> catalog, QueryResources resources, Meters meters) {
+    public Rebalancer(TableServices services, Supplier<Catalog> catalog, Meters meters) {
         this.catalog = catalog;
-        this.storage = tables.services().storage();
+        this.storage = services.storage();
         this.context = storage.context();
-        this.znode = new JobZnode(context.znodes());
-        this.site = new ClusterSite(tables, catalog);
-        this.changed = context.threads().newSignal();
-        storage.calls().serve(RebalanceMessages.SERVICE, new RebalanceWork(tables, catalog, resources)::serve);
+        this.znode = new JobZnode(context.fence());
+        this.site = new ClusterSite(services, catalog);
+        this.loop = context.loops()
+                .create(LoopSpec.of("rebalance", "running the rebalance", OnFailure.RETRY, IDLE_LOOK)
+                        .light()
+                        .startingAtOnce()
+                        .endingWhen(storage.rescue()::isOn), this::step);
         meters.gauge("millrace_rebalance_running", "1 while the cluster is being rebalanced.", () -> shown(_ -> 1));
         meters.gauge("millrace_rebalance_left_bytes", "What the running rebalance has still to move; an estimate.",
                 () -> shown(job -> job.progress().leftBytes()));
@@ -100,20 +95,26 @@ public final class Rebalancer implements AutoCloseable {
     }
 
     private double shown(ToLongFunction<RebalanceJob> figure) {
-        RebalanceJob job = znode.lastSeen();
-        return job != null && job.isRunning() ? (double) figure.applyAsLong(job) : 0;
+        return (double) znode.lastSeen().filter(RebalanceJob::isRunning).stream().mapToLong(figure).sum();
     }
 
     /** Call it when the tables are open. */
     public void follow() {
-        thread = context.threads().startLight("rebalance", this::run);
+        watch = znode.watch(loop::wake);
+        loop.start();
     }
 
-    /** Changes nothing. @throws RetriableException a shard does not answer */
-    public RebalancePlan plan(Wish wish) {
+    /**
+     * Changes nothing.
+     *
+     * @param checkCancelled runs several times a second, and throws to give up
+     * @throws RetriableException a shard does not answer
+     */
+    public RebalancePlan plan(Wish wish, Runnable checkCancelled) {
         requireReady();
         Deadline deadline = Deadline.after(storage.ticker(), PLAN_TIMEOUT);
         return site.plan(tablesOf(wish), shardsAfter(wish), wish::isLeaving, _ -> {
+            checkCancelled.run();
             if (deadline.isPassed()) {
                 throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
                         "The shards did not count their rows within an hour");
@@ -133,10 +134,6 @@ public final class Rebalancer implements AutoCloseable {
      */
     public RebalanceJob start(Wish wish, OptionalLong bytesPerSecond) {
         requireReady();
-        List<NodeBehind> behind = new ClusterLevel(context.znodes()).behind();
-        if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, NodeBehind.refusal("A rebalance", behind));
-        }
         List<UUID> tables = tablesOf(wish);
         List<Shard> shards = shardsAfter(wish);
         List<Shard> changing = shards.stream()
@@ -161,7 +158,7 @@ public final class Rebalancer implements AutoCloseable {
         RebalanceJob job = znode.update(stored -> stored.filter(it -> it.isRunning() || it.id().equals(fresh.id()))
                 .map(it -> it.atRate(bytesPerSecond.orElse(it.bytesPerSecond())))
                 .or(() -> Optional.of(fresh))).orElseThrow();
-        changed.raise();
+        loop.wake();
         return job;
     }
 
@@ -184,9 +181,10 @@ public final class Rebalancer implements AutoCloseable {
 
     private void requireReady() {
         storage.rescue().requireOff();
-        if (thread == null) {
+        if (watch == null) {
             throw new RetriableException("node " + storage.nodeName() + " is still opening its tables");
         }
+        site.requireUpgraded();
     }
 
     private List<UUID> tablesOf(Wish wish) {
@@ -224,59 +222,33 @@ public final class Rebalancer implements AutoCloseable {
         return shards;
     }
 
-    private void run() {
-        try (Watch _ = znode.watch(changed::raise)) {
-            while (!isClosed && !storage.rescue().isOn()) {
-                long seen = changed.count();
-                Duration pause = IDLE_LOOK;
-                try {
-                    if (znode.read().filter(RebalanceJob::isRunning).isPresent()) {
-                        contend();
-                        pause = Duration.ZERO;
-                    }
-                } catch (RetriableException e) {
-                    LOG.debug("The rebalance cannot be followed now: {}", e.getMessage());
-                    pause = FAILURE_PAUSE;
-                } catch (RuntimeException e) {
-                    LOG.error("The rebalance has failed on this node, and is tried again in a minute", e);
-                    storage.ticker().sleep(IDLE_LOOK);
-                }
-                changed.awaitBeyond(seen, pause);
+    private void step(Loop self) throws InterruptedException {
+        Optional<RebalanceJob> job = znode.read().filter(RebalanceJob::isRunning);
+        if (job.isEmpty()) {
+            self.releaseLease();
+        } else if (!isRunner()) {
+            self.pauseFor(job.get().progress().runner().isEmpty() ? FIRST_LEASE_LOOK : LEASE_LOOK);
+        } else {
+            try {
+                RebalanceRun run = new RebalanceRun(job.get(), znode, site, storage.ticker(), storage.nodeName(),
+                        this::isRunner);
+                context.threads().runHeavy("rebalance", run::run);
+            } finally {
+                self.releaseLease(); // after a failure, another node can take over
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            self.pauseFor(Duration.ZERO);
         }
     }
 
-    /** Returns when no job is running. */
-    private void contend() throws InterruptedException {
-        try (Hold lease = new Leases(context.znodes(), context.ephemerals()).contend(LEASE, storage.nodeName())) {
-            for (Optional<RebalanceJob> job = znode.read(); !isClosed
-                    && job.filter(RebalanceJob::isRunning).isPresent(); job = znode.read()) {
-                if (lease.state() == HoldState.HELD) {
-                    RebalanceRun run = new RebalanceRun(job.get(), znode, site, storage.ticker(), storage.nodeName(),
-                            () -> !isClosed && lease.state() == HoldState.HELD);
-                    context.threads().runHeavy("rebalance", run::run);
-                } else {
-                    storage.ticker().sleep(lease.state() == HoldState.PENDING ? LEASE_LOOK : FAILURE_PAUSE);
-                }
-            }
-        }
+    private boolean isRunner() {
+        return !loop.isStopping() && loop
+                .holdsLease(() -> new Leases(context.znodes(), context.ephemerals()).contend(LEASE, storage.nodeName()));
     }
 
     @Override
     public void close() {
-        isClosed = true;
-        Task running = thread;
-        if (running != null) {
-            running.interrupt();
-            try {
-                if (!running.join(STOP_TIMEOUT)) {
-                    LOG.warn("The rebalance has not ended on this node within {} s", STOP_TIMEOUT.toSeconds());
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        Optional.ofNullable(watch).ifPresent(Watch::close);
+        loop.interrupt();
+        loop.close();
     }
 }

@@ -1,7 +1,5 @@
 package io.millrace.rebalance.job;
 
-import io.millrace.coordination.codec.Fields;
-
 /**
  * What one shard has of one table. Of a Kafka or Iceberg table, that is its outbox.
  *
@@ -23,19 +21,5 @@ record TableShare(long rowCount, long sizeBytes, long smallestPartBytes, long la
         TableShare fuller = other.rowCount > rowCount ? other : this;
         return new TableShare(fuller.rowCount, fuller.sizeBytes, fuller.smallestPartBytes, fuller.largestPartBytes,
                 isMutating || other.isMutating, fuller.coldBytes);
-    }
-
-    Fields fields() {
-        Fields fields = new Fields().with("rows", rowCount)
-                .with("bytes", sizeBytes)
-                .with("smallest", smallestPartBytes)
-                .with("largest", largestPartBytes)
-                .with("mutating", isMutating);
-        return coldBytes == 0 ? fields : fields.with("cold", coldBytes);
-    }
-
-    static TableShare of(Fields fields) {
-        return new TableShare(fields.longValue("rows"), fields.longValue("bytes"), fields.longValue("smallest"),
-                fields.longValue("largest"), fields.booleanValue("mutating"), fields.longValue("cold", 0));
     }
 }

@@ -1,6 +1,6 @@
 /**
  * The rebalance: moves rows until each shard has its share, and empties shards that are to go. One move is the business of
- * {@code table.move}; this package decides which moves to make, and sees that they are made.
+ * {@code rebalance.move}; this package decides which moves to make, and sees that they are made.
  *
  * <h2>Terms</h2> The <i>job</i> is what the user has asked for, and how far it is. The <i>runner</i> is the node that holds its lease. A
  * <i>survey</i> is what a node has of each table. A <i>plan</i> is a pure function of the catalog, the topology, the placements and the
@@ -23,7 +23,7 @@
  * further survey finds nothing there, it removes the shard from the topology.
  * </ol>
  *
- * <h2>Guarantees</h2> No row depends on the job or the lease: each move checks its order, and commits whole or not at all. A plan that is
+ * <h2>Guarantees</h2> No row depends on the job or the lease: each move checks its request, and commits whole or not at all. A plan that is
  * made after some of its moves has the same end as before, so tables with the same layout keep the same layout.
  *
  * <h2>After a crash</h2> Of a mover: its move is lost, and planned again. Of the runner: its mover gives up, and the next holder of the

@@ -12,8 +12,10 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.database.system.StorageNames;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.definition.StorageServices;
+import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.mergescheduler.TableMerges;
 import io.millrace.storage.move.MoveLimits;
@@ -26,19 +28,22 @@ import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /** Moves between the tables that run on this node and those of other shards. For any thread. */
 public final class LiveMoves {
     private final LiveTables tables;
     private final StorageServices storage;
+    private final Supplier<QueryContext> contexts;
     private final ShardMoves moves;
 
     /** This node's replica of a table, at one entry of the catalog. */
     private record OpenTable(TableEntry entry, MergeTreeSource source, MovedTable moved) {}
 
-    public LiveMoves(LiveTables tables) {
+    public LiveMoves(LiveTables tables, TableServices services) {
         this.tables = tables;
-        this.storage = tables.services().storage();
+        this.contexts = services.server().contexts();
+        this.storage = services.storage();
         this.moves = new ShardMoves(storage.context(), storage.calls(), storage.placements(),
                 storage.merging().merges()::newAllowance, MoveLimits.DEFAULT);
     }
@@ -49,15 +54,15 @@ public final class LiveMoves {
     }
 
     /**
-     * Runs one move from this node's shard, on the calling thread. Running an order again never doubles a row.
+     * Runs one move from this node's shard, on the calling thread. Running a request again never doubles a row.
      * Throws as {@link ShardMoves#run}.
      *
      * @return the bytes that one replica of the target has gained
      */
-    public long run(MoveRequest order, MoveWatch watch) {
-        OpenTable table = open(order.table());
+    public long run(MoveRequest request, MoveWatch watch) {
+        OpenTable table = open(request.table());
         String fromShard = storage.macros().shard();
-        if (order.toShard().equals(fromShard)) {
+        if (request.toShard().equals(fromShard)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Cannot move rows of table " + table.entry().name()
                     + " to shard " + fromShard + ": node " + storage.nodeName() + " belongs to that shard");
         }
@@ -66,35 +71,35 @@ public final class LiveMoves {
             // Retriable, so that a rebalance which began before the upgrade waits, and does not give the table up.
             throw new RetriableException(NodeBehind.refusal("Moving rows between shards", behind));
         }
-        RowChoice choice = new RowChoice(table.entry(), table.source(), tables);
-        MovedRows rows = switch (order.rows()) {
+        RowChoice choice = new RowChoice(table.entry(), table.source(), tables, contexts);
+        MovedRows rows = switch (request.rows()) {
             case MoveRequest.WholeParts(long aboutBytes) -> choice.wholeParts(aboutBytes);
             case MoveRequest.Slots(Set<Integer> slots) -> choice.slots(
-                    storage.placements().read(order.table()).map(Versioned::value).orElse(Placement.KEYLESS), slots,
-                    order.toShard());
+                    storage.placements().read(request.table()).map(Versioned::value).orElse(Placement.KEYLESS), slots,
+                    request.toShard());
         };
         List<PartFact> added = moves.run(table.moved(),
-                new MoveRoute(fromShard, order.toShard(), () -> receivers(order)),
+                new MoveRoute(fromShard, request.toShard(), () -> receivers(request)),
                 rows, watch::sent);
         return added.stream().mapToLong(PartFact::sizeBytes).sum();
     }
 
     /** A shard that is leaving takes only the strays of slots that it still has. */
-    private List<NodeInfo> receivers(MoveRequest order) {
+    private List<NodeInfo> receivers(MoveRequest request) {
         return storage.topologies()
                 .fresh()
-                .find(order.toShard())
-                .filter(shard -> shard.state() == ShardState.ACTIVE || hasAllSlots(order))
+                .find(request.toShard())
+                .filter(shard -> shard.state() == ShardState.ACTIVE || hasAllSlots(request))
                 .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
-                        "Cannot move rows to shard " + order.toShard()
+                        "Cannot move rows to shard " + request.toShard()
                                 + ": there is no such shard, or it is leaving the cluster"))
                 .liveNodes();
     }
 
-    private boolean hasAllSlots(MoveRequest order) {
-        return order.rows() instanceof MoveRequest.Slots(Set<Integer> slots) && storage.placements()
-                .read(order.table())
-                .filter(placement -> placement.value().slotsOf(order.toShard()).containsAll(slots))
+    private boolean hasAllSlots(MoveRequest request) {
+        return request.rows() instanceof MoveRequest.Slots(Set<Integer> slots) && storage.placements()
+                .read(request.table())
+                .filter(placement -> placement.value().slotsOf(request.toShard()).containsAll(slots))
                 .isPresent();
     }
 

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Says in the terms of the storage which rows of a table move, and refuses what would give wrong answers afterwards. */
-record RowChoice(TableEntry table, MergeTreeSource source, LiveTables tables) {
+record RowChoice(TableEntry table, MergeTreeSource source, LiveTables tables, Supplier<QueryContext> contexts) {
 
     MovedRows wholeParts(long aboutBytes) {
         if (KeyedTables.isKeyed(table)) {
@@ -45,7 +45,6 @@ record RowChoice(TableEntry table, MergeTreeSource source, LiveTables tables) {
             throw refusal("its slots are 0 to " + (placement.slotCount() - 1)
                     + ", and some of those to move are not among them");
         }
-        Supplier<QueryContext> contexts = tables.services().server().contexts();
         ShardingKey key = ShardingKey.parse(placement.key(), table, contexts);
         List<CatalogColumn> columns = table.columns()
                 .stream()

@@ -2,7 +2,9 @@ package io.millrace.rebalance.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordination.codec.Codec;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.shard.Placement;
@@ -12,6 +14,7 @@ import io.millrace.rebalance.job.RebalanceJob.RemovedShard;
 import io.millrace.rebalance.job.RebalanceJob.State;
 import io.millrace.rebalance.move.MoveRequest;
 import io.millrace.rebalance.move.MoveWatch;
+import io.millrace.storage.part.GoldenFile;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
@@ -29,14 +32,14 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class RebalanceRunTest {
     private static final int PIECES = 10;
 
     private final ManualTicker ticker = new ManualTicker();
-    private final JobZnode znode = new JobZnode(new MemoryZooKeeper(() -> Instant.EPOCH).connect());
+    private final JobZnode znode = new JobZnode(WriterFence.open(new MemoryZooKeeper(() -> Instant.EPOCH).connect(), ticker, "n1",
+            "installation", "instance", Duration.ofSeconds(10)));
     private final List<ShardRoom> shards = new ArrayList<>(
             List.of(RebalancePlannerTest.shard("1", 1, false), RebalancePlannerTest.shard("2", 1, false)));
     /** By table and shard. */
@@ -186,29 +189,39 @@ final class RebalanceRunTest {
     }
 
     @Test
-    void jobAndMessagesHaveTheirGoldenText() throws IOException {
+    void theJobHasItsGoldenText() throws IOException {
         UUID table = new UUID(1, 2);
         RebalanceJob job = new RebalanceJob("id", State.INCOMPLETE, 5, 100, List.of(table),
                 new Progress("n1", 1, 2, 3, 4, "planning", "why",
                         List.of(new RefusedTable("t", "no key", List.of("CREATE"))),
                         List.of(new RemovedShard("2", List.of("n2")))));
-        MoveRequest slots = new MoveRequest(table, "2", new MoveRequest.Slots(Set.of(3, 1)));
-        MoveRequest parts = new MoveRequest(table, "2", new MoveRequest.WholeParts(7));
-        RebalanceMessages.Survey survey = new RebalanceMessages.Survey(1, 2,
-                Map.of(table, new TableShare(3, 4, 5, 6, true)), Map.of(table, "no"));
-        RebalanceMessages.SlotCounts counts = new RebalanceMessages.SlotCounts(Map.of(3, 9L), false);
-        String text = job.encode() + "\n" + Stream.of(RebalanceMessages.move(slots), RebalanceMessages.move(parts),
-                RebalanceMessages.survey(List.of(table)), survey.fields(),
-                RebalanceMessages.count(table, "k", Placement.USUAL_SLOTS), counts.fields())
-                .map(fields -> new String(RebalanceMessages.encode(fields), StandardCharsets.UTF_8) + "\n")
-                .collect(Collectors.joining());
         try (InputStream golden = getClass().getResourceAsStream("rebalance-1.txt")) {
-            assertThat(text).isEqualTo(new String(golden.readAllBytes(), StandardCharsets.UTF_8));
+            assertThat(RebalanceJob.CODEC.text(job) + "\n")
+                    .isEqualTo(new String(golden.readAllBytes(), StandardCharsets.UTF_8));
         }
-        assertThat(RebalanceJob.decode(job.encode())).isEqualTo(job);
-        assertThat(RebalanceMessages.orderOf(RebalanceMessages.move(slots))).isEqualTo(slots);
-        assertThat(RebalanceMessages.orderOf(RebalanceMessages.move(parts))).isEqualTo(parts);
-        assertThat(RebalanceMessages.Survey.of(survey.fields())).isEqualTo(survey);
-        assertThat(RebalanceMessages.SlotCounts.of(counts.fields())).isEqualTo(counts);
+        assertThat(RebalanceJob.CODEC.decode(RebalanceJob.CODEC.encode(job))).isEqualTo(job);
+    }
+
+    @Test
+    void theMessagesHaveTheirGoldenText() throws IOException {
+        UUID table = new UUID(1, 2);
+        String questions = linesOf(RebalanceMessages.SERVICE.questions(), List.of(
+                new RebalanceMessages.Move(new MoveRequest(table, "2", new MoveRequest.Slots(Set.of(3, 1)))),
+                new RebalanceMessages.Move(new MoveRequest(table, "2", new MoveRequest.WholeParts(7))),
+                new RebalanceMessages.SurveyTables(List.of(table)),
+                new RebalanceMessages.CountSlots(table, "k", Placement.USUAL_SLOTS), new RebalanceMessages.Seal(),
+                new RebalanceMessages.Proceed()));
+        String answers = linesOf(RebalanceMessages.SERVICE.answers(), List.of(
+                new RebalanceMessages.Survey(1, 2, Map.of(table, new TableShare(3, 4, 5, 6, true)), Map.of(table, "no")),
+                new RebalanceMessages.SlotCounts(Map.of(3, 9L), false), new RebalanceMessages.Sent(1),
+                new RebalanceMessages.Moved(2), new RebalanceMessages.Sealed()));
+        GoldenFile.check("rebalance-calls-2.txt", (questions + answers).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static <T> String linesOf(Codec<T> codec, List<T> messages) {
+        assertThat(messages).allSatisfy(each -> assertThat(codec.decode(codec.encode(each))).isEqualTo(each));
+        return messages.stream()
+                .map(each -> new String(codec.encode(each), StandardCharsets.UTF_8) + "\n")
+                .collect(Collectors.joining());
     }
 }

@@ -42,7 +42,8 @@ final class RebalanceService extends RebalancerGrpc.RebalancerImplBase {
     @Override
     public void listRebalancePlan(ListRebalancePlanRequest request,
             StreamObserver<ListRebalancePlanResponse> observer) {
-        AdminService.answer("ListRebalancePlan", observer, () -> plan(rebalancer.plan(wish(request.getScope()))));
+        AdminService.answer("ListRebalancePlan", observer, 
+                () -> plan(rebalancer.plan(wish(request.getScope()), () -> {})));
     }
 
     @Override

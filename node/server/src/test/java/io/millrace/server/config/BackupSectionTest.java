@@ -119,18 +119,21 @@ final class BackupSectionTest {
         BackupPlaces places = places();
         BackupPlace place = places.resolve("S3", List.of("http://127.0.0.1:1/b/it's/", "k", "secret"));
         assertThat(place).hasToString("S3('http://127.0.0.1:1/b/it\\'s')")
-                .isEqualTo(BackupPlace.decode(place.encode()));
+                .isEqualTo(afterMessage(place));
         assertThat(places.find(place.child("2").text(), place).parent()).hasValue(place);
         assertThatThrownBy(() -> places.find("S3('http://127.0.0.1:2/b')", place))
                 .hasMessageContaining("own credentials");
     }
 
+    private static BackupPlace afterMessage(BackupPlace place) {
+        return BackupPlace.IN_MESSAGES.toStored().andThen(BackupPlace.IN_MESSAGES.fromStored()).apply(place);
+    }
+
     @Test
     void aLinkGetsTheKeysOfACollectionOnlyBelowItsUrl() {
         BackupPlaces places = places();
-        BackupPlace team = BackupPlace.decode(places.resolve("S3", List.of("http://127.0.0.1:1/b/team", "k", "secret"))
-                .withKeysBelow("http://127.0.0.1:1/b/team/")
-                .encode());
+        BackupPlace team = afterMessage(places.resolve("S3", List.of("http://127.0.0.1:1/b/team", "k", "secret"))
+                .withKeysBelow("http://127.0.0.1:1/b/team/"));
         BiFunction<BackupPlace, String, BackupPlace> follow = (from, where) -> new BackupLink("0".repeat(32), where)
                 .follow(from, places, from);
 

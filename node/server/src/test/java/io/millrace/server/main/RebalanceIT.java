@@ -42,6 +42,7 @@ final class RebalanceIT {
             aNewKeyMovesTheRows();
             aRepeatIsStoredOnceAfterItsSlotHasMoved();
             aRemovalCanBeStoppedAndUndone();
+            statementsDoTheSame();
             mergesMakeStrays();
             aStoppedShardKeepsItsRowsForALake();
             aShardIsRemovedOnceNothingIsLeft();
@@ -63,10 +64,16 @@ final class RebalanceIT {
     private void aRefusedTableStaysWhileTheOthersMove() throws Exception {
         assertThat(admin(1, "rebalance")).containsPattern("default.events +whole parts +01 +02")
                 .contains("default.users cannot move");
+        assertThat(first.ask("SYSTEM START SHARD REBALANCE SETTINGS dry_run = 1")).contains("parts\tdefault.events\t01\t02",
+                "refused\tdefault.users", "remedy\tdefault.users\t\t\t\tCREATE TABLE", "shard\t\t\t02");
+        assertThat(first.ask("SYSTEM START SHARD REBALANCE SETTINGS dryrun = 1")).contains("Code: 115", "dryrun");
+        assertThat(first.ask("SELECT count() FROM system.rebalance")).isEqualTo("0");
         assertThat(second.ask("SELECT count() FROM events")).isEqualTo("0");
         assertThat(admin(1, "rebalance start")).contains("Incomplete", "default.users cannot move");
         second.await("SELECT count() BETWEEN 400 AND 600 FROM events", "1");
         assertThat(first.ask(EVENTS)).isEqualTo("1000\t499500");
+        assertThat(first.ask("SELECT state, moves > 0, refusals[1].table FROM system.rebalance"))
+                .isEqualTo("INCOMPLETE\t1\tdefault.users");
     }
 
     private void theRemedyLetsItMove() throws Exception {
@@ -131,6 +138,17 @@ final class RebalanceIT {
                 "\"leavingShards\" : [ ]");
     }
 
+    private void statementsDoTheSame() throws Exception {
+        String status = "SELECT state, max_bytes_per_second, length(leaving_shards) FROM system.rebalance";
+        assertThat(first.ask("SYSTEM START SHARD REBALANCE TABLE users_all")).contains("default.users_all has the engine");
+        first.run("SYSTEM START SHARD REBALANCE REMOVE SHARD '01' SETTINGS max_bytes_per_second = 1");
+        second.await(status, "RUNNING\t1\t1");
+        second.run("SYSTEM STOP SHARD REBALANCE");
+        first.await(status, "STOPPED\t1\t1");
+        second.run("SYSTEM START SHARD REBALANCE KEEP SHARD '01' SETTINGS max_bytes_per_second = 0");
+        first.await(status, "DONE\t0\t0");
+    }
+
     /** They wait in the outbox of shard 01 until that leaves. */
     private void aStoppedShardKeepsItsRowsForALake() throws Exception {
         first.run("CREATE TABLE lake (n UInt8) ENGINE = IcebergLocal('lake')"
@@ -153,6 +171,7 @@ final class RebalanceIT {
         assertThat(admin(0, "rebalance start")).contains("Shard 01 is empty and removed", "SYSTEM DROP REPLICA 's1r1'");
         assertThat(second.ask("SELECT count(), sum(v) FROM users FINAL")).isEqualTo("4096\t8292");
         assertThat(second.ask("SELECT n FROM sums")).isEqualTo("5");
+        assertThat(second.ask("SELECT removed_shards FROM system.rebalance")).isEqualTo("[('01',['s1r1'])]");
         assertThat(second.ask("SELECT count(), sum(id) FROM events")).isEqualTo("1000\t499500");
         assertThat(second.ask("SELECT count(), sum(n) FROM file('lake/data/**/*.parquet')")).isEqualTo("2\t3");
         first.run("CREATE MATERIALIZED VIEW fed TO lake AS SELECT n FROM feed");

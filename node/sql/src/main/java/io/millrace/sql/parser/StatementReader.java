@@ -74,7 +74,7 @@ final class StatementReader {
             // It is ALTER TABLE … UPDATE, but the next query on any live node must see the new values.
             settings.addFirst(new Setting("mutations_sync", Literal.IntegerLiteral.of(3)));
         }
-        return withOutput(statement, context.outputClause(), settings, dataOffset);
+        return SystemReader.withOwnSettings(withOutput(statement, context.outputClause(), settings, dataOffset));
     }
 
     /** @param earlier settings that those of the clauses override */

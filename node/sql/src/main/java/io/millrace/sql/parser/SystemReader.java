@@ -2,8 +2,11 @@ package io.millrace.sql.parser;
 
 import io.millrace.sql.grammar.SqlParserGrammar.SystemContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SystemWordContext;
+import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.RebalanceClause;
 import io.millrace.sql.syntax.SeekClause;
+import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement.SystemCommand;
 import io.millrace.sql.syntax.SystemAction;
 import io.millrace.values.error.ErrorCode;
@@ -14,6 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class SystemReader {
 
     private static final String QUOTED = "(?s)'.*";
+    private static final String NAME = "(?s)[^.,].*";
     private static final List<String> MODIFIERS = List.of("STRICT", "LIGHTWEIGHT", "PULL", "FROM", "TABLE", "DATABASE",
             "ZKPATH", "ALL", "IF", "EXISTS");
 
@@ -35,7 +41,28 @@ final class SystemReader {
         return new SystemReader(context.systemWord().stream().map(SystemWordContext::getText).toList()).read();
     }
 
+    /** Moves the settings of SYSTEM START SHARD REBALANCE from the query to the command. The grammar cannot tell them apart. */
+    static ParsedStatement withOwnSettings(ParsedStatement parsed) {
+        if (!(parsed.statement() instanceof SystemCommand command) || command.rebalance() == null) {
+            return parsed;
+        }
+        Predicate<Setting> isOwn = setting -> List.of(RebalanceClause.RATE, RebalanceClause.DRY_RUN)
+                .contains(setting.name());
+        RebalanceClause bare = command.rebalance();
+        RebalanceClause clause = new RebalanceClause(bare.tables(), bare.removedShards(), bare.keptShards(),
+                parsed.settings().stream().filter(isOwn).toList());
+        return new ParsedStatement(
+                new SystemCommand(command.action(), null, null, command.cluster(), List.of(), null, clause),
+                parsed.format(), parsed.settings().stream().filter(isOwn.negate()).toList(), parsed.dataOffset());
+    }
+
     private SystemCommand read() {
+        if (skip("START", "SHARD", "REBALANCE")) {
+            return rebalance(SystemAction.START_SHARD_REBALANCE);
+        }
+        if (skip("STOP", "SHARD", "REBALANCE")) {
+            return rebalance(SystemAction.STOP_SHARD_REBALANCE);
+        }
         if (tokens.contains(",") && !startsWith(List.of("FLUSH", "LOGS"))) {
             throw new UserException(ErrorCode.SYNTAX_ERROR,
                     "Syntax error: unexpected comma in SYSTEM " + tokens.getFirst());
@@ -79,6 +106,48 @@ final class SystemReader {
         return new SystemCommand(action, target, argument, cluster, modifiers, null);
     }
 
+    private SystemCommand rebalance(SystemAction action) {
+        String cluster = skip("ON", "CLUSTER") ? word(rebalanceOperand(NAME)) : null;
+        RebalanceClause clause = action == SystemAction.STOP_SHARD_REBALANCE ? null
+                : new RebalanceClause(listAfter(this::rebalancedTable, "TABLE"), listAfter(this::shard, "REMOVE", "SHARD"),
+                        listAfter(this::shard, "KEEP", "SHARD"), List.of());
+        if (next < tokens.size()) {
+            throw badRebalance();
+        }
+        return new SystemCommand(action, null, null, cluster, List.of(), null, clause);
+    }
+
+    /** Empty unless these words come next. */
+    private <T> List<T> listAfter(Supplier<T> item, String... words) {
+        List<T> items = new ArrayList<>();
+        for (boolean hasMore = skip(words); hasMore; hasMore = skip(",")) {
+            items.add(item.get());
+        }
+        return items;
+    }
+
+    private QualifiedName rebalancedTable() {
+        String first = word(rebalanceOperand(NAME));
+        return skip(".") ? QualifiedName.of(first, word(rebalanceOperand(NAME))) : QualifiedName.of(first);
+    }
+
+    private String shard() {
+        return word(rebalanceOperand(QUOTED));
+    }
+
+    private String rebalanceOperand(String pattern) {
+        if (next == tokens.size() || !tokens.get(next).matches(pattern)) {
+            throw badRebalance();
+        }
+        return tokens.get(next++);
+    }
+
+    private UserException badRebalance() {
+        return new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: unexpected "
+                + (next < tokens.size() ? tokens.get(next) : "end") + ". Expected SYSTEM STOP SHARD REBALANCE, or"
+                + " SYSTEM START SHARD REBALANCE [TABLE t, ...] [REMOVE SHARD 'name', ...] [KEEP SHARD 'name', ...]");
+    }
+
     private SystemCommand seek() {
         if (next == tokens.size() || tokens.get(next).equals(".")) {
             throw badSeek();
@@ -104,10 +173,10 @@ final class SystemReader {
                 new SeekClause(topic, partition, to, value));
     }
 
-    private boolean skip(String word) {
-        boolean isNext = next < tokens.size() && tokens.get(next).equalsIgnoreCase(word);
+    private boolean skip(String... words) {
+        boolean isNext = startsWith(List.of(words));
         if (isNext) {
-            next++;
+            next += words.length;
         }
         return isNext;
     }
@@ -133,12 +202,13 @@ final class SystemReader {
                         || upper.equals("EXISTS") || upper.equals("ALL") && next + 1 == tokens.size());
     }
 
+    /** Whether the tokens that are not read yet do. */
     private boolean startsWith(List<String> command) {
-        if (command.size() > tokens.size()) {
+        if (next + command.size() > tokens.size()) {
             return false;
         }
         for (int i = 0; i < command.size(); i++) {
-            if (!tokens.get(i).equalsIgnoreCase(command.get(i))) {
+            if (!tokens.get(next + i).equalsIgnoreCase(command.get(i))) {
                 return false;
             }
         }

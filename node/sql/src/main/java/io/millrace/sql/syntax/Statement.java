@@ -124,11 +124,26 @@ public sealed interface Statement
      * @param argument a text in quotes ({@code DROP REPLICA 'r'}), or null
      * @param modifiers further words in upper case: {@code STRICT}, {@code LIGHTWEIGHT}
      * @param seek null unless the command is {@code SEEK}
+     * @param rebalance null unless the command is {@code START SHARD REBALANCE}
      */
     record SystemCommand(SystemAction action, @Nullable QualifiedName target, @Nullable String argument,
-            @Nullable String cluster, List<String> modifiers, @Nullable SeekClause seek) implements Statement {
+            @Nullable String cluster, List<String> modifiers, @Nullable SeekClause seek,
+            @Nullable RebalanceClause rebalance) implements Statement {
         public SystemCommand {
             modifiers = List.copyOf(modifiers);
+            if ((action == SystemAction.START_SHARD_REBALANCE) != (rebalance != null)) {
+                throw new IllegalArgumentException("action=" + action + " rebalance=" + rebalance);
+            }
+        }
+
+        /** Any command but {@code START SHARD REBALANCE}. */
+        public SystemCommand(SystemAction action, @Nullable QualifiedName target, @Nullable String argument,
+                @Nullable String cluster, List<String> modifiers, @Nullable SeekClause seek) {
+            this(action, target, argument, cluster, modifiers, seek, null);
+        }
+
+        public SystemCommand withoutCluster() {
+            return new SystemCommand(action, target, argument, null, modifiers, seek, rebalance);
         }
 
         /** For messages: {@code SYSTEM SYNC REPLICA}. */

@@ -183,6 +183,10 @@ final class StatementText {
         if (command.seek() != null) {
             out.text(" ").text(command.seek().text());
         }
+        if (command.rebalance() != null) {
+            out.text(command.rebalance().text());
+            queries.settings(command.rebalance().settings());
+        }
         if (!textFirst) {
             if (command.argument() != null) {
                 out.text(" ").text(SqlText.string(command.argument()));

@@ -51,6 +51,7 @@ final class SystemNeeds {
                 Privilege.SYSTEM_VIEWS;
             case SEEK -> Privilege.SYSTEM_SEEK_CONSUMERS;
             case REPLAY_DEAD_LETTERS -> Privilege.SYSTEM_REPLAY_DEAD_LETTERS;
+            case START_SHARD_REBALANCE, STOP_SHARD_REBALANCE -> Privilege.SYSTEM_REBALANCE;
             case STOP_MERGES, START_MERGES -> Privilege.SYSTEM_MERGES;
             case STOP_TTL_MERGES, START_TTL_MERGES -> Privilege.SYSTEM_TTL_MERGES;
             case STOP_CLEANUP, START_CLEANUP -> Privilege.SYSTEM_CLEANUP;

@@ -50,7 +50,8 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
 
     /** One node does them for all. */
     private static final Set<SystemAction> OF_CLUSTER = Set.of(SystemAction.SEEK, SystemAction.DROP_REPLICA,
-            SystemAction.FLUSH_DISTRIBUTED, SystemAction.RESTORE_REPLICA, SystemAction.RESTORE_DATABASE_REPLICA);
+            SystemAction.FLUSH_DISTRIBUTED, SystemAction.RESTORE_REPLICA, SystemAction.RESTORE_DATABASE_REPLICA,
+            SystemAction.START_SHARD_REBALANCE, SystemAction.STOP_SHARD_REBALANCE);
     /** One node does them for its shard. */
     private static final Set<SystemAction> OF_SHARD = Set.of(SystemAction.REPLAY_DEAD_LETTERS,
             SystemAction.FLUSH_OUTBOX,
@@ -197,8 +198,7 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
 
     private static Statement forOneNode(Statement statement) {
         return switch (statement) {
-            case Statement.SystemCommand s ->
-                new Statement.SystemCommand(s.action(), s.target(), s.argument(), null, s.modifiers(), s.seek());
+            case Statement.SystemCommand s -> s.withoutCluster();
             case Statement.Kill s -> new Statement.Kill(s.target(), null, s.where(), s.mode());
             case DdlStatement.Truncate s -> new DdlStatement.Truncate(s.ifExists(), s.name(), null, s.sync());
             default -> throw new IllegalArgumentException("not taken: " + statement.getClass().getSimpleName());
