@@ -36,7 +36,7 @@ public final class Activity {
     /** A statement between its start and its end. */
     public record RunningQuery(QueryFacts facts, QueryContext context) {}
 
-    /** How often statements have failed with a code. The rest is about the last of them. */
+    /** How often statements have failed with a code. The other fields describe the last such failure. */
     public record ErrorCount(ErrorCode code, long count, Instant time, String message, String queryId, String user) {}
 
     /** @param seesAll whether an unrestricted user may see the statements of other users */
@@ -77,12 +77,12 @@ public final class Activity {
         return running.size();
     }
 
-    /** Of all users. */
+    /** The ids of the running statements of all users. */
     public Set<String> runningIds() {
         return Set.copyOf(running.keySet());
     }
 
-    /** Of any user. */
+    /** Finds a running statement of any user. */
     public Optional<RunningQuery> find(String queryId) {
         return Optional.ofNullable(running.get(queryId));
     }
@@ -118,7 +118,7 @@ public final class Activity {
         return isAll ? _ -> true : viewer.user()::equals;
     }
 
-    /** The limits are on statements that clients sent to this node; 0 is none. */
+    /** The limits are on statements that clients sent to this node; 0 is no limit. */
     synchronized void add(RunningQuery query, long maxRunning, long maxOfUser) {
         String user = query.facts().user();
         long ofUser = maxOfUser == 0 ? 0

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns of the limits without effect that a profile or a statement has set since the node started, once for each. Thread-safe. */
+/** Warns once about each limit that has no effect but that a profile or a statement has set since the node started. Thread-safe. */
 public final class IdleLimits {
     public static final String FORMAT = "The limit {} was set, but it has no effect in this version";
     private static final Logger LOG = LoggerFactory.getLogger(IdleLimits.class);

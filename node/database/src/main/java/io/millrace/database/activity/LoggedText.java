@@ -11,7 +11,7 @@ public final class LoggedText {
 
     private final String text;
     private final boolean hasSecret;
-    /** 0 until somebody asks. */
+    /** Computed lazily; 0 until then. */
     private volatile long shapeHash;
 
     private LoggedText(String text, boolean hasSecret) {

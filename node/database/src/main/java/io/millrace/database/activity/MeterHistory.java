@@ -61,7 +61,7 @@ public final class MeterHistory {
             values[i] = Math.max(0, values[i] - totals[i]);
             totals[i] += values[i];
         }
-        if (sampleCount > 0) { // the first has no second before it
+        if (sampleCount > 0) { // the first sample has no predecessor to subtract
             seconds.add(new Second(now, new LongColumn(values, 0, values.length)));
         }
         if (sampleCount++ % ASYNC_EVERY_SECONDS == 0) {

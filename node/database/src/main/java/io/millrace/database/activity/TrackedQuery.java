@@ -33,7 +33,7 @@ public final class TrackedQuery {
     private final Activity activity;
     private final QueryRequest request;
     private final Instant startedAt = Instant.now();
-    /** Drawn once, so that the log has both events of a statement or none. */
+    /** The random number for log sampling. Drawn once, so that the log has both events of a statement or none. */
     private final double lot = ThreadLocalRandom.current().nextDouble();
     private SettingValues settings = SettingValues.DEFAULTS;
     private byte[] sent = new byte[0];
@@ -60,7 +60,7 @@ public final class TrackedQuery {
         parsed = statement;
     }
 
-    /** It is a fragment of this query, and is shown with its text. */
+    /** Marks the statement as a fragment of this query, whose text is shown for it. */
     public void partOf(InitialQuery query) {
         initial = Optional.of(query);
     }
@@ -78,7 +78,7 @@ public final class TrackedQuery {
                     .filter(older -> older.facts().user().equals(request.principal().user()))
                     .ifPresent(older -> replace(older, query));
         }
-        // KILL is how an operator makes room. A fragment's query was let in already, and must not wait for itself.
+        // KILL is exempt, so that an operator can free a slot. A fragment's query is admitted already, and must not wait for itself.
         boolean isKill = parsed != null && parsed.statement() instanceof Statement.Kill;
         boolean isFree = initial.isPresent() || request.session().client().door() == ClientFacts.Door.LOCAL
                 || (parsed != null && Exemptions.makesRoom(parsed.statement(), settings));
@@ -127,7 +127,7 @@ public final class TrackedQuery {
                             result.resultBytes(), context.elapsedNs(), context.allowance().peakBytes()),
                     usage, failure);
         } finally {
-            activity.remove(query); // last: whoever waits for the end finds it in the log
+            activity.remove(query); // last, so that a thread that waits for the end finds the statement in the log
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
  * One line of the audit trail. It holds no secret.
  *
  * @param user   as it was offered, if the login failed
- * @param door   TCP, HTTP, gRPC or Local
+ * @param door   the interface: TCP, HTTP, gRPC or Local
  * @param action the statement, the admin RPC's method, or how the user logged in
  * @param reason of a failure
  */

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The newest events of one topic, in two files. Thread-safe: writers take turns, since the order of lines is the point. */
+/** The newest events of one topic, in two files. Thread-safe: writes are serialized, to keep the lines in order. */
 final class AuditFile {
-    /** What shares a bound. */
+    /** A group of events with its own files and size limit. */
     enum Topic {
         LOGINS, FAILED_LOGINS, DENIALS, CHANGES
     }

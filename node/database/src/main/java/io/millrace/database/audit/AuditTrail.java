@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a node's audit events. If they cannot be written, it says so and the work goes on. Thread-safe; not for event loops. */
+/** Takes a node's audit events. If they cannot be written, it logs that and the work goes on. Thread-safe; not for event loops. */
 public final class AuditTrail {
-    /** It keeps nothing. */
+    /** A trail that records nothing. */
     public static final AuditTrail NONE = new AuditTrail(Map.of(), InstantSource.system(), Meters.NONE);
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
@@ -31,13 +31,13 @@ public final class AuditTrail {
     private final Map<AuditFile.Topic, AuditFile> files;
     private final InstantSource clock;
     private final Counter lost;
-    /** The minute of the last listed login of those who log in with each request. */
+    /** For clients that log in with each request: the minute of their last recorded login. */
     private final Map<Caller, Long> recent = new ConcurrentHashMap<>();
     private volatile boolean isFailing;
 
     private record Caller(String user, String method, ClientFacts.Door door, InetAddress address) {}
 
-    /** What somebody has sent. The action is a statement without its secrets, or a method of the admin RPC with its arguments. */
+    /** A request of a user. The action is a statement without its secrets, or a method of the admin RPC with its arguments. */
     public record Act(String user, ClientFacts client, String queryId, String database, String action) {}
 
     private AuditTrail(Map<AuditFile.Topic, AuditFile> files, InstantSource clock, Meters meters) {
@@ -77,7 +77,7 @@ public final class AuditTrail {
         add(AuditEvent.Type.LOGIN_FAILURE, new Act(offeredUser, client, "", "", method), reason);
     }
 
-    /** Of a native connection. */
+    /** Records the end of a native connection. */
     public void logout(String user, ClientFacts client) {
         add(AuditEvent.Type.LOGOUT, new Act(user, client, "", "", ""), "");
     }
@@ -86,7 +86,7 @@ public final class AuditTrail {
         add(AuditEvent.Type.DENIAL, act, reason);
     }
 
-    /** Before the change is made, so that no crash can hide it. */
+    /** Call this before the change is made, so that no crash can hide it. */
     public void changing(Act act) {
         add(AuditEvent.Type.CHANGE, act, "");
     }

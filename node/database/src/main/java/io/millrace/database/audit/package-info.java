@@ -5,7 +5,7 @@
  * {@code <topic>.1.jsonl}. A line is one {@code AuditEvent} as JSON, with its version. So a flood of one kind pushes out no other.
  *
  * <h2>After a crash</h2> A change is synced before it is made, so none is missing, but one may be listed that the crash prevented. Other
- * events may be lost with the machine's power. A torn line is passed over.
+ * events may be lost with the machine's power. A torn line is skipped.
  */
 @NullMarked
 package io.millrace.database.audit;

@@ -78,7 +78,7 @@ public final class ClusterCuts implements Cuts {
     }
 
     private Cut ofCluster(Catalog catalog, List<TableEntry> tables, Runnable checkCancelled) {
-        services.kafka().ledgers().restores().finish(); // or ledgers could be missing for restored rows
+        services.kafka().ledgers().restores().finish(); // otherwise ledgers could be missing for restored rows
         Topology topology = storage.topologies().fresh();
         List<CutTarget> targets = tables.stream().flatMap(table -> CutTarget.of(table, topology).stream()).toList();
         requireNodes(targets);

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  *                   message of it was committed, whatever offset its group may have in Kafka later
  * @param tables     each wanted table that has a replica, for each shard, also if it is empty; an outbox only where there is one
  * @param mayRepeat  the tables that may have rows of messages after these ledgers
- * @param notices    for people: what the cut lacks
- * @param release    lets the files go; harmless to repeat
+ * @param notices    for the user: what the cut lacks
+ * @param release    releases the files; idempotent
  */
 public record Cut(String id, Instant time, Catalog catalog, List<Shard> shards, Map<UUID, Placement> placements,
         List<CutLedger> ledgers, List<CutTable> tables, Set<UUID> mayRepeat, List<String> notices,

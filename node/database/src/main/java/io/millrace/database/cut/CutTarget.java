@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A log that a cut wants, and what it is to the catalog. Pure.
+ * A table log that a cut includes, and the catalog table that it belongs to. Pure.
  *
  * @param shard as in {@link CutTable}
  */

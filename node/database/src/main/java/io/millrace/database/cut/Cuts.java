@@ -14,7 +14,7 @@ public interface Cuts {
      * @param tables         chooses the wanted tables by their UUIDs, and is asked again if the catalog changes meanwhile. A Kafka table
      *                       stands for its outbox; other tables without a replica add nothing
      * @param checkCancelled called often; it throws to end the attempt
-     * @throws UserException a shard is away, no live replica has a part, a table is detached, or the cluster keeps changing. It names them
+     * @throws UserException a shard is down, no live replica has a part, a table is detached, or the cluster keeps changing. It names them
      */
     Cut take(Function<Catalog, Set<UUID>> tables, Runnable checkCancelled);
 }

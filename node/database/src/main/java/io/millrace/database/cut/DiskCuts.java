@@ -33,8 +33,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The cut of a node in rescue mode: what its own disk has, with the offsets of its journal. Its tables stand still, but need not have stopped
- * at the same commit. The notices say what may be missing. For any thread.
+ * The cut of a node in rescue mode: what its own disk has, with the offsets of its journal. Its tables no longer change, but need not have
+ * stopped at the same commit. The notices say what may be missing. For any thread.
  */
 record DiskCuts(LiveTables live, TableServices services, NodeCuts files) {
     Cut take(Catalog catalog, List<TableEntry> tables) {
@@ -104,7 +104,7 @@ record DiskCuts(LiveTables live, TableServices services, NodeCuts files) {
         return table;
     }
 
-    /** With this node alone, which calls itself without an address. */
+    /** The shard with only this node, which calls itself without an address. */
     private static Shard ownShard(StorageServices storage) {
         WriterFence fence = storage.context().fence();
         NodeInfo self = NodeInfo.of(fence.node(), fence.installationId(), fence.instanceId(), "", 0, Map.of(),
@@ -127,7 +127,7 @@ record DiskCuts(LiveTables live, TableServices services, NodeCuts files) {
                             .allMatch(node -> node.shard().equals(storage.macros().shard())))
                     .isPresent();
         } catch (CorruptionException e) {
-            return false; // the offsets tell of the damage
+            return false; // the offsets report the damage
         }
     }
 }

@@ -48,7 +48,7 @@ public final class FeedingTables {
                 .toList();
     }
 
-    /** These, and all views and tables whose rows may reach them, also by way of a topic. */
+    /** These tables, and all views and tables whose rows may reach them, also through a topic. */
     public List<TableEntry> withAllBefore(Collection<QualifiedName> tables) {
         return walk(tables, _ -> true);
     }

@@ -36,7 +36,7 @@ public final class FrozenOffsets implements OffsetNote {
     /**
      * Empty if no Kafka table feeds the table.
      *
-     * @param notices is told why the offsets are not exact
+     * @param notices receives the reasons why the offsets are not exact
      */
     public static Optional<OffsetNote> of(TableEntry table, Catalog catalog, LiveTables live, TableServices services,
             Consumer<String> notices) {

@@ -60,7 +60,7 @@ record OffsetText(QualifiedName table, Optional<String> shard, Map<QualifiedName
         }
     }
 
-    /** It has several ledgers if Kafka clusters share their names. */
+    /** A topic partition has several ledgers if Kafka clusters share their names. */
     private static List<Object> topicPartition(CutLedger ledger) {
         return List.of(ledger.key().topic(), ledger.key().topicPartition());
     }

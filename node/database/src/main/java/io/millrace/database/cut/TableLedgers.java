@@ -130,7 +130,7 @@ final class TableLedgers {
                 .collect(Collectors.toSet());
     }
 
-    /** For people: whose ledgers may be missing. */
+    /** Messages for the user: the tables whose ledgers may be missing. */
     List<String> notices() {
         return notices.stream().distinct().toList();
     }

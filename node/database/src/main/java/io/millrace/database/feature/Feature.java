@@ -4,9 +4,9 @@ import io.millrace.catalog.definition.TableKind;
 import io.millrace.database.table.engine.TableEngines;
 import java.util.Map;
 
-/** Something that a node can do without. The server has the list of all. */
+/** An optional module of a node. The server has the list of all features. */
 public interface Feature {
-    /** Asked before anything else, because tables cannot be made without them. */
+    /** The feature's table engines. Called first, because tables cannot be created without them. */
     default Map<TableKind, TableEngines.Factory> engines() {
         return Map.of();
     }

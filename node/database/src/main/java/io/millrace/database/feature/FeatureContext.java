@@ -11,7 +11,7 @@ import io.millrace.database.table.definition.TableServices;
 import io.millrace.storage.cut.NodeCuts;
 import java.util.function.Supplier;
 
-/** What a feature builds its objects from. It is only for {@link Feature#register}; those objects take the parts that they use. */
+/** What a feature builds its objects from. It is only for {@link Feature#register}; those objects take only the services that they use. */
 public record FeatureContext(LiveTables tables, TableServices services, Supplier<Catalog> catalog, NodeFacts facts,
         QueryResources resources, Cuts cuts, NodeCuts heldCuts, Meters meters) {
     public StorageServices storage() {

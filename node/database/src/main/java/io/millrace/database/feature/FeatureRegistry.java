@@ -38,7 +38,7 @@ public final class FeatureRegistry {
         systemTables.add(tables);
     }
 
-    /** For {@code system.warnings}. It must not block. */
+    /** Adds a source of rows for {@code system.warnings}. It must not block. */
     public void addWarning(Supplier<Optional<ShardWarning>> warning) {
         warnings.add(warning);
     }
@@ -47,7 +47,7 @@ public final class FeatureRegistry {
         ddlHooks.add(hook);
     }
 
-    /** Gives the node the one object of a type that it asks for: {@link TopicTables}, or what answers a service of the admin RPC. */
+    /** Registers the one instance of a type that the node looks up: {@link TopicTables}, or the backend of a service of the admin RPC. */
     public <T> void provide(Class<T> type, T object) {
         if (provided.putIfAbsent(type, object) != null) {
             throw new IllegalStateException("two features provide " + type.getSimpleName());
@@ -74,7 +74,7 @@ public final class FeatureRegistry {
         return started;
     }
 
-    // The rest is for the node.
+    // The node calls the methods below; features do not.
 
     public List<ShardWarning> warnings() {
         return warnings.stream().flatMap(warning -> warning.get().stream()).toList();

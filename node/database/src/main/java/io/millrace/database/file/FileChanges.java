@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The changes of files that are under way on this node; see the package. Thread-safe. */
+/** The changes of files that are in progress on this node; see the package. Thread-safe. */
 final class FileChanges {
     private static final Logger LOG = LoggerFactory.getLogger(FileChanges.class);
     private static final Pattern NOTE = Pattern.compile("([0-9a-f-]{36})(?:@(\\d{1,18})@(\\d{1,18}))?");
@@ -62,7 +62,7 @@ final class FileChanges {
         return Files.move(note, note.resolveSibling(note.getFileName() + "@" + targetBytes + "@" + stagedFrom));
     }
 
-    /** The node keeps room only on its own disk. */
+    /** Free space is reserved only on the node's own disk. */
     LongFunction<Optional<String>> refusalIn(Path directory) throws IOException {
         return Files.getFileStore(directory).equals(Files.getFileStore(notes)) ? refusal : _ -> Optional.empty();
     }
@@ -87,7 +87,7 @@ final class FileChanges {
         }
     }
 
-    /** Step 2. The thread before this one only copies a file, so the wait needs no deadline but the statement's. */
+    /** Step 2. The thread ahead of this one only copies a file, so the statement's deadline is enough for the wait. */
     synchronized void begin(Path target, Runnable checkRunning) {
         while (changing.putIfAbsent(target, Long.MAX_VALUE) != null) {
             checkRunning.run();

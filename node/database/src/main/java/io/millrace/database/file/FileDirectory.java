@@ -40,7 +40,7 @@ public final class FileDirectory {
         this.changes = changes;
     }
 
-    /** Goes by the text alone, so a link on the way may still lead out. */
+    /** Resolves the path by its text alone, so a symbolic link in it may still lead outside. */
     public Path resolve(String written, ErrorCode ifOutside) {
         Path path;
         try {
@@ -146,7 +146,7 @@ public final class FileDirectory {
         return PathGlob.parse(pattern);
     }
 
-    /** Without links. Its end need not exist. */
+    /** The path with symbolic links resolved. Its last names need not exist. */
     private Path real(Path path) {
         try {
             Path real = withoutLinks(path);
@@ -154,7 +154,7 @@ public final class FileDirectory {
                 return real;
             }
         } catch (NoSuchFileException _) {
-            // A link to nowhere gets the same answer, which so tells nothing about what exists outside.
+            // A dangling link gets the same answer, so the answer reveals nothing about what exists outside.
         } catch (IOException e) {
             throw failure(ErrorCode.CANNOT_OPEN_FILE, "open", path, e);
         }

@@ -7,7 +7,7 @@ public interface FileSet extends AutoCloseable {
     List<DataFile> files();
 
     /**
-     * Tells which of them will be opened, so that they can be fetched ahead.
+     * Announces which files will be opened, so that they can be prefetched.
      *
      * @param isColumnar whether only parts of each file will be read
      */

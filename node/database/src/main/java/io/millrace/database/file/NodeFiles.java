@@ -30,12 +30,12 @@ public final class NodeFiles {
         this.user = new FileDirectory(userFiles, "user_files_path", changes);
     }
 
-    /** Undoes the inserts that a crash has broken off. Call it before any file is used. */
+    /** Undoes the inserts that a crash has interrupted. Call it before any file is used. */
     public void recover() {
         changes.recover();
     }
 
-    /** Those that statements and definitions may name. */
+    /** The directory of the files that statements and definitions may name. */
     public FileDirectory user() {
         return user;
     }

@@ -15,9 +15,9 @@ import java.util.TreeMap;
  * that is not read is not fetched. Owned by one thread.
  */
 final class ObjectContent implements DataFile.Content {
-    /** More bytes cost less than a second request would. */
+    /** Up to this size, fetching unneeded bytes costs less than a second request. */
     private static final int SMALL_BYTES = 64 << 10;
-    /** What a piece counts at least, which bounds their number. */
+    /** The minimum size that a piece is charged, which bounds the number of pieces. */
     private static final int LEAST_COST_BYTES = 4 << 10;
     private static final int PIECES_AHEAD = 3;
 
@@ -25,7 +25,7 @@ final class ObjectContent implements DataFile.Content {
     private final StoredObject object;
     private final Allowance memory;
     private final long mostBytes;
-    /** By their starts. They do not overlap. */
+    /** Keyed by start offset. The pieces do not overlap. */
     private final TreeMap<Long, Piece> pieces = new TreeMap<>();
     private long pieceBytes;
     private long heldBytes;
@@ -111,7 +111,7 @@ final class ObjectContent implements DataFile.Content {
         return fetch(position, end);
     }
 
-    /** Only with room to spare. */
+    /** Prefetches only if the memory limit leaves room. */
     private void fetchAfter(Piece piece, long expectedEnd) {
         long start = piece.endExclusive;
         for (int i = 0; i < PIECES_AHEAD && start < expectedEnd; i++) {
@@ -128,14 +128,14 @@ final class ObjectContent implements DataFile.Content {
         }
     }
 
-    /** The first is short, for whoever wants only a sample. */
+    /** The first piece is short, for readers that want only a sample. */
     private long endOfPiece(long start, long expectedEnd) {
         long most = start == 0 ? Math.max(SMALL_BYTES, pieceBytes / 4) : pieceBytes;
         return Math.min(Math.min(start + most, expectedEnd),
                 Objects.requireNonNullElse(pieces.higherKey(start), sizeBytes()));
     }
 
-    /** Small ones stay: a reader takes a header with some bytes after it, and then those again. */
+    /** Small pieces are kept: a reader takes a header with some bytes after it, and then those again. */
     private void dropSpent() {
         pieces.values()
                 .stream()

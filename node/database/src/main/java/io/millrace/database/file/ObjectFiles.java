@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Objects as files. While one is read, the first bytes of the next ones are on their way. Owned by one thread. */
+/** Objects as files. While one is read, the first bytes of the next ones are prefetched. Owned by one thread. */
 public final class ObjectFiles implements FileSet {
     private static final int MAX_AHEAD = 16;
     private static final long MIN_BYTES = 1 << 20;
@@ -21,7 +21,7 @@ public final class ObjectFiles implements FileSet {
     private final ObjectStore store;
     private final String folder;
     private final Allowance memory;
-    /** For the object that is being read. All that wait have half as much together. */
+    /** The memory limit of the object that is being read. All prefetched objects together get half as much. */
     private final long mostBytes;
     private final List<DataFile> files;
     private final Map<DataFile, ObjectContent> ahead = new HashMap<>();
@@ -53,7 +53,7 @@ public final class ObjectFiles implements FileSet {
         this.isColumnar = areColumnar;
     }
 
-    /** It begins with few, so that a LIMIT wastes little. */
+    /** Prefetches few objects at first, so that a LIMIT wastes little. */
     private void fetchAhead() {
         int count = (int) Math.min(MAX_AHEAD, 2L * ++openedCount);
         while (ahead.size() < count && expected.hasNext()) {

@@ -28,7 +28,7 @@ public final class StagedFile implements AutoCloseable {
         APPEND,
         /** The same, and the target's last line gets a line feed if it has none. */
         APPEND_LINES,
-        /** In the next of the {@link NumberedFiles}. */
+        /** They go into the next of the {@link NumberedFiles}. */
         PUT_BESIDE, REFUSE
     }
 
@@ -66,7 +66,7 @@ public final class StagedFile implements AutoCloseable {
         };
     }
 
-    /** The bytes so far belong only at the beginning of a file. */
+    /** Marks the bytes written so far as the header, which belongs only at the beginning of a file. */
     public void endHeader() {
         headerBytes = sizeBytes;
     }
@@ -124,7 +124,7 @@ public final class StagedFile implements AutoCloseable {
 
     private boolean change(IfFilled ifFilled) throws IOException {
         boolean exists = Files.exists(target);
-        if (exists && !Files.isWritable(target)) { // a rename would not ask
+        if (exists && !Files.isWritable(target)) { // a rename would ignore the target's permissions
             throw new AccessDeniedException(target.toString());
         }
         IfFilled action = exists && Files.size(target) > 0 ? ifFilled : IfFilled.REPLACE;

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An object on its way into a store, which shows it at the commit. Failures are {@code UserException}s. Owned by one thread. */
+/** An object that is being uploaded, and becomes visible at the commit. Failures are {@code UserException}s. Owned by one thread. */
 public final class StagedObject implements AutoCloseable {
     private static final int FIRST_BUFFER_BYTES = 64 << 10;
     /** Each full buffer is passed to another thread, and on a busy machine that takes milliseconds. */
@@ -55,7 +55,7 @@ public final class StagedObject implements AutoCloseable {
         return key;
     }
 
-    /** About what it has in memory: the piece that is not sent yet. */
+    /** Its approximate memory use: the bytes that are not sent yet. */
     public long heldBytes(S3Limits ofStore) {
         return buffer.array().length + Math.min(2 * sizeBytes, ofStore.nextPieceBytes(0, sizeBytes));
     }

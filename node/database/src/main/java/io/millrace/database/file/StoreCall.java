@@ -11,8 +11,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * A call of an object store on a light thread, so that a statement can do other work meanwhile, and can stop while the store is silent.
- * Owned by the thread that starts it.
+ * A call of an object store on a virtual thread, so that a statement can do other work meanwhile, and can stop while the store does not
+ * respond. Owned by the thread that starts it.
  */
 final class StoreCall<T> {
     private static final long CHECK_EVERY_MS = 20;
@@ -42,7 +42,7 @@ final class StoreCall<T> {
             try {
                 return result.get(CHECK_EVERY_MS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException _) {
-                // time to ask the statement again
+                // check again whether the statement was cancelled
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new UserException(ErrorCode.ABORTED, "Interrupted while waiting for S3", e);
@@ -55,7 +55,7 @@ final class StoreCall<T> {
         }
     }
 
-    /** Does not wait. An interrupt closes the socket of a light thread. */
+    /** Does not wait. An interrupt closes the socket of a virtual thread. */
     void abandon() {
         thread.interrupt();
     }

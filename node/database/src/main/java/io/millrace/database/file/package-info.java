@@ -5,7 +5,7 @@
  *
  * <h2>Terms</h2>
  * The <em>target</em> is the file that an INSERT is for. A <em>staged file</em> has the new bytes until they are complete. A
- * <em>note</em> tells the next start that there is one.
+ * <em>note</em> is a marker file by which the next start finds a staged file.
  *
  * <h2>Layout</h2>
  * <pre>
@@ -21,7 +21,7 @@
  * <li>Write the note, then the staged file, and sync that.
  * <li>Wait until no other thread changes the target.
  * <li>If the target is missing, empty or to be replaced, rename the staged file to it. Otherwise rename and sync the note, append and
- * sync. If that fails, cut the target back.
+ * sync. If that fails, truncate the target.
  * <li>Delete the staged file, then the note.
  * </ol>
  *
@@ -30,7 +30,7 @@
  * until the node starts. Only one process may append to a file.
  *
  * <h2>After a crash</h2>
- * The start does step 4 for each note. Before that, it cuts the target back if that ends with a part of the staged bytes. So a finished
+ * The start does step 4 for each note. Before that, it truncates the target if that ends with a part of the staged bytes. So a finished
  * append stays, and so does a file that somebody has changed in the meantime.
  */
 @NullMarked

@@ -23,7 +23,7 @@ public final class KafkaGauges {
         this.node = node;
     }
 
-    /** Shows them in {@code meters}, for as long as the node runs. */
+    /** Registers the gauges in {@code meters}, for as long as the node runs. */
     public static void showIn(Meters meters, NodeFacts node, InstantSource clock) {
         OutboxGauges.showIn(meters, node);
         KafkaGauges gauges = new KafkaGauges(node);
@@ -59,7 +59,7 @@ public final class KafkaGauges {
                 () -> node.consumers().stream().mapToLong(c -> c.assignments().size()).sum());
     }
 
-    /** A number of one topic partition whose position is known. */
+    /** Reads one gauge value of a topic partition whose position is known. */
     private interface Question {
         double answer(long committedOffset, Standing standing);
     }
@@ -131,7 +131,7 @@ public final class KafkaGauges {
                         "state", labels.get(2)));
     }
 
-    /** Each table has all states, so that an alert sees one end. */
+    /** Reports every state for each table, also with count 0, so that an alert sees a state end. */
     private void consumers(Meters.Reader to) {
         Map<List<String>, Map<ConsumerState, Integer>> counts = new HashMap<>();
         for (ConsumerStatus consumer : node.consumers()) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Numbers that only Linux tells, in {@code /proc}. Other systems do not show them. Any thread. */
+/** Gauges from Linux's {@code /proc}. They are absent on other systems. Any thread. */
 final class LinuxGauges {
     private static final Logger LOG = LoggerFactory.getLogger(LinuxGauges.class);
     private static final Path IO = Path.of("/proc/self/io");
@@ -73,7 +73,7 @@ final class LinuxGauges {
         }
     }
 
-    /** Turns the kernel's tick counts into shares of the time between two looks. */
+    /** Turns the kernel's tick counts into shares of the time between two readings. */
     private static final class CpuShares {
         static final int STATES = 8;
         /** Fewer ticks would give a coarse answer, so the last one stays. */

@@ -12,7 +12,7 @@ import io.millrace.storage.mergescheduler.TableMerges;
 public final class MergeMeters {
     private MergeMeters() {}
 
-    /** Shows them in {@code meters}, for as long as the node runs. */
+    /** Registers the meters in {@code meters}, for as long as the node runs. */
     public static void showIn(Meters meters, Merges merges) {
         MergeHistory history = merges.history();
         meters.gauge("ClickHouseMetrics_Merge", "Running merges.", () -> history.running().size());

@@ -19,7 +19,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** What the replicated tables have here, and what they miss. Any thread. */
+/** Gauges of the parts that the replicated tables have on this node, and of those that they lack. Any thread. */
 public final class TableGauges {
     private final NodeFacts node;
     private final Ticker ticker;
@@ -31,7 +31,7 @@ public final class TableGauges {
         this.ticker = ticker;
     }
 
-    /** Shows them in {@code meters}, for as long as the node runs. */
+    /** Registers the gauges in {@code meters}, for as long as the node runs. */
     public static void showIn(Meters meters, NodeFacts node, Ticker ticker) {
         TableGauges gauges = new TableGauges(node, ticker);
         gauges.sizes(meters);
@@ -91,7 +91,7 @@ public final class TableGauges {
                 table.entry().database(), "table", table.entry().name().name()));
     }
 
-    /** Of each table's own; all are looked at once, as there may be many tables and many fetches. */
+    /** The fetches of each table. All are read in one pass, as there may be many tables and many fetches. */
     private Meters.Series ofFetches(ToDoubleFunction<List<Fetch>> question) {
         return to -> {
             Map<TableReplica, List<Fetch>> fetches = node.fetches().stream().collect(groupingBy(Fetch::table));

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 public final class TierGauges {
     private TierGauges() {}
 
-    /** Shows it in {@code meters}, for as long as the node runs. */
+    /** Registers the gauges in {@code meters}, for as long as the node runs. */
     public static void showIn(Meters meters, Supplier<Catalog> catalog, Tiers tiers) {
         meters.gauges("millrace_table_parts_to_move",
                 "Settled parts that belong on another disk, and are not there yet.",

@@ -1,6 +1,6 @@
 /**
- * What a running node tells of itself when somebody looks: its process, its tables, what is fetched and what is consumed. It is asked
- * by whoever reads the list of {@link io.millrace.database.meter}; nothing here runs by itself.
+ * The gauges of a running node: its process, tables, fetches and consumers. They are computed when the meters of
+ * {@link io.millrace.database.meter} are read; nothing here runs in the background.
  */
 @NullMarked
 package io.millrace.database.gauge;

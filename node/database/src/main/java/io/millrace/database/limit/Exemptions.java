@@ -18,7 +18,7 @@ import io.millrace.sql.syntax.TypeName;
 import java.util.List;
 import java.util.Set;
 
-/** The statements that run at a limit, because they show it or make room. */
+/** The statements that still run when a limit is reached, because they show the usage or free capacity. */
 public final class Exemptions {
     private static final Set<String> OF_QUOTAS = Set.of("one", "quotas", "quota_limits", "quota_usage", "quotas_usage");
     private static final Set<String> CHEAP_CALLS = Set.of("equals", "notEquals", "less", "lessOrEquals", "greater",
@@ -57,8 +57,8 @@ public final class Exemptions {
     }
 
     /**
-     * Whether it reads no other table, and costs no more than its text is long. The parts that are allowed are listed, because there are
-     * many others: a user's function or a table filter may have a subquery, and {@code range} or WITH FILL make rows out of nothing.
+     * Whether it reads no other table, and costs no more than its text is long. The allowed syntax is listed, because there is much that is
+     * not: a user's function or a table filter may have a subquery, and {@code range} or WITH FILL make rows out of nothing.
      */
     private static boolean isPlain(Record root, SettingValues settings) {
         return settings.get(QuerySettings.ADDITIONAL_TABLE_FILTERS).equals("{}")

@@ -33,7 +33,7 @@ public final class QuotaAccount {
     private final ZoneId zone;
     private @Nullable QueryContext running;
     private boolean isFree;
-    /** Only a query is stopped for its result. Other statements answer when their work is done, and an error would deny that. */
+    /** Only a query is failed for the size of its result. Other statements answer when their work is done, so an error would mislead. */
     private List<QuotaResource> checkedWithResult = List.of();
 
     /** @param key empty if the client should have sent one */

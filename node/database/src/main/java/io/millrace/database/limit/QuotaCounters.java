@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /** The counters of one quota, by key and interval. Thread-safe. */
 final class QuotaCounters {
-    /** Clients choose keys. Further ones share {@link #OTHER_KEYS}, so that they neither fill the heap nor push a counter out. */
+    /** Clients choose keys. Those beyond this limit share {@link #OTHER_KEYS}, so that they neither fill the heap nor evict counters. */
     static final int MAX_KEYS = 10_000;
     static final String OTHER_KEYS = "(other keys)";
 

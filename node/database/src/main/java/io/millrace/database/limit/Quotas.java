@@ -39,7 +39,7 @@ public final class Quotas {
     /**
      * For one statement, with all quotas whose TO means the user.
      *
-     * @param present asked under the lock, so that no late caller brings an earlier version back
+     * @param present called under the lock, so that no late caller brings an earlier version back
      * @param zone of times in messages
      */
     public QuotaAccount open(Supplier<Directory> present, Principal principal, ClientFacts client,
@@ -74,7 +74,7 @@ public final class Quotas {
         if (applying.size() > MAX_REMEMBERED_USERS) {
             applying.clear();
         }
-        // A token may call a user like a role. That does not free it of the quotas that except the role.
+        // A token may give a user the name of a role. That does not exempt the user from quotas that except the role.
         String named = directory.roles().get(principal.user()).isPresent() ? "" : principal.user();
         return applying.computeIfAbsent(new Holder(named, principal.rights().enabledRoles()),
                 holder -> all.stream()

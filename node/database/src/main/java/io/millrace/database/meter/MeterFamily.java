@@ -8,21 +8,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What stands under one name; labels are names and values in turn. */
+/** All meters with one name. Labels are given as alternating names and values. */
 public sealed interface MeterFamily {
     String name();
 
     String help();
 
-    /** Whether values only rise while the node runs: by the name, whoever keeps the value. */
+    /** Whether values only rise while the node runs. The name decides, not where the value is stored. */
     default boolean isCounter() {
         return name().endsWith("_total") || name().startsWith(ClickHouseNames.EVENTS);
     }
 
-    /** All single values of now; none of a histogram. Any thread. */
+    /** The current values; none for a histogram. Any thread. */
     void read(Meters.Reader to);
 
-    /** Counters that live here. */
+    /** Counters whose values are stored in this family. */
     record Counters(String name, String help, Map<List<String>, Counter> byLabels) implements MeterFamily {
         @Override
         public void read(Meters.Reader to) {
@@ -30,7 +30,7 @@ public sealed interface MeterFamily {
         }
     }
 
-    /** Values that others keep, and are asked for. Of two with the same labels, such as a topic partition that passes from one consumer to another, the first counts. */
+    /** Values read by callback. Of two with the same labels, as when a topic partition passes between consumers, the first counts. */
     record Asked(String name, String help, Meters.Series series) implements MeterFamily {
         @Override
         public void read(Meters.Reader to) {
@@ -43,7 +43,7 @@ public sealed interface MeterFamily {
         }
     }
 
-    /** Histograms that live here. */
+    /** Histograms whose values are stored in this family. */
     record Histograms(String name, String help, Map<List<String>, Histogram> byLabels) implements MeterFamily {
         @Override
         public void read(Meters.Reader to) {

@@ -17,7 +17,7 @@ public final class PrometheusText {
 
     private PrometheusText() {}
 
-    /** Asks all gauges on the calling thread. */
+    /** Reads all gauges on the calling thread. */
     public static String of(MeterList meters, Predicate<MeterFamily> wanted) {
         PrometheusText text = new PrometheusText();
         meters.families().stream().filter(wanted).forEach(text::family);
@@ -34,7 +34,7 @@ public final class PrometheusText {
             case MeterFamily.Asked a -> a.read((value, labels) -> sample(a.name(), List.of(labels), value));
         }
         if (out.length() == headEnd) {
-            out.setLength(start); // nothing to tell now
+            out.setLength(start); // no value at the moment
         }
     }
 

@@ -1,6 +1,4 @@
-/**
- * The one list of all that a node counts and measures, and its text for Prometheus. System tables and the page read the same list.
- */
+/** All meters of a node in one list, and its Prometheus text format. System tables and the metrics page read the same list. */
 @NullMarked
 package io.millrace.database.meter;
 

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 public final class RefreshCommands {
     private static final Pattern COMMAND = Pattern
             .compile("(STOP|START|PAUSE|CANCEL|REFRESH|WAIT)(| VIEW| VIEWS| REPLICATED VIEW| ALL BACKGROUND)");
-    /** ClickHouse lets these pass for any name. */
+    /** ClickHouse accepts these commands for any name. */
     private static final Set<String> LENIENT = Set.of("STOP VIEW", "START VIEW", "PAUSE VIEW");
     /** A refresh may take hours. {@code max_execution_time} and KILL QUERY end the wait sooner. */
     private static final Duration LONGEST_WAIT = Duration.ofDays(1);
@@ -43,12 +43,12 @@ public final class RefreshCommands {
                 .collect(Collectors.toSet());
     }
 
-    /** @param others gets a command that is, or is also, for something else than views */
+    /** @param others gets a command that does not concern views, or not only views */
     public StatementTask<Statement.SystemCommand> task(StatementTask<Statement.SystemCommand> others) {
         return (command, call) -> run(command, call.context()) ? call.done() : others.run(command, call);
     }
 
-    /** Does what the command means for views. Returns false if it is, or is also, for something else. */
+    /** Applies the command to views. Returns false if it does not concern views, or not only views. */
     boolean run(Statement.SystemCommand command, QueryContext context) {
         Matcher words = COMMAND.matcher(command.action().words());
         if (!words.matches()) {

@@ -103,7 +103,7 @@ record RefreshSchedule(RefreshClause clause, long seed, List<Dependency> depende
     RefreshState succeeded(RefreshState claimed, long nowMs) {
         long doneUpToMs = doneUpTo(claimed, nowMs);
         long startMs = claimed.attempt().atMs();
-        long endMs = Math.max(Math.max(startMs, nowMs), claimed.success().endMs() + 1); // it rises, whatever the clocks say
+        long endMs = Math.max(Math.max(startMs, nowMs), claimed.success().endMs() + 1); // the time rises even if clocks go back
         return claimed.ended(nowMs, "")
                 .with(new RefreshState.Slots(doneUpToMs, dependencyEnds(), 0, 0),
                         new RefreshState.Success(startMs, endMs, doneUpToMs));
@@ -132,7 +132,7 @@ record RefreshSchedule(RefreshClause clause, long seed, List<Dependency> depende
         return isDue(claimed, claimed.attempt().atMs());
     }
 
-    /** One attempt stands for all slots before its start, and for its own if RANDOMIZE FOR made it early. */
+    /** One attempt covers all slots before its start, and its own slot if RANDOMIZE FOR made it early. */
     private long doneUpTo(RefreshState claimed, long nowMs) {
         if (!clause.isEvery()) {
             return nowMs;

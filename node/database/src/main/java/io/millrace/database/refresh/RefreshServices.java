@@ -13,7 +13,7 @@ import java.util.concurrent.Semaphore;
 /**
  * What the refreshes of one node share.
  *
- * @param places one for each refresh that may run at a time
+ * @param places one permit for each refresh that may run at a time
  */
 record RefreshServices(LiveTables tables, TableServices services, CurrentCatalog catalog, QueryResources resources,
         Semaphore places, Counter successes, Counter failures) {

@@ -57,7 +57,7 @@ final class RefreshTask implements Loop.Step {
     private volatile @Nullable RefreshView lastRead;
     /** Why the last step could not be made; empty if it was. */
     private volatile String obstacle = "";
-    /** After trouble that may be this node's own, the others get the first chance. */
+    /** A back-off after a failure that may be local to this node, so that other nodes try first. */
     private Deadline rest;
 
     RefreshTask(RefreshServices shared, TableEntry entry, Catalog catalog) {
@@ -181,7 +181,7 @@ final class RefreshTask implements Loop.Step {
         }
     }
 
-    /** Fences a node that stands still just before its commit, and so does not see that the view is gone. */
+    /** Fences a node that is paused just before its commit, and so does not see that the view is gone. */
     private void endAnyClaim() {
         RefreshZnode znode = RefreshZnode.of(entry(), definition.catalog(), shared.storage());
         try {

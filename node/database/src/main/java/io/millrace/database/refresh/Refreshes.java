@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The refreshable views of this node, each with a light thread. Any thread. */
+/** The refreshable views of this node, each with a virtual thread. Any thread. */
 public final class Refreshes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Refreshes.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
@@ -75,7 +75,7 @@ public final class Refreshes implements AutoCloseable {
         RefreshZnode.sweep(shared.node(), shared.catalog());
     }
 
-    /** Without ZooKeeper, as they were last read. */
+    /** The statuses as they were last read; does not ask ZooKeeper. */
     public List<RefreshStatus> statuses() {
         for (RefreshTask task : all()) {
             try {

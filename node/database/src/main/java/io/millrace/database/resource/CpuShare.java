@@ -10,22 +10,22 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Leaves busy Kafka consumers their cores. The operating system would give each running query as much as a consumer, and an unprivileged
+ * Reserves CPU for busy Kafka consumers. The operating system would give each running query as much as a consumer, and an unprivileged
  * JVM has no thread priorities. So while consumers are busy, the threads of queries pause between tasks until together they use no more
  * than the other cores. Thread-safe.
  */
 public final class CpuShare {
-    /** The first so much CPU time of a query's own thread is never paused, so that a small query does not wait for large ones. */
+    /** A query's own thread is not paused during this much initial CPU time, so that a small query does not wait for large ones. */
     static final Duration FREE_START = Duration.ofMillis(20);
     /** A thread that only decodes needs others that fetch, write and merge. */
     private static final double CORES_PER_DECODING_THREAD = 2.5;
     /** If consumers need less than this, the operating system shares well enough. */
     private static final double LEAST_CLAIM_CORES = 0.5;
-    /** Queries always get this part of the cores. */
+    /** Queries always get this fraction of the cores. */
     private static final int LEAST_PART = 6;
     private static final long SAMPLE_NS = Duration.ofMillis(200).toNanos();
     private static final long AVERAGED_NS = Duration.ofSeconds(1).toNanos();
-    /** A cancelled query must not sleep for long, and old debts are forgiven. */
+    /** Caps a pause: a cancelled query must not sleep for long, and old overuse is forgotten. */
     private static final long MAX_PAUSE_NS = Duration.ofMillis(500).toNanos();
     private static final long MIN_PAUSE_NS = Duration.ofMillis(5).toNanos();
     private static final ThreadLocal<Reading> LAST_READING = new ThreadLocal<>();
@@ -38,7 +38,7 @@ public final class CpuShare {
     private volatile long sampledNs;
     private volatile double busyThreads;
     private double sampledSeconds;
-    /** By this time queries will have earned the CPU time that they have used. */
+    /** The time at which the CPU budget of queries will cover what they have used. */
     private long paidUpNs;
 
     private record Reading(Pace pace, long cpuNs, long timeNs) {}
@@ -53,7 +53,7 @@ public final class CpuShare {
         this.paidUpNs = sampledNs;
     }
 
-    /** It learns from the meters how busy the consumers are, which costs them nothing. */
+    /** Reads the consumers' load from the meters, which adds no work for the consumers. */
     public static CpuShare ofMachine(Meters meters) {
         Histogram decode = BlockStage.DECODE.in(meters);
         Histogram views = BlockStage.VIEWS.in(meters);
@@ -88,10 +88,10 @@ public final class CpuShare {
         }
     }
 
-    /** Returns how long it is until the time is earned. */
+    /** Charges CPU time, and returns how long to pause until the budget covers it. */
     private synchronized long charge(long cpuNs, double cores) {
         long nowNs = ticker.nanoTime();
-        // It has earned some while it ran.
+        // The budget has also grown while the task ran.
         long owedNs = Math.min(MAX_PAUSE_NS, Math.max(paidUpNs - nowNs, -cpuNs) + (long) (cpuNs / cores));
         paidUpNs = nowNs + owedNs;
         return owedNs;
@@ -103,7 +103,7 @@ public final class CpuShare {
 
     /** The threads of one statement. */
     final class Pace {
-        /** Of its own thread, which alone uses this. */
+        /** The CPU time of the statement's own thread. Only that thread uses this field. */
         private long ownCpuNs;
 
         /** Charges what the calling thread has used since its last call. */

@@ -7,11 +7,11 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 
-/** Gives each statement its part of the node. Thread-safe. */
+/** Gives each statement its share of the node's resources. Thread-safe. */
 public record QueryResources(MemoryBudget memory, QueryThreads threads, TemporaryDisk disk) {
     /** A context with these settings, with memory, threads and temporary files. Close its allowance when the work is done. */
     public QueryContext.Builder newContext(Principal principal, SettingValues settings) {
-        // The node goes by the name of the user default, whose statements must not take the room of its work.
+        // The node's own work runs under the user name default, but must not share that user's limits with its statements.
         String user = principal.isNode() ? "" : principal.user();
         return QueryContext.builder(principal)
                 .settings(settings)

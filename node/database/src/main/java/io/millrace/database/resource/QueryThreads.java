@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class QueryThreads {
     private static final int IDLE_SECONDS = 10;
-    /** For each core; further ones are not replaced. */
+    /** How many waiting threads are replaced, for each core; further ones are not. */
     private static final int MOST_WAITING = 128;
 
     private final CpuShare share;
@@ -27,7 +27,7 @@ public final class QueryThreads {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** @param yields whether it leaves busy Kafka consumers their cores */
+    /** @param yields whether it yields CPU to busy Kafka consumers */
     WorkerPool forStatement(boolean yields) {
         return new StatementPool(yields);
     }

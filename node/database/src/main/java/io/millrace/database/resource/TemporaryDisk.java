@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The directory of a node's temporary files, and who has how many bytes in it. Thread-safe. */
 public final class TemporaryDisk {
-    /** Temporary files leave this part of the disk for the rows that come meanwhile, up to the bytes below. */
+    /** Temporary files leave this fraction of the disk free for incoming rows, capped by the next constant. */
     private static final int SPARED_PART = 20;
     private static final long MAX_SPARED_BYTES = 1 << 30;
 
@@ -38,7 +38,7 @@ public final class TemporaryDisk {
         this.node = new Bound("max_temporary_data_on_disk_size", limitBytes, new AtomicLong());
     }
 
-    /** Returns this. */
+    /** Registers the gauges, and returns this. */
     public TemporaryDisk shownIn(Meters meters) {
         meters.gauge("millrace_temporary_data_bytes", "Bytes that queries have in temporary files.",
                 this::usedBytes);

@@ -2,14 +2,14 @@ package io.millrace.database.session;
 
 import java.net.InetAddress;
 
-/** Who sends statements, for {@code system.processes} and {@code query_log}. The texts are the client's own words, or empty. */
+/** Who sends statements, for {@code system.processes} and {@code query_log}. The strings are as the client sent them, or empty. */
 public record ClientFacts(Door door, InetAddress address, String name, String osUser, String hostName,
         String userAgent, String quotaKey, String forwardedFor) {
     /** The node itself. */
     public static final ClientFacts LOCAL = new ClientFacts(Door.LOCAL, InetAddress.getLoopbackAddress(), "", "", "",
             "");
 
-    /** How statements arrive. */
+    /** The interface through which statements arrive. */
     public enum Door {
         TCP(1), HTTP(2), GRPC(3), LOCAL(6);
 
@@ -33,7 +33,7 @@ public record ClientFacts(Door door, InetAddress address, String name, String os
         this(door, address, name, osUser, hostName, userAgent, "", "");
     }
 
-    /** With what a quota may be keyed by. */
+    /** A copy with the values that a quota may be keyed by. */
     public ClientFacts keyed(String key, String forwarded) {
         return new ClientFacts(door, address, name, osUser, hostName, userAgent, key, forwarded);
     }

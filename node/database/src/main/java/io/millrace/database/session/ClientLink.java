@@ -16,7 +16,7 @@ public interface ClientLink {
     /** A client that sends only the text. */
     ClientLink NONE = new ClientLink() {};
 
-    /** Tables that came with the statement. The face closes them. */
+    /** Tables that came with the statement. The client interface closes them. */
     default Collection<TemporaryTable> externalTables() {
         return List.of();
     }

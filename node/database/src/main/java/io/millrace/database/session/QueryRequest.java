@@ -13,7 +13,7 @@ import java.util.Map;
  * @param queryId unique among running queries
  * @param session current database and settings that SET and USE change; not shared between concurrent requests
  * @param principal who sends it; read-only if the request is, as a GET request
- * @param text the statement's UTF-8 bytes, and behind an INSERT's head its data; read once, closed by the face
+ * @param text the statement's UTF-8 bytes, and behind an INSERT's head its data; read once, closed by the caller
  * @param settings settings of this request alone; they win over the session's
  * @param parameters values for {@code {name:Type}}, as text; the session's are added where these have none
  * @param link external tables and blocks of the client

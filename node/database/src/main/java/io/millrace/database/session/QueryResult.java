@@ -37,7 +37,7 @@ public sealed interface QueryResult extends AutoCloseable {
         @Nullable
         Block next();
 
-        /** Does work on the answer, such as making text of rows, within what the statement may use. */
+        /** Runs work on the answer, such as formatting rows, within the statement's resource limits. */
         default <R, X extends Throwable> R during(ScopedValue.CallableOp<R, X> work) throws X {
             return work.call();
         }

@@ -18,7 +18,7 @@ public interface QueryService {
      */
     QueryResult execute(QueryRequest request);
 
-    /** Logs and counts a statement as failed that a door has not passed on, because one of its settings is wrong. */
+    /** Logs and counts as failed a statement that an interface has rejected because one of its settings is wrong. */
     default void reportRefused(QueryRequest request, UserException reason) {}
 
     /** One of the sessions that {@code max_sessions_for_user} counts. Closing it again does nothing. */
@@ -42,7 +42,7 @@ public interface QueryService {
     /** Asks a running query to stop. @return whether one of that id was running */
     boolean kill(String queryId);
 
-    /** A share of the statements' memory, for what a face holds itself. The caller closes it. */
+    /** A share of the statements' memory, for the buffers of a client interface. The caller closes it. */
     default Allowance newAllowance() {
         return Allowance.unlimited();
     }
@@ -59,7 +59,7 @@ public interface QueryService {
 
     /**
      * For the database that a client names when it connects or with a request. Drivers name {@code default} when the user gave none.
-    * Who could not see the database is not told that it is missing.
+     * A user who may not see the database is not told that it is missing.
      *
      * @throws UserException UNKNOWN_DATABASE (81)
      */

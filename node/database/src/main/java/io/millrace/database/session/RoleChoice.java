@@ -17,7 +17,7 @@ public final class RoleChoice {
 
     /**
      * @param principal resolved
-     * @throws UserException SET_NON_GRANTED_ROLE (512); UNKNOWN_ROLE (511) for those who may know that
+     * @throws UserException SET_NON_GRANTED_ROLE (512); UNKNOWN_ROLE (511) if the user may see which roles exist
      */
     public static Set<String> of(RoleSet wanted, Principal principal, Principals principals) {
         Set<String> granted = principals.grantedRoles(principal);

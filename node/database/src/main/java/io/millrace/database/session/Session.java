@@ -44,7 +44,7 @@ public final class Session {
         this.database = database;
     }
 
-    /** Those made by SET. Each statement takes those of the user's profiles anew. */
+    /** The settings made by SET. Those of the user's profiles are read anew for each statement. */
     public SettingValues settings() {
         return settings;
     }

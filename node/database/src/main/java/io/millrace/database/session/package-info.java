@@ -1,5 +1,5 @@
 /**
- * One statement in, one result out: what every face of the node (HTTP, the SQL client, tests) calls, and what the statement
+ * One statement in, one result out: the API that every client interface (HTTP, the SQL client, tests) calls, and that the statement
  * runner implements. Knows no wire format.
  */
 @NullMarked

@@ -10,7 +10,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import org.jspecify.annotations.Nullable;
 
-/** What the audit trail says of one statement. No setting changes it. Owned by the thread that runs the statement. */
+/** The audit record of one statement. No setting changes it. Owned by the thread that runs the statement. */
 final class AuditedStatement {
     private final AuditTrail trail;
     private final QueryRequest request;
@@ -40,7 +40,7 @@ final class AuditedStatement {
         }
     }
 
-    /** Of rights, definitions, stored rows other than by INSERT, positions or the state of a node. */
+    /** Whether it changes rights, definitions, stored rows (other than by INSERT), positions or the state of a node. */
     private static boolean isChange(Statement statement) {
         return (statement instanceof DdlStatement && !(statement instanceof DdlStatement.Optimize))
                 || statement instanceof Statement.SystemCommand || statement instanceof Statement.Kill

@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class RescueRule {
     private RescueRule() {}
 
-    /** @throws UserException TABLE_IS_READ_ONLY (242), with the way out */
+    /** @throws UserException TABLE_IS_READ_ONLY (242), whose message says how to leave rescue mode */
     static void check(Statement statement, RescueMode rescue, QueryContext context) {
         Optional<String> message = rescue.message();
         if (message.isPresent() && writes(statement, context)) {

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Rows on their way to a face. Owned by the face's thread. */
+/** Rows on their way to a client interface. Owned by that interface's thread. */
 final class RowsResult implements QueryResult.Rows {
-    /** A face makes a text of each block, in memory. */
+    /** The target size of a block as text: an interface formats each block in memory. */
     private static final long TEXT_BYTES = 4 << 20;
     private static final int MAX_ROWS = 1 << 20;
 
@@ -29,7 +29,7 @@ final class RowsResult implements QueryResult.Rows {
     private final SizeLimit limit;
     private QuotaAccount quota = QuotaAccount.NONE;
     private boolean isEnough;
-    private @Nullable Block rest; // of the last block, not given yet
+    private @Nullable Block rest; // rows of the last block that are not returned yet
     private long rows;
     private long bytes;
     private @Nullable Throwable failure;
@@ -112,7 +112,7 @@ final class RowsResult implements QueryResult.Rows {
         return firstOf(block);
     }
 
-    /** So many rows as make a text of moderate length; the others are kept for the next time. */
+    /** Returns as many rows as make a text of moderate length; the others are kept for the next call. */
     private Block firstOf(Block block) {
         int most = Math.clamp(TEXT_BYTES * block.rowCount() / Math.max(1, block.sizeBytes()), 1, MAX_ROWS);
         if (block.rowCount() <= most) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class SentStatement {
     /** SQL without data is refused above this; {@code max_query_size} usually does it before. */
     private static final int MAX_SQL_BYTES = 64 << 20;
-    /** Parsing less than this needs no looking at first. */
+    /** Text shorter than this is parsed without a prior check. */
     private static final int SHORT_BYTES = 64 << 10;
     /** Heap that the tree of a list of short numbers takes for each byte of its text, while it is being made. */
     private static final int TREE_BYTES_EACH = 100;

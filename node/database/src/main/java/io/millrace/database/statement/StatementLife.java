@@ -37,12 +37,12 @@ final class StatementLife {
         tracked.parsed(statement);
     }
 
-    /** From now on a failure counts as an error of the user. */
+    /** From now on a failure counts against the user's quota of errors. */
     void chargeTo(QuotaAccount account) {
         quota = account;
     }
 
-    /** Takes ownership. It is given back with the answer. */
+    /** Takes ownership, and releases it when the answer ends. */
     void occupy(QueryService.Place place) {
         session = place;
     }

@@ -40,7 +40,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The one way of every statement: merge its settings, parse it, check its principal, and hand it to its {@link StatementTask}.
+ * The path that every statement takes: merge its settings, parse it, check its principal, and hand it to its {@link StatementTask}.
  * Thread-safe; each call runs on the caller's thread.
  */
 public final class StatementRunner implements QueryService {
@@ -100,7 +100,7 @@ public final class StatementRunner implements QueryService {
         Principals principals = tables.principals();
         Principal admitted = principals.admit(request.principal());
         ClientFacts client = request.session().client();
-        if (client.door() != ClientFacts.Door.LOCAL) { // what a node passes on was counted where it came in
+        if (client.door() != ClientFacts.Door.LOCAL) { // a forwarded statement was counted on the node that received it
             life.chargeTo(activity.quotas().open(principals::directory, admitted, client, config.get().zone()));
         }
         StatementSettings merged = new StatementSettings(principals.profiles(), admitted, request.session().settings());
@@ -194,7 +194,7 @@ public final class StatementRunner implements QueryService {
             settings.read(text.parsed());
             return text;
         } finally {
-            // The log of a statement with a wrong setting has those before it.
+            // If a setting is wrong, the log shows the settings that came before it.
             life.tracked().settings(settings.values());
         }
     }

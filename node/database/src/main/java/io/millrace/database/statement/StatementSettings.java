@@ -43,7 +43,7 @@ public final class StatementSettings {
 
     /**
      * @param principal resolved
-     * @param session was checked when it was set. What a constraint forbids since then gives way, or the session could do nothing more
+     * @param session was checked when it was set. A value that a newer constraint forbids is overridden, or the session could run nothing
      */
     public StatementSettings(Profiles profiles, Principal principal, SettingValues session) {
         this.profiles = profiles;
@@ -59,7 +59,7 @@ public final class StatementSettings {
         }
     }
 
-    /** As far as they are known. */
+    /** The settings that are merged so far. */
     SettingValues values() {
         return limits.held(values);
     }
@@ -132,7 +132,7 @@ public final class StatementSettings {
         return setting.name().equals(QuerySettings.PROFILE.name());
     }
 
-    /** With the profile in force. No later level takes back a {@code readonly} of an earlier one. */
+    /** The principal with the profile in force. No later level can lift the {@code readonly} of an earlier one. */
     Principal principal() {
         Principal next = principal.isNode() ? principal : principal.with(principal.rights().with(inForce));
         if (isSessionReadOnly) {

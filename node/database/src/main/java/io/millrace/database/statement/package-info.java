@@ -1,5 +1,5 @@
 /**
- * The way of a statement, from {@link io.millrace.database.session.QueryService} to its task. Start at
+ * The path of a statement, from {@link io.millrace.database.session.QueryService} to its task. Start at
  * {@link io.millrace.database.statement.StatementRunner}. The tasks are in the packages below this one.
  */
 @NullMarked

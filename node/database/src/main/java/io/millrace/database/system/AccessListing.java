@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param configured the users of the configuration that is in force
  */
 public record AccessListing(Principals principals, Supplier<List<ListedUser>> configured) {
-    /** The names of the two storages, as ClickHouse calls its like. */
+    /** The names of the two storages, as in ClickHouse. */
     public static final String CONFIGURED = "users_xml";
     public static final String STORED = "replicated";
 
@@ -56,7 +56,7 @@ public record AccessListing(Principals principals, Supplier<List<ListedUser>> co
                         .map(role -> new Holder(role.name(), true, role.holdings(), NameSet.ALL)));
     }
 
-    /** As it has logged in: a token adds roles, and may be all that knows the user. */
+    /** The viewer as it has logged in: a token adds roles, and may be the only record of the user. */
     private Optional<Holder> self(Principal viewer) {
         if (viewer.isNode()) {
             return Optional.empty();

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The system tables of users, roles, grants and row policies. They ask for a SHOW privilege, not for SELECT. */
+/** The system tables of users, roles, grants and row policies. They require a SHOW privilege, not for SELECT. */
 public final class AccessTables {
     private static final List<Privilege> PRIVILEGES = List.of(Privilege.values());
     private static final String PRIVILEGE_TYPE = IntStream.range(0, PRIVILEGES.size())

@@ -18,7 +18,7 @@ public final class BackgroundTaskTable {
             last_exception_time DateTime
             last_exception String
             """;
-    /** Names and errors may tell of any table. */
+    /** Names and errors may mention any table. */
     private static final Disclosure SHOWN = Disclosure.GRANTED.withholding("last_exception",
             (viewer, _) -> viewer.may(Need.global(Privilege.SELECT)));
 

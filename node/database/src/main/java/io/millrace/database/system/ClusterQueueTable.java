@@ -6,7 +6,7 @@ import io.millrace.coordination.oncluster.ClusterStatement;
 import io.millrace.sql.syntax.SecretText;
 import java.time.Instant;
 
-/** {@code system.distributed_ddl_queue}: one row for each order that is kept and each of its shards. Asks ZooKeeper. */
+/** {@code system.distributed_ddl_queue}: one row for each retained ON CLUSTER statement and each of its shards. Asks ZooKeeper. */
 final class ClusterQueueTable {
 
     private ClusterQueueTable() {}

@@ -38,7 +38,7 @@ final class ClustersTable {
             for (Shard shard : facts.topology().map(Topology::shards).orElse(List.of())) {
                 int replicaNumber = 0;
                 for (ShardNode node : shard.nodes()) {
-                    // The addresses of a stopped node went with its session.
+                    // The addresses of a stopped node were deleted with its session.
                     Optional<String> address = node.live().flatMap(ClustersTable::httpAddress);
                     Optional<String> host = address.map(text -> text.substring(0, text.lastIndexOf(':')));
                     int port = address.map(text -> Integer.parseInt(text.substring(text.lastIndexOf(':') + 1)))

@@ -61,7 +61,7 @@ public final class Disclosure {
         return new Disclosure(isOpen, shows, Stream.concat(withheld.stream(), Stream.of(more)).toList());
     }
 
-    /** For columns that may quote values of the table which the row is about: only who may read all of it gets them. */
+    /** For columns that may quote values of the table which the row is about: only users who may read all of that table see them. */
     public Disclosure quoting(String columns) {
         return withholding(columns, (viewer, row) -> viewer.seesWhole(row.text("database"), row.text("table")));
     }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** {@code system.disks}, {@code storage_policies} and {@code warnings}. Every local disk is shown as {@code default}. */
 final class DiskTables {
-    /** Open, because clickhouse-client reads them when it starts. They name any table. */
+    /** Readable by all, because clickhouse-client reads the warnings when it starts. They may name any table. */
     private static final Disclosure WARNINGS = Disclosure.OPEN.where((viewer,
             row) -> Disclosure.isGranted(viewer, row.systemTable()) && viewer.may(Need.global(Privilege.SHOW_TABLES)));
     private static final String MISSING_PARTS = "Queries of table {} may fail, because {}";

@@ -10,7 +10,7 @@ import io.millrace.sql.syntax.Privilege;
 import java.util.List;
 
 /**
- * {@code system.metrics}, {@code events} and {@code asynchronous_metrics}: what {@code /metrics} tells, but for histograms. ClickHouse's
+ * {@code system.metrics}, {@code events} and {@code asynchronous_metrics}: what {@code /metrics} reports, except histograms. ClickHouse's
  * have the names that they have there; ours have the names of the page, labels included.
  */
 final class MeterTables {
@@ -42,7 +42,7 @@ final class MeterTables {
                 });
     }
 
-    /** Other labels than those of a table may name anything, so they are for who may see all tables. */
+    /** Labels other than a table's may name anything, so such rows are shown only to users who may see all tables. */
     private static boolean isShown(String[] labels, Principal viewer) {
         if (labels.length >= 4 && labels[0].equals("database") && labels[2].equals("table")) {
             return viewer.maySee(labels[1], labels[3]) && viewer.rowFilter(labels[1], labels[3]).isEmpty();

@@ -12,7 +12,7 @@ import java.util.Objects;
  * @param type of the field's column if it has one, and else as inferred
  */
 public record NewFieldStatus(QualifiedName table, UnknownField field, String type, State state, String reason) {
-    /** Producers choose the names too. */
+    /** Field names come from the producers' messages, so they are guarded like values. */
     private static final Disclosure DISCLOSURE = Disclosure.GRANTED.rowsOfUnfilteredTables()
             .quoting("field example inferred_type reason");
 

@@ -75,16 +75,16 @@ public interface NodeFacts {
     /** Live nodes as ZooKeeper lists them; this one alone when it cannot be asked. */
     List<NodeInfo> members();
 
-    /** Why the node is in rescue mode, and the way out; empty if it is not. */
+    /** Why the node is in rescue mode, and how to leave it; empty if it is not. */
     Optional<String> rescueMessage();
 
     /** Empty if the shards are not known. */
     List<ShardWarning> shardWarnings();
 
-    /** Empty in rescue mode. */
+    /** The retained ON CLUSTER statements; empty in rescue mode. */
     Optional<ClusterQueue> orders();
 
-    /** Without ZooKeeper, as it was seen last; empty if it never was. */
+    /** The topology as it was last seen, without asking ZooKeeper; empty if it never was. */
     Optional<Topology> topology();
 
     /** How often another node has lately failed the queries of this one. */

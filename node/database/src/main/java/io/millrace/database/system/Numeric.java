@@ -13,7 +13,7 @@ import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code system.columns} tells of a type's digits; null where that means nothing. */
+/** What {@code system.columns} shows of a type's digits; null where that means nothing. */
 record Numeric(@Nullable Long precision, @Nullable Long radix, @Nullable Long scale, @Nullable Long dateTimePrecision) {
     private static final Numeric NONE = new Numeric(null, null, null, null);
 

@@ -92,7 +92,7 @@ final class ReplicaTables {
             zooKeeperError = String.valueOf(e.getMessage());
         }
         long active = all.stream().filter(ReplicaStatus::isAlive).count();
-        // Equal indexes with different hashes: the alarm.
+        // Equal indexes with different hashes mean that the replicas have diverged.
         boolean agree = all.stream()
                 .noneMatch(r -> r.state().appliedIndex() == view.appliedIndex()
                         && !r.state().stateHash().isEmpty()

@@ -28,7 +28,7 @@ public record StorageNames(TableEntry table, StoragePolicies configured) {
     static final String DEFAULT = "default";
     private static final String POLICY = TableSetting.STORAGE_POLICY.settingName();
     private static final String DISK = TableSetting.DISK.settingName();
-    /** Takes the table and the names. */
+    /** A format whose arguments are the table and the names. */
     static final String WARNING = "Table {} names {}, but this node has no such storage in S3: the rows stay in the data"
             + " directory";
 
@@ -41,7 +41,7 @@ public record StorageNames(TableEntry table, StoragePolicies configured) {
                 .orElseGet(() -> Optional.ofNullable(configured.policies().get(writtenPolicy())));
     }
 
-    /** Where rows go that the table gets from a backup, another shard or another table. */
+    /** The disk for rows that the table gets from a backup, another shard or another table. */
     public TargetDisk landing() {
         return new TargetDisk(policy().stream()
                 .flatMap(policy -> policy.disks().stream())

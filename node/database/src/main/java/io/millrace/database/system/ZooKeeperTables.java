@@ -36,7 +36,7 @@ final class ZooKeeperTables {
                 pzxid Int64
                 path String
                 """, (sink, scan) -> {
-            // Znodes name the tables, partitions and parts of everybody.
+            // Znode names reveal the tables, partitions and parts of all users.
             scan.viewer().require(Need.global(Privilege.SELECT));
             if (node.catalog()
                     .tables()

@@ -57,7 +57,7 @@ public final class Consumption implements AutoCloseable {
     private final TableServices services;
     private final Function<TableEntry, InsertPlan> plans;
     private final Map<UUID, Running> running = new ConcurrentHashMap<>();
-    /** Consumers that were stopped for the statement in hand, or for a RESTORE. */
+    /** Consumers that were stopped for the current statement, or for a RESTORE. */
     private final Map<UUID, KafkaTableConsumer> replaced = new ConcurrentHashMap<>();
 
     private volatile Catalog catalog = Catalog.EMPTY;
@@ -118,7 +118,7 @@ public final class Consumption implements AutoCloseable {
         catalog = next;
         newFields.follow(tables.values());
         if (isDraining) {
-            running.forEach((table, r) -> replaced.put(table, r.consumer())); // their pauses hold for those that follow
+            running.forEach((table, r) -> replaced.put(table, r.consumer())); // their successors inherit their pauses
             stopAll(Departure.LEAVE);
             isDrained = true;
             return;
@@ -281,7 +281,7 @@ public final class Consumption implements AutoCloseable {
         }
     }
 
-    /** A stop also holds for later consumers of the table, until it is detached or the node restarts. */
+    /** Applies a command. A stop also holds for later consumers of the table, until it is detached or the node restarts. */
     public synchronized void give(TableEntry table, ConsumerCommand command) {
         services.storage().rescue().requireOff();
         if (command.halts()) {
@@ -338,7 +338,7 @@ public final class Consumption implements AutoCloseable {
 
     @Override
     public void close() {
-        stopAll(Departure.RETURN); // the node comes back under the same names: the group keeps its place
+        stopAll(Departure.RETURN); // the node restarts under the same names, so it keeps its membership in the group
     }
 
     private void stopAll(Departure departure) {

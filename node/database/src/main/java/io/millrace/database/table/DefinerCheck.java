@@ -22,7 +22,7 @@ import java.util.Optional;
  * views run with these rights too. Any thread.
  */
 public record DefinerCheck(LiveTables tables, Definers definers) implements ForwardingResolver {
-    /** Why, for each that runs now and could not with these rights. */
+    /** The reasons, for each view or dictionary that runs now and could not run with these rights. */
     public List<UserException> newRefusals() {
         DefinerCheck present = new DefinerCheck(tables, tables.services().server().definers());
         Map<String, Boolean> hasChanged = new HashMap<>();

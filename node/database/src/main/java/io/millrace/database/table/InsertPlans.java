@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The ways that rows take into the tables of this node and through their views. Any thread. */
+/** The insert plans of this node: how rows get into its tables and through their views. Any thread. */
 public final class InsertPlans {
     private final LiveTables tables;
     private final TableServices services;
@@ -131,7 +131,7 @@ public final class InsertPlans {
         }
     }
 
-    /** For parts that no replica has. */
+    /** Replays a block from Kafka, to rebuild parts that no replica has. */
     public BlockReplay replay() {
         return (table, ranges, committedAt,
                 taker) -> new ViewReplay(tables.catalog(), this::writable, tables, services.server(),

@@ -93,7 +93,7 @@ public final class LiveTables implements TableResolver {
         return additions.engines().of(entry, under, resolver);
     }
 
-    /** As they were given, with the dictionaries and definers of these tables. Only for wiring; others get what they use. */
+    /** The given services, with the dictionaries and definers of these tables. Only for wiring; others get just what they use. */
     public TableServices services() {
         return services;
     }
@@ -111,7 +111,7 @@ public final class LiveTables implements TableResolver {
     }
 
     void follow(Catalog next) {
-        // Plans look after the rights of their definers themselves.
+        // Plans check the rights of their definers themselves.
         boolean isOfAccess = next.databases().equals(catalog.databases())
                 && !next.directory().equals(catalog.directory());
         catalog = next;

@@ -72,11 +72,11 @@ record StepCheck(TableServices services, LiveTables tables) {
                     // always possible
                 }
                 case Effect.Renamed e -> {
-                    // the step saw to the names
+                    // the step has checked the names
                 }
             }
         }
-        // ATTACH and UNDROP must take what is there from the time of one shard.
+        // ATTACH and UNDROP must accept tables that were defined when there was only one shard.
         if (step.effects()
                 .stream()
                 .anyMatch(effect -> effect instanceof Effect.Appeared e && before.earlier(e.table()).isEmpty())
@@ -129,7 +129,7 @@ record StepCheck(TableServices services, LiveTables tables) {
                 services.server().definers()).forChecks();
     }
 
-    /** First, so that a denial comes before what the other checks tell of tables. */
+    /** First, so that a denial comes before what the other checks reveal about tables. */
     private void checkSecurity(TableEntry entry, Catalog after) {
         if (entry.kind() != TableKind.VIEW
                 && entry.security().filter(clause -> clause.kind() == ViewSecurity.Kind.INVOKER).isPresent()) {

@@ -64,7 +64,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
     }
 
     /**
-     * Opens everything that the catalog has; the node starts with this. A table that cannot run says so in the log.
+     * Opens everything that the catalog has; the node starts with this. A table that cannot run is logged.
      *
      * @throws io.millrace.coordination.failure.RetriableException a table cannot be opened now, as when the disk is full; called
      *                                                             again, it goes on with that one
@@ -86,7 +86,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
                     } catch (IllegalArgumentException | IllegalStateException | NullPointerException
                             | IndexOutOfBoundsException
                             | ClassCastException | ArithmeticException | UnsupportedOperationException e) {
-                        // A bug, but one that this table alone has to bear.
+                        // A bug, but it must fail only this table.
                         tables.failures()
                                 .put(table.uuid(),
                                         new UserException(ErrorCode.LOGICAL_ERROR, String.valueOf(e.getMessage()), e));
@@ -231,7 +231,7 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
         Placements placements = tables.services().storage().placements();
         if (!entry.kind().has(TableKind.Feature.REPLICA) && placements.known(entry.uuid()).isPresent()) {
             try {
-                placements.delete(entry.uuid()); // that of a table with a replica goes with its log
+                placements.delete(entry.uuid()); // a table with a replica has its placement deleted with its log
             } catch (RetriableException e) {
                 LOG.warn("The placement of dropped table {} stays in ZooKeeper: {}", entry.name(), e.getMessage());
             }

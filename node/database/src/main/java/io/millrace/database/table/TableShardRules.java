@@ -36,7 +36,7 @@ final class TableShardRules implements ShardRules {
 
     private record Made(KeyedTables catalog, List<Shard> shards, ShardRule rule) {}
 
-    /** @param catalog the same object while the catalog is */
+    /** @param catalog returns the same object until the catalog changes */
     TableShardRules(TableEntry table, KafkaTableSettings settings, StorageServices storage,
             Supplier<KeyedTables> catalog,
             BooleanSupplier hasCaughtUp, LongSupplier appliedDdlIndex) {

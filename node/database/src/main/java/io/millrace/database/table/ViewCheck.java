@@ -75,7 +75,7 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, LiveTables l
                         }));
     }
 
-    /** Who may only read a table, as in a JOIN, does not keep its owner from changing it. */
+    /** A view whose definer may only read a table, as in a JOIN, does not keep the table's owner from changing it. */
     private boolean mayObject(TableEntry view, QualifiedName table) {
         try {
             return services.server().definers().of(view).may(DefinerNeeds.toFeed(table));
@@ -88,7 +88,7 @@ record ViewCheck(Catalog old, Catalog next, TableServices services, LiveTables l
         return next.tables().filter(view -> !view.isDetached() && view.kind() == TableKind.MATERIALIZED_VIEW);
     }
 
-    /** Those whose rows reach the table, also through other views and through Buffer and Distributed tables. */
+    /** The views whose rows reach the table, also through other views and through Buffer and Distributed tables. */
     private Stream<TableEntry> viewsLeadingTo(QualifiedName table) {
         Map<Optional<QualifiedName>, List<TableEntry>> writers = next.tables()
                 .filter(each -> !each.isDetached())

@@ -122,7 +122,7 @@ record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, Ta
         Optional<UserException> obstacle = Optional.empty();
         for (int seconds : SECONDS_FROM_COMMIT) {
             ReplayPlan plan = plan(source, committedAt.plusSeconds(seconds));
-            // The block may be from the time of one shard. The rows of other shards never have the part's checksum.
+            // The block may date from when there was one shard. The rows of other shards never have the part's checksum.
             if (plan.offer(messages, reader.trace(), ranges, taker)
                     || plan.within(shard, router.forRebuild(ShardRouter.seedOf(ranges)))
                             .filter(split -> split.offer(messages, reader.trace(), ranges, taker))

@@ -36,7 +36,7 @@ public record ChangeAccess(LoggedDdl logged) implements StatementTask<AccessStat
                 : AccessChange.Logins.NONE;
         AccessChange change = new AccessChange(statement, context.principal(), context.currentDatabase(),
                 UUID.randomUUID(), logins, AccessChange.Outsiders.of(logged.tables().principals().config()));
-        // What is refused here need not be logged.
+        // A statement that is refused here need not be logged.
         Directory next = AccessStep.apply(logged.catalog().catalog(), change).next().directory();
         logged.tables().principals().profiles().check(statement);
         if (statement instanceof DefinePolicy policy) {
@@ -48,7 +48,7 @@ public record ChangeAccess(LoggedDdl logged) implements StatementTask<AccessStat
         return call.done();
     }
 
-    /** Refuses a condition that would plainly close its table. What guards the other tables is that it is read as its definer. */
+    /** Refuses a condition that would plainly make its table unreadable. Other tables are safe because it runs as its definer. */
     private void checkCondition(DefinePolicy policy, QueryContext context, Directory next) {
         Expression condition = policy.condition();
         if (condition == null) {

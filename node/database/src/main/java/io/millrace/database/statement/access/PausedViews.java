@@ -42,7 +42,7 @@ record PausedViews(LiveTables tables) {
                 + " tables wait. " + text);
     }
 
-    /** Rows that a filter keeps from a view do not come again. */
+    /** Rows that a filter hides from a view are never delivered to it later. */
     private Optional<String> newlyFiltered(Definers after) {
         Definers before = tables.principals()::definer;
         return Optional.of(tables.names()

@@ -33,7 +33,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The SHOW statements about access, and CHECK GRANT. What they need depends on whose rights they concern, so they ask by themselves. */
+/** The SHOW statements about access, and CHECK GRANT. They check grants themselves, as the grants depend on whose rights are shown. */
 public record ShowRights(AccessListing all, CatalogHolder catalog,
         LiveTables tables) implements StatementTask<ShowAccess> {
 

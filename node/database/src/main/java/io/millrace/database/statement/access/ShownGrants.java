@@ -39,7 +39,7 @@ record ShownGrants(AccessListing all, Principal viewer) {
         return holders.stream().flatMap(holder -> statements(holder, show).stream());
     }
 
-    /** Who may not see all of both kinds does not learn whether the name exists. */
+    /** A user who may not see all users and all roles does not learn whether the name exists. */
     private UserException notShown(String name) {
         viewer.require(Need.global(Privilege.SHOW_USERS));
         viewer.require(Need.global(Privilege.SHOW_ROLES));

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Makes hashes of the passwords of a statement, and instants of its times. Slow on purpose, so not for the thread {@code ddl}. */
+/** Hashes the passwords of a statement, and parses its times. Slow on purpose, so not for the thread {@code ddl}. */
 record WrittenLogins(ZoneId zone) {
 
     /** @throws UserException BAD_ARGUMENTS (36), CANNOT_PARSE_DATETIME (41) */

@@ -90,7 +90,7 @@ public record AlterTable(TargetTables targets, AlterParts parts, StatementTask<D
         try {
             ddl.run(statement, call);
         } catch (UserException e) {
-            if (e.code() == ErrorCode.TIMEOUT_EXCEEDED) { // it is logged, and some node lags
+            if (e.code() == ErrorCode.TIMEOUT_EXCEEDED) { // the statement is logged, but some node lags
                 open.ifPresent(table -> table.revokeConfirmations(TargetTables.CATALOG_PATIENCE));
             }
             throw e;

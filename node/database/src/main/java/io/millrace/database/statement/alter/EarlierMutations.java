@@ -56,7 +56,7 @@ record EarlierMutations(TableEntry table, TableStorage storage, TableMerges merg
                 && storage.partSet().stream().map(PartRecord::fact).noneMatch(storage.index().mutations()::isStuck);
     }
 
-    /** Stand-ins count, because the ALTER checks the values that this replica shows. */
+    /** Stand-in parts count, because the ALTER checks the values that this replica shows. */
     private List<Mutation> pendingPrograms() {
         List<Mutation> unfinished = storage.index().mutations().unfinished();
         List<PartFact> parts = storage.index().partsAndStandIns();

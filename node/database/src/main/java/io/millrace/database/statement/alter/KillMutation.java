@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** KILL MUTATION, for whoever could have submitted the mutations. */
+/** KILL MUTATION. It is allowed to users who could have submitted the mutations. */
 public record KillMutation(TargetTables targets) implements StatementTask<Statement.Kill> {
     @Override
     public boolean takes(Statement.Kill statement, QueryContext context) {
@@ -39,11 +39,11 @@ public record KillMutation(TargetTables targets) implements StatementTask<Statem
                 kill(statement, call.context()));
     }
 
-    /** For an order. Nothing changes until the result is run. */
+    /** Checks a queued ON CLUSTER statement. Nothing changes until the result is run. */
     List<Runnable> prepare(Statement.Kill statement, QueryContext context) {
         var _ = select(statement, context);
         return List.of(() -> {
-            // Another replica may have run the order that made the mutation.
+            // Another replica may have run the ON CLUSTER statement that made the mutation.
             targets.merges().all().forEach(table -> table.sync(MutationSubmission.PATIENCE));
             var _ = kill(statement, context);
         });
@@ -92,7 +92,7 @@ public record KillMutation(TargetTables targets) implements StatementTask<Statem
                         : command.texts().stream().map(KillMutation::privilegeOf).toList())
                 .orElse(List.of(Privilege.ALTER_TABLE));
         needed.forEach(privilege -> principal.require(new Need(privilege, GrantTarget.table(table))));
-        // The mutation may be that of another, and about rows that are hidden.
+        // The mutation may be another user's, and concern rows that a row policy hides.
         principal.requireUnfiltered(Objects.requireNonNull(table.database()), table.name());
     }
 

@@ -115,7 +115,7 @@ final class MutationSubmission {
         merges.mutations().await(id, sync);
     }
 
-    /** A DELETE FROM that fails would fail every query of the table. */
+    /** A DELETE FROM is applied on read, so a failing one would fail every query of the table. */
     private void tryOut(MutationCommand command) {
         try {
             source.mutator().tryOut(command, source.replica().storage(), context.allowance());

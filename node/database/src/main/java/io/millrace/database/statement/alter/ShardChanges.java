@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What an ON CLUSTER statement does in this node's shard, in the pieces that an order needs. Any thread. */
+/** What an ON CLUSTER statement does in this node's shard, split into the steps that its queue runs. Any thread. */
 public record ShardChanges(AlterParts parts, LoggedDdl logged) {
 
     /**
@@ -74,7 +74,7 @@ public record ShardChanges(AlterParts parts, LoggedDdl logged) {
         return TargetTables.alterSync(context);
     }
 
-    /** With every statement that was logged before. */
+    /** The catalog with every statement that was logged before this call. */
     public Catalog currentCatalog(QualifiedName name, QueryContext context) {
         return parts.targets().currentCatalog(name, context);
     }
@@ -129,7 +129,7 @@ public record ShardChanges(AlterParts parts, LoggedDdl logged) {
         });
     }
 
-    /** Unless a later ALTER has removed it, or merges are stopped. */
+    /** Applies the TTL, unless a later ALTER has removed it or merges are stopped. */
     public void applyTtl(TableEntry table, QueryContext context) {
         if (!TtlClauses.of(table).isEmpty() && !isStopped(table)) {
             parts.materialize(table, Optional.empty(), context);

@@ -56,7 +56,7 @@ public record SmallTableChange(TargetTables targets, LiveTables tables) implemen
         return List.of(() -> targets.placements().alter(engine.entry(), actions, () -> engine.edit(edits, context)));
     }
 
-    /** For a statement that was sent to a Distributed table. */
+    /** The advice in the error for a statement that was sent to a Distributed table. */
     static Optional<String> adviceFor(TableEntry table) {
         return TableArguments.destination(table)
                 .filter(_ -> table.kind() == TableKind.DISTRIBUTED)

@@ -58,7 +58,7 @@ record StorageMove(TargetTables targets, Tiers tiers, TableEntry table, Partitio
     private List<PartFact> partition(RequestedMove request, String partition, PolicyVolume target) {
         List<PartFact> found = request.find(part -> part.tablePartition().equals(partition) && !target.holds(part),
                 TargetTables.PATIENCE);
-        // An order goes to shards that lack the partition, and is run again after a crash.
+        // An ON CLUSTER statement also goes to shards that lack the partition, and is run again after a crash.
         if (found.isEmpty() && targets.order().isEmpty()) {
             throw alreadyThere("All parts of partition " + SqlText.string(partition) + " are");
         }

@@ -30,13 +30,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Finds the table whose rows or parts a statement changes. Any thread.
+/**
+ * Finds the table whose rows or parts a statement changes. Any thread.
  *
- * @param order present for the tasks of one order; they belong to its thread
+ * @param order present for the tasks of one ON CLUSTER statement; they belong to its thread
  */
 public record TargetTables(LiveTables tables, StorageServices storage, CurrentCatalog catalog,
         Optional<SharedValues> order) {
-    /** For ZooKeeper, for other replicas, for running merges and for missing parts, each time. */
+    /** The timeout of each wait: for ZooKeeper, other replicas, running merges and missing parts. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
     static final Duration CATALOG_PATIENCE = Duration.ofSeconds(15);
     private static final Duration POLL = Duration.ofMillis(50);
@@ -57,7 +58,7 @@ public record TargetTables(LiveTables tables, StorageServices storage, CurrentCa
         return new TargetTables(tables, storage, catalog, Optional.of(values));
     }
 
-    /** As far as this node has come. */
+    /** The catalog as far as this node has applied the DDL log. */
     Catalog appliedCatalog() {
         return catalog.applied().get();
     }
@@ -68,7 +69,7 @@ public record TargetTables(LiveTables tables, StorageServices storage, CurrentCa
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Deleting rows of " + name + " is not supported");
         }
         if (order.isPresent()) {
-            return appliedCatalog(); // later statements wait for the order
+            return appliedCatalog(); // later DDL waits for the ON CLUSTER statement
         }
         return Retry.every(POLL)
                 .call(Deadline.after(ticker(), CATALOG_PATIENCE), List.of(RetriableException.class), () -> {

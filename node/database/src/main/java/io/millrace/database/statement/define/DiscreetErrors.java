@@ -27,10 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps from the error of a DDL statement what its author may not see. Every node decides DDL alike, so its errors are worded for
- * nobody in particular.
+ * Removes from a DDL error what its author may not see. Every node decides DDL alike, so errors are not worded for one user.
  *
- * <p>A user can make an error say anything, and would learn from what is then hidden. So only what such errors really name is looked for.
+ * <p>A user can put any text into an error, and would learn from what is masked. So only what such errors really name is looked for.
  */
 public record DiscreetErrors(QueryContext context, Catalog catalog, Map<String, NamedCollection> collections) {
     private static final Logger LOG = LoggerFactory.getLogger(DiscreetErrors.class);

@@ -54,7 +54,7 @@ public record DropLimits(LiveTables tables, SettingValues settings) {
         return dropped.map(table -> table.innerTable().flatMap(catalog::attached).orElse(table));
     }
 
-    /** The name whose table, if there is one, gives way to a new one. */
+    /** The name of the table that the statement replaces, if that exists. */
     public static Optional<QualifiedName> replaced(DdlStatement statement) {
         return switch (statement) {
             case DdlStatement.CreateTable create when create.mode() != DdlStatement.CreateMode.CREATE ->

@@ -75,7 +75,7 @@ record InferredFileTable(ServerDefaults server, QueryContext context) {
         return Expression.FunctionCall.of(FileCall.FUNCTION, arguments);
     }
 
-    /** Those of the table, and the session's that say how to read. */
+    /** The table's settings, plus the session's format settings for reading. */
     private List<Setting> withSessions(List<Setting> own) {
         Set<String> written = Settings.texts(own).keySet();
         List<Setting> all = new ArrayList<>(own);

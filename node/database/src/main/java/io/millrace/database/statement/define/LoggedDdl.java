@@ -169,13 +169,13 @@ public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables
         }
     }
 
-    /** Whether IF NOT EXISTS has met a table that another statement made meanwhile, and fills. */
+    /** Whether IF NOT EXISTS has met a table that another statement created meanwhile, and that the other statement fills. */
     private boolean wasOvertaken(DdlStatement logged) {
         return logged instanceof DdlStatement.CreateTable create && create.ifNotExists()
                 && catalog.catalog().entry(create.name()).filter(now -> !now.uuid().equals(create.uuid())).isPresent();
     }
 
-    /** Then a DROP must make room at once, and keeps nothing for UNDROP. */
+    /** On a full disk, a DROP must free space at once, and keeps nothing for UNDROP. */
     private boolean isDiskFull() {
         return storage().replicas().diskRoom().refusal(LARGE_BLOCK_BYTES, 0).isPresent();
     }

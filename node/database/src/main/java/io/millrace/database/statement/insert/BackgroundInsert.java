@@ -18,7 +18,7 @@ import io.millrace.values.type.Block;
 import java.time.ZoneId;
 import java.util.function.Consumer;
 
-/** The pieces of INSERT SELECT for a stored query that no client sends. Its SETTINGS count for all of the work. */
+/** The steps of INSERT SELECT for a stored query that no client sends. Its SETTINGS count for all of the work. */
 public final class BackgroundInsert {
     private BackgroundInsert() {}
 

@@ -48,7 +48,7 @@ final class BlockGatherer {
             DataType type = schema.field(i).type();
             joined.add(Allowance.leaving(column -> 0,
                     () -> pieces.isEmpty() ? type.newBuilder(0).build() : Columns.concat(type, pieces)));
-            // Before the next column is joined, so that never all rows are there twice.
+            // Freed before the next column is joined, so that the rows are never all in memory twice.
             pieces.clear();
         }
         return new Block(schema, joined, rowCount);

@@ -91,7 +91,7 @@ abstract sealed class FileInsert<O extends InsertOutput> implements InsertWriter
         return Objects.requireNonNull(output, "not within completing");
     }
 
-    /** The blocks take the usual way, so that the table's views get them. */
+    /** The blocks take the usual insert path, so that the table's views get them. */
     private static final class IntoTable extends FileInsert<FileOutput> {
         private final FileTable table;
         private final InsertWriter writer;

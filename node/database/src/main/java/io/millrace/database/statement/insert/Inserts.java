@@ -425,7 +425,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
             return;
         }
         if (omitted != null && TargetColumns.hasOmitted(omitted, all.schema().size())) {
-            write(all, omitted, writer); // the mask speaks of rows of the whole block
+            write(all, omitted, writer); // the mask indexes the rows of the whole block
             return;
         }
         for (int from = 0; from < all.rowCount(); from += (int) maxRows) {

@@ -56,7 +56,7 @@ final class LenientInsert {
     }
 
     /**
-     * With the file's content in the token, so that a table takes each of its blocks once. The user's token alone would drop all
+     * Puts the file's content into the token, so that a table takes each of its blocks once. The user's token alone would drop all
      * files of a command but the first.
      */
     TableWriter.Options options(TableWriter.Options usual) {

@@ -78,7 +78,7 @@ public record Population(CatalogHolder catalog, LiveTables tables, Definers defi
         return call.done();
     }
 
-    /** The older rows are those that the view would have got. */
+    /** The existing rows are read as the definer, so they are those that the view would have got. */
     private QueryContext asDefiner(@Nullable ViewSecurity security, QueryContext context) {
         Optional<String> definer = Optional.ofNullable(security).map(ViewSecurity::definer);
         if (definer.isEmpty() || definer.get().equals(context.principal().user())) {

@@ -32,7 +32,7 @@ import java.time.ZoneOffset;
 import java.util.Objects;
 
 /**
- * Finds integers that a conversion cut off, and dates that it moved, as it does in expressions. Data must not be changed in silence.
+ * Finds integers that a conversion truncated, and dates that it shifted, as it does in expressions. Data must not be changed silently.
  *
  * @param field    the column that the value goes into
  * @param settings of the INSERT

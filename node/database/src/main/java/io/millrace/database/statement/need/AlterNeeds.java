@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The commands of ALTER TABLE, for one table. UPDATE and DELETE keep to the rows that a row policy leaves. Other commands that change rows
- * or evaluate something on them are for those who see all rows.
+ * The grants for the commands of ALTER TABLE, for one table. UPDATE and DELETE affect only the rows that a row policy allows. Other
+ * commands that change rows or evaluate something on them require a user who sees all rows.
  */
 record AlterNeeds(QualifiedName table, RequestScope asking) {
     static void check(QualifiedName name, List<AlterAction> actions, RequestScope asking) {

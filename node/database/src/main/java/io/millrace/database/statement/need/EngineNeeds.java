@@ -24,7 +24,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a table reaches through its engine: other hosts, named collections, and the rows or positions of other tables. */
+/** The grants for what a table reaches through its engine: other hosts, named collections, and the rows or positions of other tables. */
 public final class EngineNeeds {
     private static final String REGISTRY = FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL.settingName();
 
@@ -85,7 +85,7 @@ public final class EngineNeeds {
                 .forEach(group -> SharedPlaces.checkGroup(table, group, asking));
     }
 
-    /** Of the statement's own data or result. The registry of the user's profile is one that an administrator has chosen. */
+    /** Checks the registry for the statement's own data or result. That of the user's profile is one that an administrator has chosen. */
     static void useRegistry(RequestScope asking) {
         String url = asking.context().settings().text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL);
         if (!url.isEmpty() && !url.equals(
@@ -121,7 +121,7 @@ public final class EngineNeeds {
         });
     }
 
-    /** As for File, TABLE ENGINE does not open the files of others. Nor does it open a catalog, which may be any HTTP server. */
+    /** As for File, the grant TABLE ENGINE gives no access to the files of others, nor to a catalog, which may be any HTTP server. */
     private static void lake(DdlStatement.Engine engine, DdlStatement.Storage storage, RequestScope asking) {
         lakeSource(engine, asking);
         CollectionArguments.name(engine)

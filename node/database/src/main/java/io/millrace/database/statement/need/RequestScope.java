@@ -28,7 +28,7 @@ public record RequestScope(QueryContext context, Catalog catalog, Supplier<Map<S
         return context.principal();
     }
 
-    /** With the session's database, if none was written. */
+    /** The name with the session's database, if none was written. */
     public QualifiedName full(QualifiedName written) {
         return written.inDatabase(context.currentDatabase());
     }
@@ -37,7 +37,7 @@ public record RequestScope(QueryContext context, Catalog catalog, Supplier<Map<S
         return GrantTarget.table(full(table));
     }
 
-    /** Also of a detached table. */
+    /** Finds detached tables too. */
     public Optional<TableEntry> entry(QualifiedName table) {
         return catalog.entry(full(table));
     }

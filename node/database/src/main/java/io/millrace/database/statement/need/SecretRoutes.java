@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Whoever decides where a password is sent, and how, can read it. So that is for those who may see it. */
+/** A user who can change where or how a password is sent can read it. So such changes require the right to see the password. */
 final class SecretRoutes {
-    /** Keys of Kafka tables, of a {@code kafka} section and of S3. */
+    /** The keys that decide where a password goes: of Kafka tables, of a {@code kafka} section and of S3. */
     private static final Pattern ROUTE = Pattern.compile(
             "(?is).*(broker.list|bootstrap|security.protocol|sasl.mechanism|ssl|region|ur[li]|endpoint|host|port$).*");
 

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two tables with one ZooKeeper path have the same rows, and two with one consumer group take each other's messages. So a table may get the
- * place of another only from someone who could do as much with that one.
+ * Two tables with one ZooKeeper path have the same rows, and two with one consumer group take each other's messages. So a table may share
+ * the path or group of another only if its author could do as much with that one.
  */
 final class SharedPlaces {
     static final String GROUP = "kafka_group_name";
@@ -48,7 +48,7 @@ final class SharedPlaces {
                                     .orElse(macro.group())));
         }
 
-        /** Whether it is this on some node. A table owns all below its path. */
+        /** Whether this place, as expanded on some node, covers the other. A table owns everything below its path. */
         private boolean covers(String expanded) {
             String pattern = Stream.of(MACRO.split(text, -1)).map(Pattern::quote).collect(Collectors.joining("[^/]+"));
             return expanded.matches(kind == TableKind.MERGE_TREE ? pattern + "(?s:/.*)?" : pattern);
@@ -57,7 +57,7 @@ final class SharedPlaces {
 
     static void check(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, RequestScope asking) {
         placeOf(name, uuid, storage, asking).ifPresent(place -> check(place, name, asking));
-        // A dropped table gives way to one with its UUID, and is then lost to UNDROP.
+        // A dropped table is displaced by a new one with its UUID, and UNDROP then cannot restore it.
         if (asking.catalog()
                 .dropped()
                 .stream()

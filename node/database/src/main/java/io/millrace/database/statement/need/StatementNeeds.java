@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The grants that each kind of statement takes. They are ClickHouse's, but for what docs/reference/privileges.md marks. */
+/** The grants that each kind of statement requires. They are ClickHouse's, except for what docs/reference/privileges.md marks. */
 public final class StatementNeeds {
     private StatementNeeds() {}
 
@@ -38,7 +38,7 @@ public final class StatementNeeds {
      * @throws UserException ACCESS_DENIED (497)
      */
     public static void check(Statement statement, RequestScope asking) {
-        if (!(statement instanceof Statement.SetSettings)) { // so that a session can take it back
+        if (!(statement instanceof Statement.SetSettings)) { // so that a session can unset the registry
             EngineNeeds.useRegistry(asking);
         }
         switch (statement) {
@@ -46,7 +46,7 @@ public final class StatementNeeds {
             case Statement.SelectStatement _,Statement.Explain _,Statement.SetSettings _,Statement.ShowTables _,Statement.ShowDatabases _,Statement.ShowColumns _,Statement.ShowOther _ ->
                 {
                 }
-            // Their tasks ask, by whose rights they concern.
+            // Their tasks check the grants, which depend on whose rights they concern.
             case Statement.SetRole _,Statement.CheckGrant _,ShowAccess _ -> {
             }
             case Statement.Use s -> seeDatabase(s.database(), asking);
@@ -64,13 +64,13 @@ public final class StatementNeeds {
             }
             case Statement.CheckTable s -> checkTable(s, asking);
             case Statement.Insert s -> insert(s, asking);
-            // The rest depends on what it finds.
+            // Further grants depend on what KILL finds.
             case Statement.Kill s -> onCluster(s.cluster(), asking);
             case Statement.SystemCommand s -> {
                 onCluster(s.cluster(), asking);
                 SystemNeeds.check(s, asking);
             }
-            // Their tasks ask, since it depends on what the backup holds.
+            // Their tasks check the grants, which depend on what the backup holds.
             case Statement.AboutBackups _ -> {
             }
             case DdlStatement s when TemporaryTable.isTargetOf(s, asking.context()) -> temporary(s, asking);
@@ -83,7 +83,7 @@ public final class StatementNeeds {
     }
 
     /**
-     * Asks again before a step is logged: during {@link #check}, other tables or none may have had the statement's names.
+     * Checks again before a step is logged: during {@link #check}, other tables or none may have had the statement's names.
      *
      * @param asking with the catalog that the step was made from
      */
@@ -185,7 +185,7 @@ public final class StatementNeeds {
             }
             case DdlStatement.DropNamedCollection s ->
                 asking.require(GrantTarget.named(s.name()), Privilege.DROP_NAMED_COLLECTION);
-            // Its step asks for the author's rights, at its place in the DDL log.
+            // Its step checks the author's rights, at its position in the DDL log.
             case AccessStatement _ -> {
             }
         }
@@ -218,7 +218,7 @@ public final class StatementNeeds {
                         && asking.catalog().database(database).isEmpty());
     }
 
-    /** The names of parts have values of rows in them. */
+    /** Part names reveal values of rows. */
     private static void checkTable(Statement.CheckTable check, RequestScope asking) {
         asking.require(check.name(), Privilege.CHECK);
         if (check.parts() instanceof PartitionCommand.NamedPart
@@ -265,7 +265,7 @@ public final class StatementNeeds {
                 .toList();
     }
 
-    /** Whoever has a temporary table may do all with it. */
+    /** The owner of a temporary table may do anything with it. */
     private static void temporary(DdlStatement statement, RequestScope asking) {
         if (statement instanceof DdlStatement.CreateTable create) {
             asking.require(GrantTarget.ALL, Privilege.CREATE_TEMPORARY_TABLE);
@@ -306,7 +306,7 @@ public final class StatementNeeds {
         }
     }
 
-    /** The expressions of the model become the author's own. */
+    /** The expressions of the copied table are checked as if the author had written them. */
     private static Optional<TableEntry> copy(QualifiedName model, RequestScope asking) {
         see(null, asking.full(model), Privilege.SHOW_COLUMNS, asking);
         Optional<TableEntry> entry = asking.entry(model);
@@ -332,14 +332,14 @@ public final class StatementNeeds {
                 .tables()
                 .filter(table -> table.database().equals(name.name()))
                 .toList();
-        // Asked of the database, so that the denial names no table.
+        // The grant is required on the database, so that the denial names no table.
         tables.stream()
                 .filter(table -> !asking.may(table.name(), Kind.of(table).drop))
                 .forEach(table -> asking.require(database, Kind.of(table).drop));
         tables.forEach(table -> loseRows(table, asking));
     }
 
-    /** Hidden rows go with their table. A policy does not hold back those who could drop it first. */
+    /** Dropping a table also drops its hidden rows. A row policy does not stop a user who could drop that policy first. */
     private static void loseRows(TableEntry table, RequestScope asking) {
         boolean hasRows = table.kind().has(TableKind.Feature.REPLICA) || table.innerTable().isPresent()
                 || List.of(TableKind.MEMORY, TableKind.FILE, TableKind.KEEPER_MAP).contains(table.kind());

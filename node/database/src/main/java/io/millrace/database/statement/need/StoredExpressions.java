@@ -31,8 +31,8 @@ public final class StoredExpressions {
     private StoredExpressions() {}
 
     /**
-     * Asks for the dictionaries, and for the whole of each table, that something names. Where only running it would tell which are meant,
-     * it asks for all.
+     * Requires grants on the dictionaries and the whole tables that the tree names. Where only running it would tell which are meant,
+     * it requires them on all.
      *
      * @param tree an expression or another part of a statement, or a list of them
      */
@@ -78,7 +78,7 @@ public final class StoredExpressions {
     }
 
     /**
-     * Asks for SELECT on the columns that something reads.
+     * Requires SELECT on the columns that the tree reads.
      *
      * @param inSubqueries whether a name in a subquery may mean a column of this table
      * @return whether it reads any
@@ -129,7 +129,7 @@ public final class StoredExpressions {
         private final Optional<TableEntry> table;
         private final boolean inSubqueries;
         private final Set<String> columns = new LinkedHashSet<>();
-        /** Asked for like columns, so that the answer does not tell which there are. */
+        /** Unknown names are checked like columns, so that the answer does not reveal which columns exist. */
         private final Set<String> unknown = new LinkedHashSet<>();
         /** Aliases, parameters of lambdas, and names of tables. */
         private final Set<String> defined = new HashSet<>();

@@ -1,9 +1,9 @@
 /**
- * What each statement asks of its principal, before anything is done. Start at
- * {@link io.millrace.database.statement.need.StatementNeeds}. The tables that a query reads are asked for when they are opened.
+ * The grants that each statement requires, checked before it runs. Start at
+ * {@link io.millrace.database.statement.need.StatementNeeds}. The tables that a query reads are checked when they are opened.
  *
- * <p>Everything here is pure, and throws ACCESS_DENIED (497) for the first grant that is missing. Names are asked for whether they exist or
- * not, so a denial tells nothing about them.
+ * <p>Everything here is pure, and throws ACCESS_DENIED (497) for the first grant that is missing. Grants are checked for names whether they
+ * exist or not, so a denial tells nothing about them.
  */
 @NullMarked
 package io.millrace.database.statement.need;

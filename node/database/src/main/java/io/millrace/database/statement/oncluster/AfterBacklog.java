@@ -9,7 +9,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 
-/** Holds a statement until this node's shard has run the orders that it missed, so that none of them hits later rows. */
+/** Delays a statement until this shard has run the ON CLUSTER statements that it missed, so that none of them affects newer rows. */
 public record AfterBacklog<S extends Statement>(ClusterQueueRunner orders, StatementTask<S> task)
         implements
             StatementTask<S> {

@@ -48,10 +48,10 @@ import java.util.stream.Stream;
  */
 public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements StatementTask<Statement> {
 
-    /** One node does them for all. */
+    /** Commands that one node runs for the whole cluster. */
     private static final Set<SystemAction> OF_CLUSTER = Set.of(SystemAction.SEEK, SystemAction.DROP_REPLICA,
             SystemAction.FLUSH_DISTRIBUTED, SystemAction.RESTORE_REPLICA, SystemAction.RESTORE_DATABASE_REPLICA);
-    /** One node does them for its shard. */
+    /** Commands that one node runs for its whole shard. */
     private static final Set<SystemAction> OF_SHARD = Set.of(SystemAction.REPLAY_DEAD_LETTERS,
             SystemAction.FLUSH_OUTBOX,
             SystemAction.REFRESH_VIEW, SystemAction.STOP_REPLICATED_VIEW, SystemAction.START_REPLICATED_VIEW);

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A statement that changes rows ON CLUSTER, where this node cannot do it all: checks it here and in the shards, and makes it an order. */
+/** An ON CLUSTER statement that changes rows and needs other nodes: checks it here and in the shards, then queues it for all shards. */
 public record AllShards(ShardChanges changes) implements StatementTask<Statement> {
 
     private static final Logger LOG = LoggerFactory.getLogger(AllShards.class);
@@ -56,7 +56,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         return !topology.isOneShard() && isForEachShard(statement, context);
     }
 
-    /** Not if the table is one for all shards, or has no parts, or does not exist. */
+    /** False if the table is one log for all shards, has no parts, or does not exist. */
     private boolean isForEachShard(Statement statement, QueryContext context) {
         if (statement instanceof Statement.Kill kill) {
             return kill.mode() != Statement.KillMode.TEST;
@@ -108,7 +108,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         return report.answer(call, changes.logged().tables());
     }
 
-    /** Places the order behind all DDL statements, unless those since the check have changed what it means or who may send it. */
+    /** Queues the statement behind all DDL statements, unless those since the check have changed its meaning or who may send it. */
     private HostReport give(Statement statement, OnClusterAttributes terms, Catalog checked, String lane, QueryContext context) {
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             Catalog place = tries == 0 ? checked : catalog(statement, context);
@@ -121,7 +121,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         throw overtaken("DDL statements kept coming");
     }
 
-    /** A shard that is stopped cannot object. Nor can one that is late, if the user does not wait for such shards. */
+    /** A stopped shard cannot refuse the statement. Nor can a late one, if the user does not wait for such shards. */
     private void checkInShards(Statement statement, OnClusterAttributes terms, Catalog checked, QueryContext context) {
         try {
             desk().check(statement, terms, checked, context,
@@ -187,7 +187,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         return !origins.contains(RowOrigin.OWN_SHARD);
     }
 
-    /** Another replica may have run the order, and the client's next query comes here. */
+    /** Another replica may have run the statement, and the client's next query comes here. */
     private void showHere(TableEntry table) {
         try {
             changes.logged().tables().catchUp(table);

@@ -71,12 +71,12 @@ record HostReport(List<Line> lines) {
         });
     }
 
-    /** About those where it has not ended. */
+    /** Notes on the shards or nodes where the statement has not ended. */
     String notes() {
         return lines.stream().filter(line -> line.result().isEmpty()).map(Line::note).collect(Collectors.joining(". "));
     }
 
-    /** Throws what the output mode wants thrown. Returns whether it wants rows. */
+    /** Throws if the output mode asks for an error. Returns whether the mode asks for rows. */
     boolean judge(QueryContext context) {
         String mode = context.settings().get(QuerySettings.DISTRIBUTED_DDL_OUTPUT_MODE);
         if (isLateAnError(context)) {

@@ -26,9 +26,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * What a shard needs besides the statement to run an order: its attributes.
+ * What a shard needs to run an ON CLUSTER statement, besides its text.
  *
- * @param principal each shard finds its rights by itself
+ * @param principal each shard resolves its rights itself
  * @param tables those that the statement names, as they were called
  * @param values see {@link SharedValues#texts}
  */
@@ -42,7 +42,7 @@ record OnClusterAttributes(Kind kind, Principal principal, String database, Stri
     enum Kind {
         /** The statement is made of changes. */
         CHANGE,
-        /** The statement is all rest, because it may take long and is harmless to repeat. */
+        /** The whole statement is follow-up work, because it may take long and is idempotent. */
         MAINTAIN,
         /** The statement is not logged yet, and a shard may refuse it. From format level 8 it may be one that changes rows. */
         CHECK,
@@ -122,7 +122,7 @@ record OnClusterAttributes(Kind kind, Principal principal, String database, Stri
 
     /**
      * The statement with the names that its tables have now. Changes keep their place among DDL statements, unless one is logged at
-     * the same moment; a rest does not.
+     * the same moment; follow-up work does not.
      *
      * @return empty if its own table was dropped
      * @throws UserException UNKNOWN_TABLE if another was

@@ -31,11 +31,11 @@ import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
-/** Logs orders and waits for the shards, on the node that got the statement. Any thread. */
+/** Logs ON CLUSTER statements and waits for the shards, on the node that got the statement. Any thread. */
 record OnClusterContext(LoggedDdl logged) {
 
     private static final Duration LOG_TIMEOUT = Duration.ofSeconds(15);
-    /** Of one shard. Its queue is listed in one request. */
+    /** The most unfinished statements of one shard, because its queue is listed in one request. */
     private static final int MAX_OPEN = 10_000;
 
     StorageServices storage() {
@@ -51,17 +51,17 @@ record OnClusterContext(LoggedDdl logged) {
         return new ClusterLevel(storage().context().znodes()).behind();
     }
 
-    /** Returns when all live shards have ended the order, or at {@code distributed_ddl_task_timeout}. */
+    /** Queues the statement. Returns when all live shards have finished it, or at {@code distributed_ddl_task_timeout}. */
     HostReport give(Statement statement, OnClusterAttributes terms, Catalog catalog, String lane, QueryContext context) {
         return give(order(statement, terms, catalog, lane), (order, deadline) -> Optional
                 .of(storage().orders().log(order, deadline)), context).orElseThrow();
     }
 
     /**
-     * Gives an order of the kind CHECK.
+     * Queues a statement of the kind CHECK.
      *
      * @param isNeeded whether the statement fails without the answer of this shard, which has given none
-     * @throws UserException with the code of the first shard that objects
+     * @throws UserException with the code of the first shard that refuses
      */
     void check(Statement statement, OnClusterAttributes terms, Catalog catalog, QueryContext context,
             Predicate<HostReport.Line> isNeeded) {
@@ -142,7 +142,7 @@ record OnClusterContext(LoggedDdl logged) {
                 storage().orders()
                         .progress(number, order.shards().stream().filter(each -> !ended.containsKey(each)).toList())
                         .forEach((shard, progress) -> progress.result().ifPresent(_ -> ended.put(shard, progress)));
-                // This node has seen all events from before the order. A shard that starts later finds the order by itself.
+                // This node has seen all events from before the statement. A shard that starts later finds the statement by itself.
                 HostReport report = report(order, ended, storage().topologies().current(), late);
                 if (report.lines().stream().noneMatch(HostReport.Line::isLate)) {
                     return report;

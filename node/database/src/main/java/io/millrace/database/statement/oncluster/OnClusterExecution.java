@@ -39,11 +39,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs orders in this node's shard, with the user, the settings and the time of their statements. Any thread. */
+/** Runs ON CLUSTER statements in this node's shard, each with its original user, settings and time. Any thread. */
 public final class OnClusterExecution implements ClusterWork {
 
     private static final Logger LOG = LoggerFactory.getLogger(OnClusterExecution.class);
-    /** Waiting belongs to the rest of an order, where it holds up nothing. */
+    /** Turns waiting off while the changes are made. The follow-up work does the waiting, where it blocks no later statement. */
     private static final SettingValues NO_WAITING = SettingValues.DEFAULTS.with(QuerySettings.MUTATIONS_SYNC, "0")
             .with(QuerySettings.LIGHTWEIGHT_DELETES_SYNC, "0")
             .with(QuerySettings.ALTER_SYNC, "0");
@@ -77,7 +77,7 @@ public final class OnClusterExecution implements ClusterWork {
             terms.renamed(statementOf(order), catalog())
                     .ifPresent(statement -> within(terms, principalOf(statement, terms),
                             terms.settings().with(NO_WAITING), context -> {
-                                // Only a new node can be past the order's place: it begins with a snapshot.
+                                // Only a new node can be past the statement's DDL index: it begins with a snapshot.
                                 if (ShardChanges.isMutation(statement) && catalog().ddlIndex() > order.ddlIndex()) {
                                     StatementNeeds.check(statement,
                                             new RequestScope(context, catalog(), tables::collections));
@@ -88,8 +88,8 @@ public final class OnClusterExecution implements ClusterWork {
     }
 
     /**
-     * The node that got the statement has asked for its grants, and no later REVOKE stops it. Only conditions need rights here: for the
-     * tables that they read, and for the row filter. Later DDL statements wait for the order, so each shard finds the initiator's rights.
+     * The node that got the statement has checked its grants, and no later REVOKE stops it. Only conditions need rights here: for the
+     * tables that they read, and for the row filter. Later DDL statements wait for this one, so each shard finds the initiator's rights.
      */
     private Principal principalOf(Statement statement, OnClusterAttributes terms) {
         return terms.kind() == Kind.CHECK || ShardChanges.isMutation(statement) || statement instanceof Statement.Kill
@@ -161,7 +161,7 @@ public final class OnClusterExecution implements ClusterWork {
         }
     }
 
-    /** The client cannot know which replica runs the order, so "this replica" means all live ones. */
+    /** The client cannot know which replica runs the statement, so "this replica" means all live ones. */
     private void awaitMutation(TableEntry table, OptionalLong id, long sync) {
         if (sync > 0) {
             changes.awaitMutation(table, id, sync == 1 ? ALL_LIVE : sync);

@@ -13,8 +13,8 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 
 /**
- * A statement that creates a table in all shards and fills it from the rows of only one, where its text promises more. POPULATE and
- * CREATE TABLE … AS SELECT with ON CLUSTER say so. Replacing a table is refused, since the other shards would lose their rows of it.
+ * A statement that creates a table in all shards and fills it from the rows of only one, although its text suggests all. POPULATE and
+ * CREATE TABLE … AS SELECT with ON CLUSTER report this. Replacing a table is refused, since the other shards would lose their rows of it.
  *
  * @param population runs POPULATE
  */

@@ -57,7 +57,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
                     : changes.logged().run(statement, call);
             result.close();
         } catch (UserException e) {
-            if (e.code() == ErrorCode.TIMEOUT_EXCEEDED) { // it is logged, and some node lags
+            if (e.code() == ErrorCode.TIMEOUT_EXCEEDED) { // the statement is logged, but some node lags
                 var _ = follow(statement, before, context);
             }
             throw e;
@@ -73,7 +73,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
         return call.done();
     }
 
-    /** Of a replacement they check only the drop. The new definition may have secrets, which must not get into an order. */
+    /** For a replacement, shards check only the drop. The new definition may have secrets, which must not get into the ON CLUSTER log. */
     private static DdlStatement forShards(DdlStatement statement) {
         return DropLimits.replaced(statement)
                 .<DdlStatement> map(name -> new DdlStatement.Drop(DdlStatement.EntityKind.TABLE, false, true,

@@ -1,6 +1,6 @@
 /**
- * ON CLUSTER. A statement that changes rows becomes an order for all shards ({@code coordination.oncluster}), and one that acts on a single
- * node is sent to all live nodes.
+ * ON CLUSTER. A statement that changes rows is queued for all shards ({@code coordination.oncluster}), and one that acts on a single node
+ * is sent to all live nodes.
  */
 @NullMarked
 package io.millrace.database.statement.oncluster;

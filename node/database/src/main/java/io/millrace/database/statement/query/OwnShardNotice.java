@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A SELECT that tells, once in each session, that a MergeTree table has only one of several shards. Any thread. */
+/** A SELECT that notifies the user, once in each session, that a MergeTree table has the rows of only one shard. Any thread. */
 public record OwnShardNotice(StatementTask<Statement.SelectStatement> select, Topologies topologies,
         Supplier<Catalog> catalog)
         implements
@@ -40,7 +40,7 @@ public record OwnShardNotice(StatementTask<Statement.SelectStatement> select, To
     /** @param read the tables that the query names, itself or through views */
     private static Optional<String> textOf(List<QualifiedName> read, Catalog catalog, Topology topology) {
         List<TableEntry> tables = read.stream().flatMap(name -> catalog.attached(name).stream()).toList();
-        // Whoever joins a Distributed table to a shard's own table knows of shards.
+        // A user who joins a Distributed table to a shard's own table needs no notice about shards.
         if (tables.stream().anyMatch(table -> table.kind() == TableKind.DISTRIBUTED)) {
             return Optional.empty();
         }

@@ -1,4 +1,4 @@
-/** SELECT and EXPLAIN, and the statements that steer queries: USE, SET and KILL QUERY. */
+/** SELECT and EXPLAIN, and the statements that control queries: USE, SET and KILL QUERY. */
 @NullMarked
 package io.millrace.database.statement.query;
 

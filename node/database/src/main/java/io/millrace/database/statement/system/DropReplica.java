@@ -84,14 +84,14 @@ public record DropReplica(Supplier<Catalog> catalog,
         nodes.forEach(removal::requireStopped);
         if (withNode) {
             nodes.forEach(departure::release);
-            // The node first: only its replicas tell a repeated statement which node is meant.
+            // Remove the node first: a repeated statement can tell which node is meant only by its replicas.
             nodes.forEach(removal::remove);
         }
         tables.forEach(table -> table.removeStopped(replica));
         LOG.info("Dropped replica {}; it belonged to {}", replica, nodes);
     }
 
-    /** Its replicas may have another name than the node. They go first: only its fence tells a repeated statement that it was there. */
+    /** Its replicas may have another name than the node. They go first: a repeated statement recognizes the node only by its fence. */
     private static void dropNode(String node, List<ReplicaRegistry> tables, NodeRemoval removal) {
         for (ReplicaRegistry table : tables) {
             table.list()

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What SYSTEM DROP REPLICA does for a node of another shard. That shard goes with its last node. Any thread. */
+/** What SYSTEM DROP REPLICA does for a node of another shard. That shard is removed with its last node. Any thread. */
 record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced, Consumer<String> notices) {
     private static final Logger LOG = LoggerFactory.getLogger(ShardDeparture.class);
 
@@ -58,7 +58,7 @@ record ShardDeparture(StorageServices storage, Catalog catalog, boolean isForced
         LOG.info("Shard {} goes with its last node {}", shard.name(), node);
     }
 
-    /** The shard goes with the node's fence. Nothing of its tables is deleted, so the node can come back with its rows. */
+    /** The shard is removed with the node's fence. Nothing of its tables is deleted, so the node can come back with its rows. */
     private void leaveLogs(String shard, String node, ShardRemains remains) {
         remains.tablesWithSlots().ifPresent(tables -> {
             throw new ConflictException("it is the last node of shard " + shard

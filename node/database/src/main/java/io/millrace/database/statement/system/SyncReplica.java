@@ -55,7 +55,7 @@ public record SyncReplica(CatalogHolder catalog, Replicas replicas,
         return call.done();
     }
 
-    /** In slices, since KILL QUERY interrupts no thread. */
+    /** Waits in short slices, since KILL QUERY interrupts no thread. */
     private boolean awaitApplied(TableReplica replica, long logIndex, Deadline deadline, QueryContext context) {
         while (!deadline.isPassed()) {
             Deadline slice = Deadline.after(ticker, LOG_SLICE);

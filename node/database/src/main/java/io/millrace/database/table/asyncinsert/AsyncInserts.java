@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class AsyncInserts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AsyncInserts.class);
     private static final int MAX_QUEUES = 256;
-    /** Each has a thread that sleeps. */
+    /** Each waiter occupies a sleeping thread. */
     private static final int MAX_WAITERS = 1024;
     private static final Duration IDLE_LIFE = Duration.ofSeconds(30);
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Cuts inserts into batches, and decides when each is due. It has no clock and no lock of its own. */
+/** Groups inserts into batches, and decides when each is due. It has no clock and no lock of its own. */
 final class BatchQueue<T> {
-    /** A flush that takes longer is stuck. */
+    /** A flush that takes longer than this counts as stuck. */
     static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final int MAX_BACKLOG = 3;
 

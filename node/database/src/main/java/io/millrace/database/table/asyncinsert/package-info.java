@@ -1,12 +1,12 @@
 /**
  * Gathers small inserts into shared parts: {@code async_insert}.
  *
- * <h2>Terms</h2> A <i>queue</i> takes the inserts of one table, user and set of settings. It cuts them into <i>batches</i>, and its thread
- * <i>flushes</i> one batch at a time. An insert is <i>answered early</i> if its client does not wait for the flush.
+ * <h2>Terms</h2> A <i>queue</i> takes the inserts of one table, user and set of settings. It groups them into <i>batches</i>, and its
+ * thread <i>flushes</i> one batch at a time. An insert is <i>answered early</i> if its client does not wait for the flush.
  *
  * <h2>Steps</h2>
  * <ol>
- * <li>The statement parses its data and runs defaults, constraints and views. So a bad insert fails alone, and its client hears of it.
+ * <li>The statement parses its data and runs defaults, constraints and views. So a bad insert fails alone, and its client gets the error.
  * <li>It joins a batch. If there is no room, or the catalog has changed since step 1, it commits by itself.
  * <li>The queue's thread writes one set of parts for the batch.
  * <li>One multi commits the parts and the block hashes of all inserts. They are the hashes that normal INSERTs would have. If one exists,

@@ -13,11 +13,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The expressions of a table's columns, with what ALIAS columns stand for in place of their names: then whoever computes a column needs to
- * know only what is stored or given. Immutable.
+ * The expressions of a table's columns, with ALIAS columns expanded, so that computing a column needs only stored or given columns.
+ * Immutable.
  */
 public final class AliasColumns {
-    /** Of one column with all that its aliases stand for: each may double what the one before has. */
+    /** The size limit of one column's expanded expression: each alias may double the size. */
     private static final int MAX_ELEMENTS = 50_000;
 
     private final TableEntry table;

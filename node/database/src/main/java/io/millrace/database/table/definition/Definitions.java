@@ -14,7 +14,7 @@ import io.millrace.values.type.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Catalog entries in the words of the SQL engine. Pure. */
+/** Converts catalog entries to the definitions of the SQL engine. Pure. */
 public final class Definitions {
     private Definitions() {}
 

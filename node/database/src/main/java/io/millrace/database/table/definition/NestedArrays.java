@@ -44,9 +44,7 @@ public final class NestedArrays {
                 .toList();
     }
 
-    /**
-     * Gives a plain column that is missing arrays of defaults, as long as those of a column beside it that is there.
-     */
+    /** Fills a missing plain column with arrays of defaults, as long as those of a sibling column that is present. */
     void fill(Map<String, Column> columns) {
         for (List<ColumnDefinition> nested : tables) {
             Column given = first(nested, columns);

@@ -8,7 +8,7 @@ import io.millrace.storage.tier.Tiers;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** Who applies the TTL and the storage policy of open tables. */
+/** Applies the TTL and the storage policy of open tables. */
 public interface TableRetention {
 
     /**

@@ -4,7 +4,7 @@ import io.millrace.catalog.definition.Catalog;
 import io.millrace.sql.table.QueryContext;
 import java.util.function.Supplier;
 
-/** All that an engine of any kind may need of the node. It is for those who make engines; all others take the part that they use. */
+/** All that an engine of any kind may need of the node. Only code that makes engines takes it; other code takes just what it uses. */
 public record TableServices(ServerDefaults server, StorageServices storage, KafkaServices kafka) {
 
     public Supplier<QueryContext> contexts() {

@@ -226,7 +226,7 @@ public final class TargetColumns {
                 }
             }
             if (!isMoving) {
-                // An unknown name is the better explanation.
+                // An unknown name makes the more helpful error.
                 waiting.forEach(c -> available.put(c.name(), new Field(c.name(), c.type())));
                 waiting.forEach(c -> expression(c, available, false));
                 throw new UserException(ErrorCode.CYCLIC_ALIASES, "Defaults of columns " + waiting.stream()

@@ -35,7 +35,7 @@ final class DecodedRows implements BlockStream {
         InputStream open() throws IOException;
     }
 
-    /** @param unreadable words a failure for the user */
+    /** @param unreadable turns a failure into a message for the user */
     DecodedRows(DictionaryDefinition meaning, FormatSettings defaults, QueryContext context, Opener bytes,
             Function<IOException, UserException> unreadable) {
         Schema columns = meaning.schema();

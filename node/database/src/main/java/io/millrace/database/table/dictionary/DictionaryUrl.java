@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 record DictionaryUrl(DictionaryDefinition meaning, ServerDefaults server) implements DictionarySource {
     private static final Pattern HEADER_NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
     private static final Pattern HEADER_VALUE = Pattern.compile("[\\t\\x20-\\x7e]*");
-    /** Java's client would drop them without a word. */
+    /** Java's HTTP client would silently drop these headers. */
     private static final Pattern OWN_HEADER = Pattern
             .compile("(?i)host|connection|keep-alive|origin|trailer|upgrade|via"
                     + "|content-length|(content-)?transfer-encoding|access-control-request-.*|sec-.*");
@@ -72,7 +72,7 @@ record DictionaryUrl(DictionaryDefinition meaning, ServerDefaults server) implem
                         "The URL must be a valid one that starts with http:// or https://"));
     }
 
-    /** With the one that carries the user and the password. Messages never show a value. */
+    /** The headers, including the one with the user and the password. Messages never show a value. */
     private List<Map.Entry<String, String>> headers() {
         List<Map.Entry<String, String>> headers = new ArrayList<>();
         Optional<String> login = Optional.ofNullable(url().getUserInfo())

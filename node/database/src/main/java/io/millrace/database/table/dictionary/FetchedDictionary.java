@@ -141,7 +141,7 @@ final class FetchedDictionary extends DictionaryRows {
         private Map<ByteBuffer, KeyCache.Cell> fetch(Block keys, Map<ByteBuffer, Integer> missing) {
             Block wanted = keys.gather(missing.values().stream().mapToInt(row -> row).toArray(), missing.size());
             KeyedRows rows;
-            // Its own allowance, since a long query fetches again and again and keeps none of it.
+            // A separate allowance, since a long query fetches repeatedly and keeps none of that memory.
             try (Allowance allowance = statement.forTask(MemoryBudget.ofHeap())) {
                 rows = reader.read(allowance,
                         reading -> (KeyedRows) index(((DictionaryQuery) reader.source()).open(wanted, reading),

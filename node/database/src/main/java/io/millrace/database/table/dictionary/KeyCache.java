@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a source has said about some keys, also that it has no row for one. The keys of one fetch stay and go together, so that no key
- * keeps the memory of others. When the cache is full, the oldest fetch goes. Any thread.
+ * Caches a source's rows by key, and the keys without a row. The keys of one fetch are evicted together, so that no key
+ * keeps the memory of others. When the cache is full, the oldest fetch is evicted. Any thread.
  */
 final class KeyCache {
     /** Of a map's entry with its key and cell, roughly. */

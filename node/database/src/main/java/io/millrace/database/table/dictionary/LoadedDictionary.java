@@ -28,7 +28,7 @@ final class LoadedDictionary extends DictionaryRows {
     private final AtomicReference<@Nullable Loaded> loaded = new AtomicReference<>();
     private volatile Instant dueAt = Instant.MAX;
 
-    /** @param number of loads that overlap, the one that began last stays */
+    /** @param number orders the loads: of overlapping ones, the one that began last wins */
     private record Loaded(KeySearch.InMemory rows, long number, Instant at, Optional<Object> version) {}
 
     LoadedDictionary(DictionaryDefinition meaning, SourceReader reader) {

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 final class RangeSearch implements KeySearch.InMemory {
     private final KeyedRows rows;
     private final DataType pointType;
-    /** Its own lock. */
+    /** Guarded by its own monitor. */
     private final KeyIndex keyNumbers;
     /** A point is the number of a key, and a place in the ranges of that key. */
     private final Intervals ranges;

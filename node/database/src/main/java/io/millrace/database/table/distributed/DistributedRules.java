@@ -49,7 +49,7 @@ public final class DistributedRules {
         return catalog.tables()
                 .filter(each -> each.kind() == TableKind.DISTRIBUTED && !each.isDetached())
                 .flatMap(each -> ShardingKey.tableBehind(catalog, each).map(table -> new Pair(each, table)).stream())
-                .filter(pair -> pair.table().kind() != TableKind.KAFKA); // its views see what is consumed
+                .filter(pair -> pair.table().kind() != TableKind.KAFKA); // a Kafka table's views see what is consumed, not what is written
     }
 
     private Stream<TableEntry> keyedBehind(Pair pair) {

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A Distributed table of one catalog, as writers need it. It works things out when first asked, so one shard pays nothing. Any thread. */
+/** A Distributed table of one catalog, as writers need it. It is lazy, so a one-shard cluster pays nothing. Any thread. */
 public final class DistributedTarget {
     private final Catalog catalog;
     private final TableEntry entry;
@@ -53,7 +53,7 @@ public final class DistributedTarget {
         Behind known = behind;
         if (known == null) {
             known = new Behind(ShardingKey.of(catalog, entry, contexts),
-                    table.kind() == TableKind.KAFKA ? List.of() // its views see what is consumed
+                    table.kind() == TableKind.KAFKA ? List.of() // a Kafka table's views see what is consumed
                             : new KeyedTables(catalog).reachedFrom(table)
                                     .stream()
                                     .filter(ShardPaths::isSharded)
@@ -83,7 +83,7 @@ public final class DistributedTarget {
                 return Optional.of(ShardingKey.parse(text, entry, table, contexts))
                         .filter(ShardingKey::isDeterministic);
             } catch (UserException e) {
-                return Optional.empty(); // a column of it is gone, which the caller says
+                return Optional.empty(); // a column of the key is gone, which the caller reports
             }
         });
     }

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The macros of a stopped node went with its session, so its shard is read from the paths under which it has replicas; every release leaves
- * those. Any thread.
+ * The macros of a stopped node were deleted with its session, so its shard is read from the paths under which it has replicas; every
+ * release leaves those. Any thread.
  */
 public final class ReplicaSearch implements ShardSearch {
     private final Znodes znodes;

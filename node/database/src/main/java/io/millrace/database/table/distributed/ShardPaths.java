@@ -30,17 +30,17 @@ public record ShardPaths(Znodes znodes, Macros macros) {
     /** A znode that a table's path, or its beginning, stands for on some node. */
     private record Place(String path, String shard) {}
 
-    /** Whether the table's path does not depend on the shard, so that every shard holds all its rows. Asks nobody. */
+    /** Whether the table's path does not depend on the shard, so that every shard holds all its rows. Does no I/O. */
     public static boolean isOneLog(TableEntry table) {
         return writtenPath(table).filter(path -> !path.contains(SHARD)).isPresent();
     }
 
-    /** Whether each shard has rows of its own in it. Asks nobody. */
+    /** Whether each shard has rows of its own in it. Does no I/O. */
     public static boolean isSharded(TableEntry table) {
         return table.kind().has(TableKind.Feature.REPLICA) && !isOneLog(table);
     }
 
-    /** The path in a shard, which need not exist yet. Macros that no running node there can tell are taken to be this node's. Asks nobody. */
+    /** The path in a shard, which need not exist yet. Macros that no running node there can tell are taken to be this node's. No I/O. */
     public TablePath pathIn(TableEntry table, Shard shard) {
         Map<String, String> there = new HashMap<>(macros.ofNode());
         if (!shard.name().equals(macros.shard())) {
@@ -51,7 +51,7 @@ public record ShardPaths(Znodes znodes, Macros macros) {
                 .orElseGet(() -> TablePath.of(table.uuid(), shard.name()));
     }
 
-    /** The path in this node's shard; empty if the table has no log, or {@link #isOneLog one for all shards}. Asks nobody. */
+    /** The path in this node's shard; empty if the table has no log, or {@link #isOneLog one for all shards}. Does no I/O. */
     public Optional<TablePath> own(TableEntry table) {
         if (!table.kind().has(TableKind.Feature.REPLICA) || isOneLog(table)) {
             return Optional.empty();

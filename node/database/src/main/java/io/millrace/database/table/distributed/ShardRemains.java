@@ -117,7 +117,7 @@ public final class ShardRemains {
                         .ifPresent(found -> write(table, inherited(found.value(), shard, heirs), found.version())));
     }
 
-    /** For a shard that comes back with rows: what was placed while it was away has not counted them. */
+    /** For a shard that comes back with rows: placements made during its absence have not accounted for them. */
     public void endEnforcement() {
         catalog.storedTables()
                 .forEach(table -> placements.read(table.uuid())
@@ -133,7 +133,7 @@ public final class ShardRemains {
         }
     }
 
-    /** Each heir gets a run of the slots, by its weight. */
+    /** Each remaining shard gets a run of the slots, by its weight. */
     static Placement inherited(Placement placement, String shard, List<Shard> heirs) {
         List<Integer> slots = List.copyOf(placement.slotsOf(shard));
         long total = heirs.stream().mapToLong(Shard::weight).sum();
@@ -153,7 +153,7 @@ public final class ShardRemains {
         return placements.read(table.uuid()).filter(found -> found.value().slots().contains(shard));
     }
 
-    /** Entries that no replica has told of may have brought rows. */
+    /** Log entries that no replica has reported on may have added rows. */
     private boolean mayHaveRows(Log log) {
         Optional<ReplicaState> furthest = replicas(log).map(ReplicaStatus::state)
                 .max(Comparator.comparingLong(ReplicaState::appliedIndex));

@@ -26,7 +26,7 @@ import java.util.function.Function;
 
 /** Chooses the shards for the rows of Distributed tables. One for each node; any thread. */
 public final class ShardRouter {
-    /** For so long a shard that took no rows gets none that could go elsewhere. */
+    /** For this long, a shard that refused rows gets none that could go elsewhere. */
     private static final Duration AVOIDED = Duration.ofSeconds(10);
     private static final Set<String> RANDOM = Set.of("rand", "rand32", "rand64");
 
@@ -44,9 +44,9 @@ public final class ShardRouter {
     }
 
     /**
-     * It throws a UserException where the rows have no shard, and never one that could be blamed on a value.
+     * The splitter throws a UserException where the rows have no shard, and never one that could be blamed on a value.
      *
-     * @param seed chooses among shards that would all do
+     * @param seed chooses among shards that are equally suitable
      */
     public Splitter splitter(ShardChoice choice, long seed) {
         return (target, rows) -> storage.topologies()
@@ -195,7 +195,7 @@ public final class ShardRouter {
         return active.isEmpty() ? topology.shards() : active; // they refuse the rows, and say why
     }
 
-    /** The active shards that are there; all active ones if none is. */
+    /** The active shards that are live and not avoided; all active ones if there is none. */
     private List<Shard> present(Topology topology) {
         List<Shard> present = active(topology).stream()
                 .filter(shard -> shard.name().equals(topology.ownShard())

@@ -82,7 +82,7 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
     }
 
     /**
-     * Runs something that adds rows to this shard without a look at their slots.
+     * Runs something that adds rows to this shard without checking their slots.
      *
      * @throws UserException TABLE_IS_READ_ONLY (242) on a shard that is leaving
      */
@@ -144,7 +144,7 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
             case AlterAction.RenameColumn rename -> Stream.of(rename.from());
             case AlterAction.ModifyColumn modify -> Stream.of(modify.column().name());
             case AlterAction.RemoveColumnProperty remove -> Stream.of(remove.column()); // old parts may get it from its default
-            // What the old TTL has changed stays so, and afterwards nothing tells of it.
+            // Values that the old TTL has changed stay changed, and afterwards nothing records that.
             case AlterAction.ModifyTtl _,AlterAction.RemoveTtl _ ->
                 table.columns().stream().map(CatalogColumn::name).filter(name -> ShardingKey.changesByTtl(name, table));
             default -> Stream.empty();
@@ -178,7 +178,7 @@ public record TablePlacements(StorageServices storage, Catalog catalog) {
         }
         Deadline deadline = Deadline.after(storage.ticker(), TIMEOUT);
         Retry.every(PAUSE).call(deadline, List.of(ZnodeConflictException.class, UnknownOutcomeException.class), () -> {
-            // Also one that is not enforced is written: a server that lags may show it so.
+            // Written even if it seems unenforced already: a lagging ZooKeeper server may show a stale state.
             storage.placements()
                     .awaitThawed(table.uuid(), deadline)
                     .filter(found -> found.value().hasKey() && matters.test(found.value()))

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Log, TinyLog, StripeLog, Set, Join and EmbeddedRocksDB: replicated parts of a {@link BackingTable}. */
 final class BackedEngine implements SmallEngine {
-    /** For ZooKeeper, for running merges, for missing parts and for other replicas, each time. */
+    /** The timeout of each wait: for ZooKeeper, running merges, missing parts and other replicas. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final TableEntry entry;

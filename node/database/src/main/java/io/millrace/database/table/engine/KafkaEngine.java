@@ -115,7 +115,7 @@ public final class KafkaEngine implements OutboxEngine {
         if (isNew) {
             KafkaSettingNames.require(KafkaSettingNames.of(entry));
         }
-        // Not when the table is opened: the macro may be wrong only on a node that joins later.
+        // Not checked when the table is opened: the macro may be wrong only on a node that joins later.
         currentSettings().reading().share().fault().ifPresent(fault -> {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, fault);
         });

@@ -72,7 +72,7 @@ record MaterializedViewEngine(TableEntry entry, ServerDefaults server, TableReso
                 entry.target(), this::ownNames, this::lendsTarget);
     }
 
-    /** Else anybody who may insert into a table could read it, through a view of its own. */
+    /** Without this check, anybody who may insert into a table could read it through a view of their own. */
     private boolean lendsTarget() {
         QualifiedName target = entry.target().orElseThrow();
         try {

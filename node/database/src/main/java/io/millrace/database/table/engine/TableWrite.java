@@ -26,7 +26,7 @@ public sealed interface TableWrite {
     /** The rows become messages: in the outbox, with the same commit; or sent before the commit, at least once. */
     record Messages(KafkaAccess topic, Outbox outbox) implements TableWrite {}
 
-    /** The rows become a parcel in the outbox, with the same commit. There is no other way for them. */
+    /** The rows become a part in the outbox, with the same commit. There is no other way for them. */
     record Outgoing(OutboxDestination destination, Outbox outbox) implements TableWrite {}
 
     /** The rows go to another system before the commit: at least once. */

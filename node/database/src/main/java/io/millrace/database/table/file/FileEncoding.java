@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param compression empty if each file's ending or first bytes tell
  */
 record FileEncoding(String format, Optional<FileCompression> compression, FormatSettings settings) {
-    /** Their first bytes may be anything. */
+    /** Formats without a signature: their first bytes may be anything. */
     private static final Pattern WITHOUT_FRAME = Pattern.compile("(?i)RawBLOB|RowBinary(WithDefaults)?");
 
     /** @throws UserException UNKNOWN_FORMAT (73) */

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /** The rows of one insert on their way into a file. The file gets all of them at the commit, or none. Owned by one thread. */
 public final class FileOutput implements InsertOutput {
     private static final int HEADER_BYTES = 64 << 10;
-    /** They write no end, and still cannot go on after one. */
+    /** Formats that write no trailer, and still cannot be appended to. */
     private static final Pattern SINGLE = Pattern.compile("(?i)Avro|Protobuf(Single|List)");
     private static final Pattern LINES = Pattern
             .compile(

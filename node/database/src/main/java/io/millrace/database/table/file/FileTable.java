@@ -96,7 +96,7 @@ public final class FileTable {
         directory.check(path);
     }
 
-    /** @throws UserException if it has wildcards, or a format that can only be read */
+    /** @throws UserException if the path has wildcards, or a format that can only be read */
     public void checkWritable() {
         directory.stage(path).close();
         if (!OutputFormats.isKnown(encoding.format())) {

@@ -101,7 +101,7 @@ final class ObjectOutput implements InsertOutput {
         });
     }
 
-    /** Opens the object at once, so that too many values are refused before they fill the memory. */
+    /** Opens the object at once, so that too many partition values are refused before they fill the memory. */
     private IntStream.Builder admit(String value) {
         var _ = opened(value);
         return IntStream.builder();

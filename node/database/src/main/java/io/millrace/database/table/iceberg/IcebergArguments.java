@@ -65,7 +65,7 @@ public final class IcebergArguments {
         this.keys = collection.map(this::over).orElse(own);
     }
 
-    /** Whether this key of a named collection has a say in where a table is. */
+    /** Whether this key of a named collection affects where a table is. */
     public static boolean namesPlace(String key) {
         return Set.of("path", "url", "filename").contains(key)
                 || IcebergSetting.find(key).filter(setting -> setting.role() == IcebergSetting.Role.PLACE).isPresent();

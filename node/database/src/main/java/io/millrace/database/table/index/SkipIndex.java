@@ -132,7 +132,7 @@ public final class SkipIndex implements IndexRecipe {
         return mayDiffer ? VERSION : 1;
     }
 
-    /** So that summaries stay in use after a column is renamed. Where a name remains, a rename only retires them. */
+    /** So that summaries stay in use after a column is renamed. Where a name remains, a rename only invalidates them. */
     private static Expression withColumnIds(Expression expression, TableLayout layout) {
         if (expression instanceof Expression.FunctionCall call) {
             return new Expression.FunctionCall(call.name(), call.parameters(),

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Commits small inserts together: steps 3 to 5 of the package {@code table.asyncinsert}. Only new inserts share parts. Whatever is special,
- * such as a duplicate, takes the way of a normal INSERT. Used once, by one thread.
+ * such as a duplicate, takes the path of a normal INSERT. Used once, by one thread.
  */
 public final class BatchCommit {
     private static final Logger LOG = LoggerFactory.getLogger(BatchCommit.class);

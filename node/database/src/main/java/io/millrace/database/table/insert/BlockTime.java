@@ -4,7 +4,7 @@ import io.millrace.sql.table.QueryContext;
 import java.time.Instant;
 import java.util.function.Supplier;
 
-/** One {@code now()} for all views and pieces of a Kafka block, however long they take. A rebuild can find only one. */
+/** One {@code now()} for all views and pieces of a Kafka block, however long they take. A rebuild can find only one value. */
 final class BlockTime {
     private static final ScopedValue<Instant> NOW = ScopedValue.newInstance();
 

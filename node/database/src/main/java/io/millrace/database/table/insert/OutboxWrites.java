@@ -62,7 +62,7 @@ final class OutboxWrites {
         return writes.stream().map(Write::target).toList();
     }
 
-    /** Not for the rows that a view gives to a lake: each INSERT would make a snapshot, and fail while the lake is away. */
+    /** Not for the rows that a view gives to a lake: each INSERT would make a snapshot, and fail while the lake is unreachable. */
     void awaitSent(Map<String, TargetResult> results) {
         writes.stream()
                 .filter(write -> write.outbox().kind() != OutboxKind.LAKE || write.target().viewPath().isEmpty())

@@ -78,7 +78,7 @@ final class PreparedWrites implements PreparedInsert {
     private List<Rejection> rejections = List.of();
 
     /**
-     * Writes the parts, here and on the holders of other shards.
+     * Writes the parts, here and on the participants of other shards.
      *
      * @param hashes what deduplicates rows that came by a view path, given whether their table deduplicates; empty for none
      * @throws ShardAwayException  a shard takes no rows now
@@ -135,7 +135,7 @@ final class PreparedWrites implements PreparedInsert {
         };
     }
 
-    /** The holders work while this node does. */
+    /** The participants in other shards prepare their parts while this node does. */
     private PreparedParts prepare(String token, ShardedBlock block, Shipment.Terms terms,
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
         PreparedParts own;
@@ -222,7 +222,7 @@ final class PreparedWrites implements PreparedInsert {
             outcome = keeper.commitWith(parts, ledgers); // steps 3 and 4
         } catch (UnknownOutcomeException e) {
             if (parts.isCommitted()) {
-                writeLocalTargets(); // nobody may call again, and a repeated INSERT is a duplicate
+                writeLocalTargets(); // there may be no further call, and a repeated INSERT is a duplicate
             }
             throw e;
         }
@@ -230,13 +230,13 @@ final class PreparedWrites implements PreparedInsert {
         switch (outcome) {
             case CommitOutcome.Committed c -> writeLocalTargets();
             case CommitOutcome.Duplicate d -> {
-                // The rows are there from before.
+                // An earlier commit has stored the rows.
             }
             case CommitOutcome.Fenced f -> {
                 // Nothing was written; the consumer knows what to do.
             }
             case CommitOutcome.Overtaken o -> {
-                // Others have the ledgers; what they say counts.
+                // Another consumer owns the ledgers now, and their offsets count.
             }
             case CommitOutcome.TableGone g -> throw new UserException(ErrorCode.UNKNOWN_TABLE,
                     "Tables " + g.tables()
@@ -285,7 +285,7 @@ final class PreparedWrites implements PreparedInsert {
         return dropped;
     }
 
-    /** Notes the messages that views went without. */
+    /** Records the messages that views have skipped. */
     PreparedWrites without(List<Rejection> rejected) {
         rejections = rejected;
         return this;
@@ -296,7 +296,7 @@ final class PreparedWrites implements PreparedInsert {
         return rejections;
     }
 
-    /** Waits until the parcels that an INSERT waits for have left their outboxes. A consumer does not wait. */
+    /** Waits until the parts that an INSERT waits for have left their outboxes. A consumer does not wait. */
     void awaitSent(CommitOutcome outcome) {
         outboxes.awaitSent(parts.resultsByViewPath(outcome));
     }

@@ -101,12 +101,12 @@ public final class ReplayPlan {
         }
     }
 
-    /** After a vain offer: the error of a view that must not fail. The rows may still come when it is mended. */
+    /** After an unsuccessful offer: the error of a view that must not fail. The rows may still come once the view is repaired. */
     public Optional<UserException> obstacle() {
         return Optional.ofNullable(hasStop ? failure : null);
     }
 
-    /** The consumer's search again. The block was committed, so a view that stops now had another policy then. */
+    /** Repeats the consumer's search for poison messages. The block was committed, so a view that stops now had another policy then. */
     private List<InsertPlan.Routed> isolated(Block messages, BlockTrace trace) {
         ViewTrial.Rules now = ViewTrial.Rules.of(context);
         ViewTrial.Rules then = new ViewTrial.Rules(now.optimize(), now.policy().andThen(policy -> {

@@ -52,12 +52,12 @@ public final class ShardWrites {
         keys.clear();
     }
 
-    /** The plan for one block that nobody has to split in the same way again. */
+    /** The plan for one block whose split never has to be reproduced. */
     InsertPlan route(InsertPlan plan, ShardChoice choice) {
         return plan.splitBy(router.splitter(choice, ThreadLocalRandom.current().nextLong()));
     }
 
-    /** For a writer that cannot route its rows again, and so should not go by what was read long ago. */
+    /** Refreshes the placements, for a writer that cannot route its rows again and so must not use stale ones. */
     void readPlacements(InsertPlan plan) {
         boolean isOneShard = storage.topologies().known().map(Topology::isOneShard).orElse(true);
         plan.tables().map(table -> table.entry().uuid()).distinct().forEach(table -> {

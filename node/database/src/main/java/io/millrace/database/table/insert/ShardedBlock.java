@@ -126,7 +126,7 @@ final class ShardedBlock {
     }
 
     /**
-     * To be asked before the rows are written, and again before each try of the commit: whoever empties a shard raises the fences of its
+     * Call it before the rows are written, and again before each try of the commit: the node that empties a shard raises the fences of its
      * nodes once they know. The answer keeps no rows.
      */
     BooleanSupplier isOwnShardClosed() {
@@ -136,7 +136,7 @@ final class ShardedBlock {
         return () -> hasRows && topologies.known().filter(now -> !takesRows(now, now.ownShard(), isPlaced)).isPresent();
     }
 
-    /** A shard that is leaving still sends them. One that has left may be stopped and dropped at any moment. */
+    /** A leaving shard still sends its outboxes. One that has left may be stopped and dropped at any moment. */
     private boolean fillsOutbox() {
         return own.stream()
                 .anyMatch(each -> !each.viewPath().isEmpty()
@@ -188,7 +188,7 @@ final class ShardedBlock {
                 : e;
     }
 
-    /** Sends the rows of the other shards to their holders. */
+    /** Sends the rows of the other shards to their participants. */
     void send(Participants holders, Shipment.Terms wanted, Function<Routed, Optional<BlockHash>> hashes) {
         Shipment.Terms terms = sent().count() * wanted.ranges().size() <= MAX_RANGES ? wanted
                 : new Shipment.Terms(wanted.isFromKafka(), List.of(), wanted.maxPartitions(), wanted.optimize(),

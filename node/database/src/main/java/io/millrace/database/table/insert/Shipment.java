@@ -18,8 +18,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * What a writer tells the participant of another shard about the rows that follow. The rows of each load come after it, as they are, in
- * messages of {@link ColumnBytes}.
+ * The header that a writer sends to the participant of another shard about the rows that follow. The rows of each load come after it, as
+ * they are, in messages of {@link ColumnBytes}.
  *
  * @param isPlaced whether placements have chosen the shard for all rows
  */

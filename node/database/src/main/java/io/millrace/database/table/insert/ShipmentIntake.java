@@ -41,7 +41,7 @@ import java.util.stream.IntStream;
  */
 public record ShipmentIntake(Function<UUID, Optional<TableEngine>> engines, ServerDefaults server,
         StorageServices storage) implements Intake {
-    /** What a consumer waits for, instead of failing its block. */
+    /** The transient errors: a consumer waits them out instead of failing its block. */
     private static final Set<ErrorCode> PASSING = EnumSet.of(ErrorCode.TOO_MANY_PARTS, ErrorCode.NOT_ENOUGH_SPACE);
 
     @Override

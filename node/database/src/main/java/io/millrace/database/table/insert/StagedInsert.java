@@ -72,7 +72,7 @@ public final class StagedInsert implements AutoCloseable {
         try {
             prepare(sharded);
         } catch (ShardAwayException e) {
-            throw sharded.explain(e); // the next try of the refresh passes the shard over, if it may
+            throw sharded.explain(e); // the next try of the refresh skips the shard, if it may
         }
     }
 

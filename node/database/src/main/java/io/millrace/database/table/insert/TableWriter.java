@@ -392,7 +392,7 @@ public final class TableWriter implements InsertWriter {
         isKeeperMapStrict = isStrict;
     }
 
-    /** {@code materialized_views_ignore_errors}: a view that fails on a value goes without the block. */
+    /** {@code materialized_views_ignore_errors}: a view that fails on a value skips the block. */
     public void setIgnoresViewErrors(boolean ignores) {
         ignoresViewErrors = ignores;
     }

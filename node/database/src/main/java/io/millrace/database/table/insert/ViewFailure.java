@@ -77,7 +77,7 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
         return path.stream().map(InsertPlan.View::id).collect(Collectors.joining("/"));
     }
 
-    /** Takes out what the view has made for other shards, so that it goes without all of the block. */
+    /** Takes out what the view has made for other shards, so that it skips the whole block. */
     void removeRowsFrom(List<InsertPlan.Routed> routed) {
         String failed = viewPath() + "/";
         routed.removeIf(each -> (each.viewPath() + "/").startsWith(failed));

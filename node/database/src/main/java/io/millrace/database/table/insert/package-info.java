@@ -12,7 +12,7 @@
  * <h2>Steps</h2> The numbers are those of the {@linkplain io.millrace.coordination.commit commit}. Steps 0 and 5 are the consumer's.
  * <ol>
  * <li>Write. Storage writes all targets to disk: {@code PreparedParts}. {@code PreparedWrites} adds the writes of tables without parts.
- * Consumers know it by the interface {@code PreparedInsert}.
+ * Consumers see it through the interface {@code PreparedInsert}.
  * <li>Produce. The rows for Kafka tables that have no outbox are sent.
  * <li>Commit. One ZooKeeper transaction covers all parts and ledgers.
  * <li>Apply. The replicas on this node apply their logs. Then the rows are visible.

@@ -61,7 +61,7 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
     private final String table;
     private final KafkaTableSettings settings;
     private final KafkaClientConfig config;
-    /** What the clients were told, with what certificates' files had then. */
+    /** The configuration that the clients were made with, including the contents of the certificate files at that time. */
     private final List<Object> told;
     private final Schema columns;
     private final KafkaServices kafka;
@@ -88,7 +88,7 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
         return config;
     }
 
-    /** Whether clients that are made now would be told something else, such as another password. */
+    /** Whether clients that are made now would get another configuration, such as another password. */
     public boolean isOutdated() {
         return !told.equals(
                 told(new KafkaClientConfig(KafkaDefinition.section(entry, settings, kafka.setup()), settings)));
@@ -98,13 +98,13 @@ public final class KafkaAccess implements OutboxDestination, AutoCloseable {
         try {
             return List.of(config.consumer(), config.producer());
         } catch (UserException e) {
-            return List.of(e.describe()); // told again, and louder, when a client is made
+            return List.of(e.describe()); // the error is thrown when a client is made
         } catch (UncheckedIOException e) {
             return List.of(String.valueOf(e.getMessage())); // likewise: a certificate's file may be there by then
         }
     }
 
-    /** What the clients would refuse only when they are made. @throws io.millrace.values.error.UserException with the reason */
+    /** Checks now what the clients would refuse only when they are made. @throws io.millrace.values.error.UserException with the reason */
     public void check() {
         config.check();
         producer.check();

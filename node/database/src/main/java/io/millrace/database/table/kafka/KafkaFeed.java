@@ -75,7 +75,7 @@ public record KafkaFeed(TableEntry table, String brokers, TopicList topics, Map<
         return brokers.equals(other.brokers) && topics.overlaps(other.topics);
     }
 
-    /** For sentences: where a topic partition without a position begins. */
+    /** For messages: where a topic partition without a position begins. */
     public String start() {
         return switch (atStart) {
             case "earliest" -> "at the earliest message";

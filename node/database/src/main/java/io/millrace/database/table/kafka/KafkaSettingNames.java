@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * are not supported can have no effect, since the table itself is refused.
  */
 public final class KafkaSettingNames {
-    /** In {@code format-settings.txt} a name that ends so stands for all that begin like it. */
+    /** In {@code format-settings.txt}, a name with this suffix stands for all names with its prefix. */
     private static final String ANY = "*";
     private static final Set<String> OF_FORMATS = load();
 

@@ -103,7 +103,7 @@ public record LentCredentials(TableServices services) {
                     .filter(broker -> !broker.isEmpty() && (followsName || !isListed(broker)))
                     .toList();
         } catch (UserException _) {
-            // Such a table makes no client. Whoever opens it tells why, and the statement that mends it is checked here again.
+            // Such a table makes no client. Opening it reports why, and the statement that repairs it is checked here again.
             return List.of();
         }
     }
@@ -122,7 +122,7 @@ public record LentCredentials(TableServices services) {
                 .noneMatch(setting -> setting.name().equals(BROKERS));
     }
 
-    /** Then a RENAME that is checked while the table has no login could overtake the ALTER that gives it one. */
+    /** If they do, a RENAME that is checked while the table has no login could overtake the ALTER that gives it one. */
     private static boolean brokersFollowName(TableEntry table, Optional<NamedCollection> collection) {
         Stream<Expression> own = Stream.concat(table.engine().orElseThrow().argumentList().stream().limit(1),
                 KafkaDefinition.ownSettings(table)

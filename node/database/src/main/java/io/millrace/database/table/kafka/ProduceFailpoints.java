@@ -6,7 +6,7 @@ public final class ProduceFailpoints {
     public static final String BEFORE_PRODUCE = "produce.1.before";
     /** After all messages are handed to the client, before they are flushed. */
     public static final String BEFORE_FLUSH = "produce.1.after";
-    /** After the brokers have acknowledged all messages, before anybody is told. */
+    /** After the brokers have acknowledged all messages, before success is reported. */
     public static final String AFTER_PRODUCE = "produce.2.after";
 
     private ProduceFailpoints() {}

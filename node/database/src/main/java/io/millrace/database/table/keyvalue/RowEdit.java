@@ -63,8 +63,8 @@ public final class RowEdit implements MergeRule {
             Expression value = assigned.getOrDefault(field.name(), Expression.Identifier.of(field.name()));
             results.add(new Expression.Aliased(SmallRows.cast(value, field.type()), ROW.name() + results.size()));
         }
-        // The block has a name of its own, so that subqueries read the whole table.
-        // The statement's columns were asked for. It cannot guess this name, and so cannot read the others.
+        // The block has a random name, so that subqueries read the whole table. Grants were checked for the statement's columns; the
+        // statement cannot guess this name, and so cannot read the other columns.
         String block = ".edited." + UUID.randomUUID();
         QueryContext reader = context.as(context.principal().alsoReading(table.database(), block));
         this.matches = CompiledView.compile(

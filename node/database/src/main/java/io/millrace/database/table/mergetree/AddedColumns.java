@@ -68,7 +68,7 @@ public final class AddedColumns {
             if (!DictionaryUses.areIn(expression)) {
                 compileOrDefer(column, expression, contexts);
             } else if (!readsEphemeral(entry, expression)) {
-                // Not now: the table must open even if the dictionary is not open yet, or is detached.
+                // Compiled lazily: the table must open even if the dictionary is not open yet, or is detached.
                 computed.put(column.name(), () -> CompiledExpressions.compileWithDictionaries(List.of(expression),
                         List.of(column.type()), layout.schema(), contexts));
             }
@@ -152,7 +152,7 @@ public final class AddedColumns {
                     layout.schema(), contexts);
             computed.put(column.name(), () -> compiled);
         } catch (UserException e) {
-            // An EPHEMERAL column is in no part, so nothing tells the value but the type.
+            // An EPHEMERAL column is stored in no part, so only the type's default is left.
             if (e.code() != ErrorCode.UNKNOWN_IDENTIFIER) {
                 throw e;
             }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Keeps queries away from a new replica until it has the table's parts, and from any replica that lacks a part that they may need. */
 final class FillGate {
-    /** Enough for a small table or part. With a large one, the client should soon try another node. */
+    /** The timeout is enough for a small table or part. With a large one, the client should soon try another node. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private FillGate() {}

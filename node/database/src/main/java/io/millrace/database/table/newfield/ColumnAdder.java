@@ -45,7 +45,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the steps that {@code package-info} tells, for one table at a time on a thread of its own. Any thread. */
+/** Runs the steps in {@code package-info}, for one table at a time on a thread of its own. Any thread. */
 public final class ColumnAdder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ColumnAdder.class);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -58,7 +58,7 @@ public final class ColumnAdder implements AutoCloseable {
     private final QueryService statements;
     private final Leases leases;
     private final BooleanSupplier isAtEndOfLog;
-    /** The latest for each table, until somebody has seen how it ended. Guarded by this. */
+    /** The latest job of each table, until a caller has seen its outcome. Guarded by this. */
     private final Map<UUID, FutureTask<Void>> jobs = new HashMap<>();
     private boolean isClosed;
 
@@ -125,7 +125,7 @@ public final class ColumnAdder implements AutoCloseable {
                 isDone = !alterNext(source, limit, fields);
             }
         } catch (RetriableException e) {
-            // A consumer would keep its block for this, and so hold up the ALTER of whoever succeeds.
+            // On a retriable error a consumer would keep its block, and so block the ALTER of the node that succeeds.
             throw new UserException(ErrorCode.UNFINISHED,
                     "New columns cannot be added to " + source.name() + " now: " + e.getMessage(), e);
         }
@@ -177,9 +177,9 @@ public final class ColumnAdder implements AutoCloseable {
     }
 
     /**
-     * Each definer on the way to a table needs the right on it. Else a view behind its target would alter a table for it.
+     * Each definer on the path to a table needs the right on it. Else a view behind its target would alter a table for it.
      *
-     * @throws UserException why columns cannot go this way now
+     * @throws UserException why columns cannot take this path now
      */
     static void requireOpen(ColumnPath way, Definers definers) {
         way.obstacle().ifPresent(why -> {

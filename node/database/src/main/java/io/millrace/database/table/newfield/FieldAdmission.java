@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Decides, field by field, which ones become columns. Pure but for the places that it has given out; used once, by one thread. */
+/** Decides, field by field, which ones become columns. Pure but for its count of admitted fields; used once, by one thread. */
 final class FieldAdmission {
     /** Marks the columns that count for the limit. Durable. */
     static final String COMMENT = "Added for a new field of Kafka messages";
@@ -38,9 +38,9 @@ final class FieldAdmission {
     private final int limit;
     private final Function<TableEntry, TableEngine> engines;
     private final Set<String> added = new HashSet<>();
-    /** By this object. */
+    /** The fields that this object has admitted. */
     private final Map<String, Field> admitted = new LinkedHashMap<>();
-    /** Those that the tables of the way have for a name. */
+    /** The types that the tables of the column path have for a name. */
     private final Map<String, Set<DataType>> types = new HashMap<>();
 
     FieldAdmission(ColumnPath way, int limit, Function<TableEntry, TableEngine> engines) {

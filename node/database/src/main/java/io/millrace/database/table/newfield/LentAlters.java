@@ -75,7 +75,7 @@ public record LentAlters(TableServices services) {
                     .reading()
                     .newFields();
         } catch (UserException _) {
-            // Such a table is not consumed. Whoever opens it tells why, and the statement that mends it is checked here again.
+            // Such a table is not consumed. Opening it reports why, and the statement that repairs it is checked here again.
             return NewFieldSettings.DEFAULT;
         }
     }

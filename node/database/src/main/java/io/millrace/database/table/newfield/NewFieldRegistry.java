@@ -13,12 +13,12 @@ import java.util.UUID;
 final class NewFieldRegistry {
     private final Map<UUID, Map<String, UnknownField>> tables = new HashMap<>();
 
-    /** Of a block that is committed. */
+    /** Counts the unknown fields of a committed block. */
     synchronized void count(UUID table, List<UnknownField> fields) {
         fields.forEach(field -> add(table, field, UnknownFields.MAX_NAMES));
     }
 
-    /** Those that a block waits for. They are listed even if others have filled the book. */
+    /** Records the fields that a block waits for. They are listed even if the registry is full. */
     synchronized void announce(UUID table, List<UnknownField> fields) {
         fields.forEach(field -> add(table, field.uncounted(), 2 * UnknownFields.MAX_NAMES));
     }

@@ -93,7 +93,7 @@ public final class NewFields {
         started.add(table, settings.maxAddedColumns(), fields, wait);
     }
 
-    /** Of messages that are committed. */
+    /** Counts the unknown fields of committed messages. */
     public void count(TableEntry table, List<UnknownField> fields) {
         book.count(table.uuid(), fields);
     }

@@ -14,11 +14,11 @@ import io.millrace.coordination.znode.Znodes;
 import java.util.List;
 import java.util.Optional;
 
-/** How any node of a shard tells the sender to stop gathering. It decides only when parcels leave. Any thread. */
+/** Lets any node of a shard ask the sender to stop batching. A request affects only when parts are sent. Any thread. */
 record FlushRequests(Znodes znodes, TablePath outbox) {
     private static final ValueFormat FORMAT = new ValueFormat("urged", 1);
 
-    /** The parcels up to this log index are due. */
+    /** The log index up to which a flush is requested. */
     long read() {
         return znodes.read(outbox.urged()).map(this::indexIn).orElse(TableLog.START);
     }

@@ -48,7 +48,7 @@ final class LeasedSender implements AutoCloseable {
         return false;
     }
 
-    /** A shard that leaves gathers nothing, because its removal waits for the rows. */
+    /** A leaving shard does not batch, because its removal waits for the rows. */
     private boolean isDue() {
         return table.head()
                 .filter(first -> destination.rules().isDue(table.totals(), table.ageOf(first))

@@ -42,14 +42,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way of one table's rows to its destination, on this node. It holds nothing until it is started, and lives on through ALTERs. Any thread;
+ * Carries one table's rows to its destination, on this node. It holds nothing until it is started, and lives on through ALTERs. Any thread;
  * the monitor orders only starting and stopping.
  */
 public final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
     private static final String MARKS = "outboxes";
     private static final Duration INSERT_PATIENCE = Duration.ofMinutes(2);
-    /** A consumer offers its block again, and shows the reason meanwhile. */
+    /** A short timeout: a consumer offers its block again, and shows the reason meanwhile. */
     private static final Duration CONSUMER_PATIENCE = Duration.ofSeconds(5);
     private static final Duration POLL = Duration.ofMillis(50);
 
@@ -81,7 +81,7 @@ public final class Outbox {
         return storage.context().store().space(MARKS);
     }
 
-    /** The znodes with the sender ids of this node's outboxes. A rebuilt ZooKeeper needs them, or parcels are sent twice. */
+    /** The znodes with the sender ids of this node's outboxes. A rebuilt ZooKeeper needs them, or parts are sent twice. */
     public static Set<String> senderIdPaths(PartStore store, String shard) {
         return store.space(MARKS)
                 .scan("")
@@ -135,7 +135,7 @@ public final class Outbox {
         table().ifPresent(open -> open.replica().updateLayout(next.layout()));
     }
 
-    /** Starts if this node had a replica before: it may have parcels, even if no view is left. */
+    /** Starts if this node had a replica before: it may have parts, even if no view is left. */
     public void resume() {
         if (marks(storage).get(id.toString()) != null) {
             open();
@@ -174,11 +174,11 @@ public final class Outbox {
         }
     }
 
-    /** A parcel that is ready to be committed. */
+    /** A part that is ready to be committed. */
     public record Admitted(TableReplica replica, InsertRows rows) {}
 
     /**
-     * Makes the parcel of some rows. Empty if the caller has to send the rows itself, at least once.
+     * Makes the outbox part of some rows. Empty if the caller has to send the rows itself, at least once.
      *
      * @param encoder the definition that the rows were made for
      * @throws UserException      the rows cannot be encoded or do not fit the destination; or an INSERT is refused
@@ -248,7 +248,7 @@ public final class Outbox {
     }
 
     /**
-     * Waits until the parcel of a committed INSERT has arrived.
+     * Waits until the part of a committed INSERT has arrived.
      *
      * @throws UserException UNKNOWN_STATUS_OF_INSERT (319) if it has not yet
      */
@@ -292,9 +292,9 @@ public final class Outbox {
     }
 
     /**
-     * Has what is committed now sent at once, and waits for it.
+     * Requests that all committed parts be sent at once, and waits for that.
      *
-     * @throws UserException TIMEOUT_EXCEEDED (159) if it stays
+     * @throws UserException TIMEOUT_EXCEEDED (159) if some are left
      */
     public void flush() {
         if (!drains(INSERT_PATIENCE)) {
@@ -302,7 +302,7 @@ public final class Outbox {
         }
     }
 
-    /** Before a DROP: waits briefly for what is committed now, and throws if it stays. */
+    /** Before a DROP: waits briefly for the committed parts to be sent, and throws if some are left. */
     public void requireSent() {
         if (!drains(destination.kind().dropPatience)) {
             throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. " + backlog()

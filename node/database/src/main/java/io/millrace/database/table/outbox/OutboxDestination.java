@@ -13,7 +13,7 @@ public interface OutboxDestination {
     /** The table's name, for messages. */
     String table();
 
-    /** Of the parcels that are made now. */
+    /** The layout of new outbox parts. */
     TableLayout layout();
 
     OutboxRules rules();
@@ -28,7 +28,7 @@ public interface OutboxDestination {
         return Optional.empty();
     }
 
-    /** Rows of the table as a parcel holds them. The same rows always give the same result. */
+    /** Rows of the table as an outbox part holds them. The same rows always give the same result. */
     Block pack(Block rows);
 
     /** @throws io.millrace.values.error.UserException the destination, as it is set up now, would not take these rows */

@@ -2,7 +2,7 @@ package io.millrace.database.table.outbox;
 
 import java.time.Duration;
 
-/** How messages speak of an outbox, and how long statements wait for it. */
+/** The wording of messages about an outbox, and how long statements wait for it. */
 public enum OutboxKind {
     TOPIC("messages", "Kafka", "system.kafka_outboxes", "", Duration.ofSeconds(5), Duration.ofSeconds(5)),
     /** A commit takes longer, and the thread {@code ddl} never waits for one. */

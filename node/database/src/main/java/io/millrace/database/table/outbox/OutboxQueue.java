@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One replica's view of the parcels in an outbox. It may lag. */
+/** One replica's view of the parts in an outbox. It may lag. */
 public interface OutboxQueue {
     /**
-     * What one view made of one block.
+     * An outbox part: what one view made of one block.
      *
      * @param index         its log index
      * @param mark          its lineage, which a rebuilt part has too. Not its checksum: a log that is filled again may get the same rows
      * @param schemaVersion of the table when it was made
-     * @param isHere        false until its part is fetched
+     * @param isHere        false until it is fetched
      */
     record Parcel(long index, String mark, long sizeBytes, int schemaVersion, boolean isHere) {}
 
@@ -24,19 +24,19 @@ public interface OutboxQueue {
     /** The last one with this index or a lower one. */
     Optional<Parcel> lastUpTo(long index);
 
-    /** The blocks have those of the columns that the parcel has. */
+    /** The blocks have those of the columns that the part has. */
     void read(Parcel parcel, List<TableColumn> columns, Consumer<Block> to);
 
     /** Applies all that was committed before this call. Returns the applied log index. */
     long sync();
 
-    /** Removes the parcels up to and including this index, on all replicas, and in log order. */
+    /** Removes the parts up to and including this index, on all replicas, and in log order. */
     void dropUpTo(long index);
 
     /**
-     * The parcels to send next. It stops at a missing one, because the progress would pass it.
+     * The parts to send next. It stops at a missing one, because the progress would pass it.
      *
-     * @param enoughBytes it takes no further parcel once it has this much
+     * @param enoughBytes it takes no further part once it has this much
      */
     default List<Parcel> batch(int most, long enoughBytes) {
         List<Parcel> parcels = first(most);
@@ -50,7 +50,7 @@ public interface OutboxQueue {
 
     /**
      * Applies the log to its end, and tells whether a progress that was read before belongs to it. A rebuilt log gives its indexes out
-     * again. Parcels are dropped in order, so the last that was sent is there while any is.
+     * again. Parts are dropped in order, so the last that was sent is there while any is.
      *
      * @param mark empty if the destination has none
      */

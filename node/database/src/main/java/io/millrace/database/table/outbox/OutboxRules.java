@@ -4,17 +4,17 @@ import io.millrace.storage.table.PartIndex;
 import java.time.Duration;
 
 /**
- * How much an outbox holds, and how long it gathers. Sizes are those of the parts on disk. Pure.
+ * How much an outbox holds, and how long it batches. Sizes are those of the parts on disk. Pure.
  *
  * @param maxParcels  inserts stop when it has so many, or {@code maxBytes}
- * @param gatherTime  parcels are due when the oldest has waited so long, or when they have {@code gatherBytes}
+ * @param gatherTime  parts are sent when the oldest has waited so long, or when they have {@code gatherBytes}
  */
 public record OutboxRules(long maxParcels, long maxBytes, Duration gatherTime, long gatherBytes) {
-    /** Each parcel is a file in the node's store, and a thousand files add some milliseconds to every insert into any table. */
+    /** Each part is a file in the node's store, and a thousand files add some milliseconds to every insert into any table. */
     private static final int GATHERED_PARCELS = 1000;
     private static final int LONGEST_BLOCK_AGE_MS = 5000;
 
-    /** How long a consumer fills a block for an outbox with so many parcels. A backlog then grows in bytes more than in files. */
+    /** How long a consumer fills a block for an outbox with so many parts. A backlog then grows in bytes more than in files. */
     public static Duration leastBlockAge(long parcelCount) {
         return Duration.ofMillis(Math.clamp(parcelCount - 2 * GATHERED_PARCELS, 0, LONGEST_BLOCK_AGE_MS));
     }
@@ -27,7 +27,7 @@ public record OutboxRules(long maxParcels, long maxBytes, Duration gatherTime, l
         return gatherTime.isPositive();
     }
 
-    /** At half of a limit at the latest, so that gathering never stops inserts. A negative age means that the clock was set back. */
+    /** True at half of a limit at the latest, so that batching never stops inserts. A negative age means that the clock was set back. */
     boolean isDue(PartIndex.Totals waiting, Duration age) {
         return age.isNegative() || age.compareTo(gatherTime) >= 0
                 || waiting.partCount() >= Math.min(GATHERED_PARCELS, maxParcels / 2)

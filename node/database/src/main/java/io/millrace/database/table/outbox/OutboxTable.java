@@ -58,11 +58,11 @@ final class OutboxTable implements OutboxQueue {
     static TableReplica openReplica(UUID id, TablePath path, TableLayout layout, StorageServices storage) {
         synchronized (storage.replicas()) {
             return storage.replicas().find(id).orElseGet(() -> {
-                // Only the first replica's text is stored.
+                // Only the sender id of the first replica is stored.
                 TableReplica replica = storage.replicas()
                         .open(new ReplicaSpec(id, path, storage.macros().replica(), layout,
                                 Outbox.newSenderId()));
-                var _ = storage.merging().merges().register(replica, () -> new NoMerges(replica)); // for drops and recovery
+                var _ = storage.merging().merges().register(replica, () -> new NoMerges(replica)); // for drops and part repair
                 return replica;
             });
         }
@@ -113,12 +113,12 @@ final class OutboxTable implements OutboxQueue {
         return replica.storage().index();
     }
 
-    /** The oldest parcel. */
+    /** The oldest part. */
     Optional<PartRecord> head() {
         return index().first(PARTITION, 1).stream().findFirst();
     }
 
-    /** Since this node has had it. */
+    /** The time since this node got the part. */
     Duration ageOf(PartRecord part) {
         return Duration.ofMillis(storage.context().clock().millis() - part.changedAtMs());
     }

@@ -45,7 +45,7 @@ final class OutboxWorker implements Loop.Step {
     private volatile @Nullable LeasedSender sender;
     private volatile String lastError = "";
     private int failureCount;
-    /** The first parcel at the last round. */
+    /** The oldest part as of the last round. */
     private Optional<Long> head = Optional.empty();
 
     OutboxWorker(Outbox outbox, String table, StorageServices storage) {
@@ -62,12 +62,12 @@ final class OutboxWorker implements Loop.Step {
         loop.start();
     }
 
-    /** Raised when there may be work, or parcels have left. */
+    /** Raised when there may be work, or parts have been sent. */
     Signal changes() {
         return changes;
     }
 
-    /** Has the outbox created. The answer says why that is not possible; a known reason is given at once, and checked again later. */
+    /** Requests the outbox's creation. The answer says why that is impossible; a known reason is given at once, and rechecked later. */
     CompletableFuture<Optional<String>> create() {
         Obstacle known = obstacle;
         if (known == null || !known.destination().equals(outbox.destination())

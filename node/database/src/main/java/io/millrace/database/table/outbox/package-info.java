@@ -1,31 +1,31 @@
 /**
  * What all outboxes have in common: rows that must leave the cluster exactly once are committed like those of any table, and sent
- * afterwards. The steps of sending belong to the destination: {@code table.outbox.topic} for Kafka, {@code table.iceberg} for Iceberg.
+ * afterwards. The steps of sending belong to the destination: {@code table.outbox.topic} for Kafka, {@code lake.table} for Iceberg.
  *
  * <h2>Terms</h2>
  * <i>outbox</i>: a hidden replicated table, one for each shard and each table that has a <i>destination</i>. Its parts are committed
- * together with the other parts and the ledgers of a block, and are never merged. <i>parcel</i>: one such part. <i>sender</i>: the node
- * with the outbox's lease. <i>progress</i>: the last parcel that has arrived, which the destination stores in one step with the rows.
- * Parcels are <i>due</i> when they have reached an age or a size, or when somebody who waits for them has <i>urged</i> them.
+ * together with the other parts and the ledgers of a block, and are never merged. <i>sender</i>: the node
+ * with the outbox's lease. <i>progress</i>: the last part that has arrived, which the destination stores in one step with the rows.
+ * Parts are sent when they have reached an age or a size, or when a statement that waits for them requests a flush.
  *
  * <h2>Layout</h2>
  * <pre>
  * /tables/{outbox id}/{shard}          an ordinary table
  * /tables/{outbox id}/{shard}/schema   the sender id, under which the destination has the progress; random, so that a new log never meets
  *                                      an old progress
- * /tables/{outbox id}/{shard}/urged    the parcels up to this log index are due; only where parcels are gathered
+ * /tables/{outbox id}/{shard}/urged    a flush is requested up to this log index; only where parts are batched
  * /leases/{sender id}                  the sender
  * space "outboxes" in the store        outbox id -> 1, for each replica on this node
  * </pre>
  *
  * <h2>Guarantees</h2>
- * Parcels leave in log order, and are dropped only when the progress has passed them. Nothing rests on the lease: it only keeps senders
- * from spoiling each other's work. What an insert or a round of the sender costs here does not depend on the number of waiting parcels.
- * In the store it does, so consumers make fewer blocks for a lake that has a backlog.
+ * Parts are sent in log order, and are dropped only when the progress has passed them. Correctness does not depend on the lease: it only
+ * keeps senders from spoiling each other's work. What an insert or a round of the sender costs here does not depend on the number of
+ * waiting parts. In the store it does, so consumers make fewer blocks for a lake that has a backlog.
  *
  * <h2>After a crash</h2>
- * Any node goes on from the progress. One that is beyond the log, or names a parcel with another lineage, is of a time before ZooKeeper
- * was rebuilt, and counts as none. RESTORE gives a table a new UUID, and so its outbox a new log and sender id: all restored parcels are
+ * Any node goes on from the progress. One that is beyond the log, or names a part with another lineage, dates from before ZooKeeper
+ * was rebuilt, and counts as none. RESTORE gives a table a new UUID, and so its outbox a new log and sender id: all restored parts are
  * sent.
  */
 @NullMarked

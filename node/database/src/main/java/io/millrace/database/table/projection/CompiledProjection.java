@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 /** One projection of one version of a table. Immutable; any thread. */
 public final class CompiledProjection implements ProjectionRecipe {
 
-    /** Raise it when a function is corrected, or a state gets other bytes: that retires what parts have stored. */
+    /** Raise it when a function is corrected, or a state gets other bytes: that invalidates what parts have stored. */
     private static final int VERSION = 1;
 
     private final String name;

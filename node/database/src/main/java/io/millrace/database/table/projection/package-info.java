@@ -6,7 +6,7 @@
  * the keys of its GROUP BY, then a string for each aggregate call: the state of that call's own accumulator.
  *
  * <h2>Guarantees</h2>
- * Whoever writes a part derives its projections from the rows that it writes, so no merge, mutation or TTL can leave one behind. The
+ * The writer of a part derives its projections from the rows that it writes, so no merge, mutation or TTL can leave one behind. The
  * signature and the names of the stored columns hold the ids, versions and types of the table's columns, and the fingerprints of the
  * expressions. So after an ALTER a part's projection is either right or not found.
  */

@@ -114,7 +114,7 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
         List<AskedShard> wanted = chosen.map(by -> numbered.stream()
                 .filter(shard -> by.shards().contains(topology.shards().get(shard.number() - 1).name()))
                 .toList()).orElse(numbered);
-        // One shard says what a query of no rows gives, and confirms the placement.
+        // One shard is still asked: it gives the result of a query over no rows, and confirms the placement.
         List<AskedShard> asked = wanted.isEmpty() ? List.of(nearest(all)) : wanted;
         return new ShardAnswers.Round(asked, reads.replicasOf(asked, settings),
                 answers -> chosen.stream().allMatch(by -> answers.stream().allMatch(by::isConfirmedBy))
@@ -130,7 +130,7 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
                 .orElse(all.getFirst());
     }
 
-    /** Before a shard counts as away: it may have come back, or been removed, a moment ago. */
+    /** Checked before a shard counts as unreachable: it may have come back, or been removed, a moment ago. */
     private boolean isCurrent(Topology used) {
         return shards.apply(used).equals(shards.apply(reads.latestTopology()));
     }

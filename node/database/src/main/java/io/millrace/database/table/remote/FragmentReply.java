@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** What a replica says: {@link Stale} alone, or {@link Opened}, any {@link Rows} and {@link End}, with {@link Progress} in between. */
+/** A replica's reply: {@link Stale} alone, or {@link Opened}, any {@link Rows} and {@link End}, with {@link Progress} in between. */
 sealed interface FragmentReply {
     int VERSION = 1;
     int ROWS_TAG = 3;

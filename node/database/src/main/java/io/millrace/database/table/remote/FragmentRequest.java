@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the asker sends to a replica (step 1).
+ * What the initiator sends to a replica (step 1).
  *
  * @param patience     how long the replica may wait for its log and for parts
  * @param acceptsStale whether it shall answer although it lacks rows after that time

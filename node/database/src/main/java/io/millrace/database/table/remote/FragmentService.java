@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
 /** Runs the fragments of other nodes, and of this one. Each is a query of its own here, on the thread of its call. */
 public final class FragmentService {
     public static final String NAME = "fragment";
-    /** The same, when no other node can answer. A node that is being drained still serves it. */
+    /** The service name that is called when no other node can answer. A node that is being drained still serves it. */
     public static final String OF_NODE = "fragment-of-node";
     public static final Set<String> NAMES = Set.of(NAME, OF_NODE);
 
@@ -65,7 +65,7 @@ public final class FragmentService {
     private final Supplier<Optional<String>> backlog;
     private final Instant startedAt = Instant.now();
 
-    /** @param backlog why the node's tables may lack ON CLUSTER statements. No gate asks that, since system tables must stay readable */
+    /** @param backlog why the node's tables may lack ON CLUSTER statements. No gate checks that, since system tables must stay readable */
     public FragmentService(ShardReads reads, QueryResources resources, Activity activity, Principals principals,
             Supplier<DatabaseConfig> config, Supplier<Optional<String>> backlog) {
         this.backlog = backlog;
@@ -87,7 +87,7 @@ public final class FragmentService {
         FragmentRequest request = FragmentRequest
                 .receive(call, Deadline.after(storage.ticker(), REQUEST_TIMEOUT));
         Work work = request.work();
-        // The call has waited for the asker's DDL index, so these rights are no older than those there.
+        // The call has waited for the initiator's DDL index, so these rights are no older than those there.
         QueryContext statement = contextOf(work, principals.resolve(work.owner().principal()));
         QueryContext context = work.isOwners() ? statement
                 : lent(statement, work, principals.resolve(work.principal()));
@@ -118,7 +118,7 @@ public final class FragmentService {
             context.allowance().close();
             tracked.end(QueryProgress.NONE, failure);
         }
-        call.send(last.encode()); // whoever has the whole answer finds the fragment in the log
+        call.send(last.encode()); // so that the fragment is in the log once the caller has the whole answer
     }
 
     private static RuntimeException forAsker(Throwable failure, PeerCall call) {
@@ -176,7 +176,7 @@ public final class FragmentService {
         return new Progress(context.readRows(), context.readBytes(), context.usage().expectedRows());
     }
 
-    /** The asker has applied its limits to the settings. Those of this node's profiles hold besides. */
+    /** The initiator has applied its limits to the settings. Those of this node's profiles apply too. */
     private QueryContext contextOf(Work work, Principal owner) {
         DatabaseConfig node = config.get();
         // A scan that ends early would change what the query of another shows.
@@ -204,7 +204,7 @@ public final class FragmentService {
         return context;
     }
 
-    /** The owner's work with the rights of another, whose profile has no say. */
+    /** The context for the owner's work with the rights of another user, whose profile does not apply. */
     private static QueryContext lent(QueryContext statement, Work work, Principal reader) {
         return statement.as(Principal.of(work.user()).with(Rights.NONE)) // only for its name
                 .inside(new Definer(reader, work.settings(), work.zone(), work.database()))

@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks the replicas of one shard in turn, until one has answered (steps 1 and 2). Owned by the thread {@code shard-read}. */
 final class ReplicaCalls implements Runnable {
-    /** To connect, and for a replica that is behind in the DDL log or in its orders. */
+    /** The timeout to connect, which also covers a replica that is behind in the DDL log or in ON CLUSTER statements. */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
-    /** For parts, while another replica may have them. */
+    /** How long a replica may wait for parts while another replica may have them. */
     private static final Duration FIRST_PATIENCE = Duration.ofSeconds(1);
     private static final Duration LAST_PATIENCE = Duration.ofSeconds(5);
     private static final Duration PATIENCE_IF_STORED = Duration.ofSeconds(15);
     /** Heartbeats find a peer that is gone, and the query's thread closes the call at its own deadline. */
     private static final Duration LONG_WAIT = Duration.ofMinutes(1);
-    /** What one replica may say although another can answer. */
+    /** The errors that concern one replica only, so that another may still answer. */
     private static final Set<ErrorCode> OF_ONE_REPLICA = Set.of(ErrorCode.UNKNOWN_TABLE, ErrorCode.CORRUPTED_DATA,
             ErrorCode.ALL_REPLICAS_ARE_STALE, ErrorCode.REPLICA_IS_NOT_IN_QUORUM, ErrorCode.ROCKSDB_ERROR);
 
@@ -162,7 +162,7 @@ final class ReplicaCalls implements Runnable {
         }
     }
 
-    /** Of a call that is over, one window is left to read. That tells at once whether another replica is needed. */
+    /** After a call has ended, at most one window is left to read. Reading it shows at once whether another replica is needed. */
     private void awaitRoom(AtomicBoolean isOver) {
         try {
             for (long seen = stream.writer().count(); stream.isFull()

@@ -28,13 +28,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The asker's side of one fragment: asks all shards until they agree (step 4), and hands their rows on. Owned by the query's thread. */
+/** The initiator's side of one fragment: asks all shards until they agree (step 4), and returns their rows. Owned by the query's thread. */
 final class ShardAnswers implements TableSpread.Answers {
     private static final long MAX_BYTES_PER_SHARD = 4 << 20;
     /** All buffers together take about this part of the query's memory at most. */
     private static final int MEMORY_DIVISOR = 8;
     private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(30);
-    /** A query that is cancelled rings no signal. */
+    /** The poll interval: cancelling a query raises no signal. */
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
     private final FragmentCaller asker;
@@ -56,7 +56,7 @@ final class ShardAnswers implements TableSpread.Answers {
      * One attempt at a fragment.
      *
      * @param replicas for each shard those that run, in the order in which they are asked
-     * @param holds    whether these were still the right shards, given what those have said that answer
+     * @param holds    whether these were still the right shards, given the replies of those that answer
      */
     record Round(List<AskedShard> shards, List<List<NodeInfo>> replicas, Predicate<List<Opened>> holds) {}
 
@@ -228,7 +228,7 @@ final class ShardAnswers implements TableSpread.Answers {
         var _ = limits.allowMore(); // where a limit means to stop reading, each shard does so by itself
     }
 
-    /** Of all that the answer lacks: by an error, or by notices. */
+    /** Reports all that the answer lacks, by an error or by notices. */
     private void tellClient() {
         countProgress();
         Map<AskedShard, String> found = new LinkedHashMap<>();

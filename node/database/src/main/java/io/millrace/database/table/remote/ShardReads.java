@@ -178,7 +178,7 @@ public final class ShardReads implements ClusterTables {
             case SHARDS -> ShardReads::allShards;
             case ALL_NODES -> ShardReads::eachNode;
             case ADDRESSES, SECURE_ADDRESSES -> {
-                // Found once, so that a node that stops is away, and not a foreign host.
+                // Resolved once, so that a node that stops counts as unreachable, and not as a foreign host.
                 List<AskedShard> named = named(call);
                 yield topology -> named.stream().map(shard -> asItIsNow(shard, topology)).toList();
             }

@@ -41,9 +41,9 @@ final class ShardStream implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * @param memory taken over
-     * @param reader rung for the query's thread
-     * @param writer rung when there may be room again
+     * @param memory takes ownership
+     * @param reader raised for the query's thread
+     * @param writer raised when there may be room again
      */
     ShardStream(Allowance memory, long maxBytes, Signal reader, Signal writer) {
         this.memory = memory;
@@ -82,7 +82,7 @@ final class ShardStream implements AutoCloseable {
         }
     }
 
-    /** What a replica reads again after another does not count twice. */
+    /** Progress that a second replica repeats after a failover does not count twice. */
     synchronized void advance(Progress next) {
         progress = progress.atLeast(next);
     }

@@ -62,7 +62,7 @@ final class WholeSnapshots implements AutoCloseable {
      * The table as it is now, for all later reads.
      *
      * @throws StaleReplicaException unless the request accepts that
-     * @throws RetriableException    the replica is new and still being filled, or has orders to run
+     * @throws RetriableException    the replica is new and still being filled, or has ON CLUSTER statements to run
      */
     MergeTreeSource of(MergeTreeSource table) {
         return taken.computeIfAbsent(table.replica().tableId(), _ -> take(table));
@@ -92,7 +92,7 @@ final class WholeSnapshots implements AutoCloseable {
     private MergeTreeSource takeBetweenMoves(MergeTreeSource table) {
         TableReplica replica = table.replica();
         if (!hasPassedLeader) {
-            ConfirmedRead.passThroughLeader(storage.context().znodes()); // this node's server may lag
+            ConfirmedRead.passThroughLeader(storage.context().znodes()); // this node's ZooKeeper server may lag
             hasPassedLeader = true;
         }
         while (true) {

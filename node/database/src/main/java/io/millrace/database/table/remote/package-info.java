@@ -2,8 +2,8 @@
  * Reading on other nodes: Distributed tables, {@code cluster}, {@code clusterAllReplicas} and {@code remote}.
  *
  * <h2>Terms</h2>
- * The <i>asker</i> has the client's query. It sends a <i>fragment</i>, the lower piece of the plan, to one replica of each shard. A
- * replica is <i>stale</i> if it cannot show all rows that its log names. Rows are <i>handed on</i> when the rest of the plan has got them.
+ * The initiator has the client's query. It sends a <i>fragment</i>, the lower part of the plan, to one replica of each shard. A
+ * replica is <i>stale</i> if it cannot show all rows that its log names.
  *
  * <h2>Layout</h2>
  * Nothing is durable. A call of the service {@code fragment} has one {@link io.millrace.database.table.remote.FragmentRequest} in two messages, and
@@ -11,14 +11,14 @@
  *
  * <h2>Steps</h2>
  * <ol>
- * <li>The asker calls the healthiest replica of each shard, all at once. It calls itself in the same way, without a socket.</li>
+ * <li>The initiator calls the healthiest replica of each shard, all at once. It calls itself in the same way, without a socket.</li>
  * <li>The replica sends a request through ZooKeeper's leader. For each table it reads the placement, applies the log to its end, and
- * waits for the parts that are under way. A stale replica says so, and the asker tries the next one.</li>
- * <li>It takes a snapshot, and reads the placement again. If rows have moved meanwhile, it goes back to step 2. Then it tells the count
+ * waits for the parts that are under way. A stale replica says so, and the initiator tries the next one.</li>
+ * <li>It takes a snapshot, and reads the placement again. If rows have moved meanwhile, it goes back to step 2. Then it reports the count
  * of moves, and the shards that it knows.</li>
- * <li>If the counts differ among the shards, or there is a shard that the asker did not know, the asker asks all again.</li>
- * <li>The asker holds each answer back until it is complete or fills its buffer. Until one of its rows is handed on, another replica can
- * take over.</li>
+ * <li>If the counts differ among the shards, or there is a shard that the initiator did not know, the initiator asks all again.</li>
+ * <li>The initiator holds each answer back until it is complete or fills its buffer. Until one of its rows is passed to the rest of the
+ * plan, another replica can take over.</li>
  * </ol>
  *
  * <h2>Guarantees</h2>
@@ -26,7 +26,7 @@
  * an error, or has a notice of what it lacks. A result that is stored is never partial.
  *
  * <h2>After a crash</h2>
- * The call breaks. A replica then cancels its fragment, and an asker goes on with step 1 for that shard, or fails.
+ * The call breaks. A replica then cancels its fragment, and an initiator goes on with step 1 for that shard, or fails.
  */
 @NullMarked
 package io.millrace.database.table.remote;

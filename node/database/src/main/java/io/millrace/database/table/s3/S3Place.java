@@ -34,7 +34,7 @@ public record S3Place(String url, List<String> credentials, Optional<String> reg
         this(url, credentials, Optional.empty(), S3UriStyle.AUTO);
     }
 
-    /** Of what {@link S3Access#keysOf} gives. Keys that do not say where or who are passed over, but not those of encryption. */
+    /** Of what {@link S3Access#keysOf} gives. Keys that do not say where or who are ignored, but not those of encryption. */
     public static S3Place of(Map<String, String> keys) {
         keys.keySet().stream().filter(key -> key.startsWith("server_side_encryption")).findFirst().ifPresent(key -> {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, key + " is not supported in a named collection."

@@ -49,7 +49,7 @@ record KeyAssignment(List<Field> columns, MergeTreeRows keys, CompiledExpression
         return keys.of(rows, List.of(), 0).sortKey();
     }
 
-    /** Each row is held against the old key of the row after it, so that row can always keep its key. */
+    /** Each row is compared with the old key of the row after it, so that row can always keep its key. */
     private int[] misplaced(KeyedBlock old, KeyedBlock moved, int[] heads, @Nullable KeyedBlock previous,
             @Nullable KeyedBlock next) {
         RowComparator toOld = moved.keyComparator(old);

@@ -127,7 +127,7 @@ public final class Retention implements TableRetention, AutoCloseable {
      * Applies the TTL to all that was inserted before the call, on the caller's thread. Throws as {@link TableMerges} does.
      *
      * @param partition empty for all
-     * @param patience  how long to wait, each time, for ZooKeeper, running merges and missing parts
+     * @param patience  the timeout of each wait for ZooKeeper, running merges and missing parts
      */
     public void materialize(TableEntry entry, Optional<String> partition, Duration patience, Allowance allowance) {
         ExpiringTable table = tables.get(entry.uuid());

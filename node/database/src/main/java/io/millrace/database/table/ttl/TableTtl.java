@@ -52,7 +52,7 @@ public final class TableTtl {
         return actions.stream().map(action -> action.at(nowSeconds)).reduce(MergeRule.KEEP_ALL, MergeRule::andThen);
     }
 
-    /** A time before which the part need not be looked at. Reads no rows; nothing is ever deleted on its word. */
+    /** A time before which the part need not be looked at. Reads no rows; nothing is ever deleted on this estimate alone. */
     public long notBefore(PartManifest part) {
         return actions.stream().mapToLong(action -> action.expiry().notBefore(part)).min().orElse(Expiry.NEVER);
     }

@@ -2,7 +2,7 @@
  * Applies the TTL of tables to their parts: in merges, in the background, and on request. Nothing here is durable.
  *
  * <h2>Steps</h2>
- * A merge or drop that rests on a TTL
+ * A merge or drop that is based on a TTL
  * <ol>
  * <li>reads the structure version of its table partition,</li>
  * <li>checks that this node has applied the whole DDL log, and that the TTL is still the same,</li>

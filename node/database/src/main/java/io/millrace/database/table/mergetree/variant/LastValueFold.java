@@ -6,7 +6,7 @@ import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import java.util.List;
 
-/** Keeps the last value of a column. As in ClickHouse, NULL is passed over only in a Nullable column, not in a Variant or Dynamic. */
+/** Keeps the last value of a column. As in ClickHouse, NULL is skipped only in a Nullable column, not in a Variant or Dynamic. */
 record LastValueFold(String name, DataType type) implements ColumnFold {
     @Override
     public List<String> names() {

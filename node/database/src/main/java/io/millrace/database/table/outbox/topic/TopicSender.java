@@ -25,7 +25,7 @@ public final class TopicSender implements OutboxSender {
     private static final int MAX_PARCELS = 1000;
     public static final OutboxRules RULES = new OutboxRules(MAX_PARCELS, 1L << 30, Duration.ZERO, 0);
     private static final Logger LOG = LoggerFactory.getLogger(TopicSender.class);
-    /** A transaction takes no further parcel once it has this much. */
+    /** A transaction takes no further part once it has this much. */
     private static final long TRANSACTION_BYTES = 8 << 20;
     private static final long NOTHING = -1;
 

@@ -3,19 +3,19 @@
  *
  * <h2>Layout</h2>
  * <pre>
- * the parcels                  the rows of PackedMessages. The outbox is created after a test transaction has worked
- * group {sender id} in Kafka   the progress, as the offset of the topic's partition 0; its metadata is that parcel's lineage
+ * the parts                    the rows of PackedMessages. The outbox is created after a test transaction has worked
+ * group {sender id} in Kafka   the progress, as the offset of the topic's partition 0; its metadata is that part's lineage
  * </pre>
  * The sender id is also the transactional id.
  *
  * <h2>Steps</h2>
  * <ol>
  * <li>Open a producer with the transactional id. The brokers fence earlier senders and end their transactions.
- * <li>Read the progress. Then apply the log to its end. A progress beyond the log, or with another lineage, is of a time before ZooKeeper was rebuilt,
- * and counts as none.
- * <li>Send the parcels after the progress, in log order, up to the first one that is not fetched yet.
+ * <li>Read the progress. Then apply the log to its end. A progress beyond the log, or with another lineage, dates from before ZooKeeper was
+ * rebuilt, and counts as none.
+ * <li>Send the parts after the progress, in log order, up to the first one that is not fetched yet.
  * <li>Commit them and the new progress in one Kafka transaction.
- * <li>Drop the parcels up to the progress. Go on at step 3.
+ * <li>Drop the parts up to the progress. Go on at step 3.
  * </ol>
  *
  * <h2>Guarantees</h2>
@@ -24,8 +24,8 @@
  *
  * <h2>After a crash</h2>
  * Any failure leads to step 1. The progress matters only between steps 4 and 5, so it may expire while the outbox is idle. If Kafka loses
- * it in between, the parcels of one transaction are sent again. That is right if the topic was recreated.
- * RESTORE gives a Kafka table a new UUID, and so its outbox a new log and transactional id: all restored parcels are sent.
+ * it in between, the parts of one transaction are sent again. That is right if the topic was recreated.
+ * RESTORE gives a Kafka table a new UUID, and so its outbox a new log and transactional id: all restored parts are sent.
  */
 @NullMarked
 package io.millrace.database.table.outbox.topic;
