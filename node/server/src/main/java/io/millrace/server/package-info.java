@@ -1,4 +1,4 @@
-/** One node: its catalog, tables and statements, HTTP and the admin RPC, and the wiring of the modules below. */
+/** One node: its configuration, its ports for clients and the admin RPC, and the wiring of the modules below. */
 @NullMarked
 package io.millrace.server;
 

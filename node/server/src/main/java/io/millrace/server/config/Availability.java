@@ -7,7 +7,7 @@ import java.time.Duration;
  * When clients and load balancers are to use this node.
  *
  * @param toleratedParts how many parts may be missing while it counts as ready
- * @param handover       how long a node that is stopped still serves, not ready any more, so that load balancers can turn away
+ * @param handover       how long a node that is stopped still serves, not ready any more, so that load balancers can stop using it
  * @param unfinished     how long running statements may then take to end
  */
 public record Availability(int toleratedParts, Duration handover, Duration unfinished) {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The section {@code interserver_http_credentials}: what nodes have to know who want parts. */
+/** The section {@code interserver_http_credentials}: the secret that a node must know to fetch parts. */
 final class ClusterSecretSection {
     private static final String NAME = "interserver_http_credentials";
 

@@ -23,7 +23,7 @@ import java.util.Set;
  * @param caches      by the name of their cold disk
  * @param grace       for how long an object stays after no node needs it
  * @param keysRead    those that have an effect, or are among the problems
- * @param problems    keys that were passed over, each with its reason
+ * @param problems    keys that were ignored, each with its reason
  */
 public record ColdSection(Map<String, S3Endpoint> buckets, Map<String, CacheSpace> caches,
         StoragePolicies policies,
@@ -35,7 +35,7 @@ public record ColdSection(Map<String, S3Endpoint> buckets, Map<String, CacheSpac
         problems = List.copyOf(problems);
     }
 
-    /** Sends no request, so a node starts while S3 is away. The caller closes the result. */
+    /** Sends no request, so a node starts while S3 is unreachable. The caller closes the result. */
     public ColdDisks openDisks(Meters meters) {
         return new ColdDisks(buckets.keySet().stream().sorted().map(name -> {
             S3Endpoint at = Objects.requireNonNull(buckets.get(name));

@@ -74,7 +74,7 @@ final class ColdSectionReader {
                 Duration.ofSeconds(graceSeconds), keysRead, problems);
     }
 
-    /** The reading throws a {@link ConfigException} to say why the key is passed over. */
+    /** The reading throws a {@link ConfigException} to say why the key is ignored. */
     private void attempt(String key, Runnable reading) {
         try {
             reading.run();

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configuration that holds now. Whoever needs something that may change while the node runs asks each time, or follows:
- * see {@link #follow}. Any thread; one {@link #reload} at a time.
+ * The current configuration. Code that needs a reloadable value reads it each time, or subscribes with {@link #follow}. Any thread; one
+ * {@link #reload} at a time.
  */
 public final class ConfigInForce implements Supplier<NodeConfig> {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigInForce.class);
@@ -63,7 +63,7 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
     private volatile NodeConfig config;
 
     /**
-     * What a look at the files has changed, as keys such as {@code logger.level}.
+     * What a reload has changed, as keys such as {@code logger.level}.
      *
      * @param now        in force from now on
      * @param atNextStart changed since the node was started, and in force when it is started again
@@ -106,7 +106,7 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
         return config;
     }
 
-    /** Who may come in now, by name. */
+    /** The users that may log in now, by name. */
     public Map<String, User> users() {
         return config.users();
     }
@@ -116,14 +116,15 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
         return atStart;
     }
 
-    /** What the files said in vain at the start. A reload logs its own. */
+    /** The warnings about keys without effect at the start. A reload logs its own. */
     public List<String> warningsAtStart() {
         return List.copyOf(warningsAtStart);
     }
 
     /**
-     * Asks {@code follower} at each reload, changed or not, since files that the configuration names may have changed. It checks what
-     * is to come, throws a {@link ConfigException} if it cannot be followed, and returns what follows it, which must not fail. Nothing is followed before all have agreed.
+     * Calls {@code follower} at each reload, changed or not, since files that the configuration names may have changed. It throws a
+     * {@link ConfigException} to reject the new configuration, or returns the action that applies it, which must not fail. No action runs
+     * before all followers have accepted.
      */
     public void follow(Function<NodeConfig, Runnable> follower) {
         followers.add(follower);

@@ -15,8 +15,7 @@ import java.util.Set;
 
 /**
  * Which keys there are. A configuration of ClickHouse may stay as it is: its keys without a meaning here, listed in
- * {@code clickhouse-keys.txt}, are passed over and told of. Any other key is refused, because a misspelt one would be obeyed by
- * nobody.
+ * {@code clickhouse-keys.txt}, are ignored and reported. Any other key is refused, because a misspelt one would be silently ignored.
  */
 public final class ConfigKeys {
     private static final Set<String> CLICKHOUSE = clickHouse();

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Configuration by environment, which lies over all files. {@code MILLRACE_CONFIG_LOGGER__LEVEL} is {@code logger.level}: two
+ * Configuration by environment, which overrides all files. {@code MILLRACE_CONFIG_LOGGER__LEVEL} is {@code logger.level}: two
  * underscores are the dot, a number tells elements that repeat apart, and {@code __FROM_FILE} at the end reads the value from a
  * file. Where {@link #CONTAINER} is set, the variables of ClickHouse's image count, too; elsewhere they are for its client.
  */
@@ -27,7 +27,7 @@ final class EnvironmentKeys {
     private static final String PREFIX = "MILLRACE_CONFIG_";
     private static final String FROM_FILE = "from_file";
     private static final String CLICKHOUSE = "CLICKHOUSE_";
-    /** What a container of ClickHouse makes of them is told by its image's entry point. */
+    /** The variables of ClickHouse's image. Their meaning follows that image's entry point. */
     private static final Set<String> OF_CLICKHOUSE = Set.of("USER", "PASSWORD", "PASSWORD_FILE",
             "DEFAULT_ACCESS_MANAGEMENT");
 
@@ -56,7 +56,7 @@ final class EnvironmentKeys {
         try {
             NodeConfigParser.parse(merged);
         } catch (ConfigException e) {
-            NodeConfigParser.parse(files); // what is wrong without the environment is told without it
+            NodeConfigParser.parse(files); // an error that exists without the environment is reported without mentioning it
             throw new ConfigException(e.getMessage() + " Set by the environment: " + String.join(", ",
                     keys.variables.keySet().stream().filter(keys::isObeyed).toList()), e);
         }
@@ -72,7 +72,7 @@ final class EnvironmentKeys {
         return variables.containsKey(CONTAINER);
     }
 
-    /** By the steps of their keys. */
+    /** The values, by the path segments of their keys. */
     private Map<List<String>, String> values() {
         Map<List<String>, String> values = new LinkedHashMap<>();
         variables.forEach((name, value) -> {
@@ -124,7 +124,7 @@ final class EnvironmentKeys {
         return List.of(new ConfigNode(name, "", children));
     }
 
-    /** As ClickHouse's image has it, the user that is named stands in the place of {@code default}. */
+    /** As in ClickHouse's image, the named user replaces {@code default}. */
     private ConfigNode users() {
         List<ConfigNode> sections = new ArrayList<>();
         if (isContainer()) {
@@ -149,7 +149,7 @@ final class EnvironmentKeys {
         return new ConfigNode("clickhouse", "", sections);
     }
 
-    /** Only those: a container may have variables of its own programs, and Kubernetes adds one for each port of a service. */
+    /** Only misspellings: a container may have variables of its own programs, and Kubernetes adds one for each port of a service. */
     private void refuseMisspelt() {
         for (String name : variables.keySet()) {
             if (name.startsWith(CLICKHOUSE) && !isObeyed(name)) {

@@ -14,7 +14,7 @@ import java.util.Set;
  * releases started with anything in these keys.
  *
  * @param tableDefaults settings of MergeTree tables that do not have their own
- * @param withoutEffect keys that were passed over
+ * @param withoutEffect keys that were ignored
  */
 public record MergeSection(Optional<Integer> threadCount, Map<String, String> tableDefaults,
         List<String> withoutEffect) {

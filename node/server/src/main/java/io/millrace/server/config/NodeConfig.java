@@ -34,16 +34,16 @@ import org.jspecify.annotations.Nullable;
  * @param backups where backups may lie
  * @param cold where cold parts may lie
  * @param schedule of backups, if there is one
- * @param oidc whose bearer tokens are believed
- * @param listenHost address that all faces bind
+ * @param oidc whose bearer tokens are trusted
+ * @param listenHost address that all ports bind
  * @param advertisedHost host that other nodes reach this one by
  * @param httpPort ClickHouse's HTTP interface; 0 takes a free one
  * @param transferPort parts between nodes; 0 takes a free one
  * @param rpcPort the admin RPC; 0 takes a free one
  * @param zooKeeper where ZooKeeper is, or null for one inside this node
  * @param securePorts which ports speak TLS
- * @param secret what nodes have to know that want parts
- * @param tls which certificates the node shows, and which it believes
+ * @param secret what a node must know to fetch parts
+ * @param tls which certificates the node shows, and which it trusts
  * @param macros {@code shard}, {@code replica} and any others
  * @param shardWeight the share of new rows that this node's shard takes, if this node states it
  * @param kafka the {@code <kafka>} section as it stands in the file
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * @param readsWithoutPolicy whether a user whom no permissive row policy of a table names sees its rows
  * @param http what HTTP's clients may ask for
  * @param hasConsole whether the web console is served
- * @param availability when they are to use this node
+ * @param availability when clients are to use this node
  * @param keepFreeBytes disk space that inserts and fetches leave free
  * @param maxTemporaryBytes what all queries may have in temporary files; 0 for no limit
  * @param ddlTimeout how long DDL waits for the other nodes by default
@@ -194,7 +194,7 @@ public record NodeConfig(
      * For tests.
      *
      * @param failpoints whether failpoints can be armed
-     * @param chores     how often logs are truncated and windows pruned, and what they leave
+     * @param chores     log maintenance: how often logs are truncated and windows pruned, and what they leave
      * @param armed      what is armed from the start, in the form of NAME=ACTION[@WHEN]; not checked here
      * @param storeQuotaBytes how large the store may become; a write beyond it fails as on a full disk
      */

@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The section {@code oidc}: whose tokens are believed, and what their claims mean.
+ * The section {@code oidc}: whose tokens are trusted, and what their claims mean.
  *
  * @param keys         where the issuer's keys are; empty if its discovery document says it
  * @param groupsClaim  the name of a claim, or a path with dots
  * @param rolesOfGroup roles by group
  * @param roles        of everybody with a valid token
- * @param client       as which the console signs people on, if it does
+ * @param client       the OAuth client of the console's single sign-on, if there is one
  */
 public record OidcSection(String issuer, Set<String> audiences, Optional<URI> keys, String userClaim,
         String groupsClaim, Map<String, Set<String>> rolesOfGroup, Set<String> roles, Optional<Client> client) {
@@ -55,7 +55,7 @@ public record OidcSection(String issuer, Set<String> audiences, Optional<URI> ke
         });
     }
 
-    /** Whoever can change keys on their way can log in as anybody. So they come over TLS, or from this machine. */
+    /** An attacker who can alter the keys in transit can log in as anybody. So they must come over TLS, or from this machine. */
     public static Optional<URI> safeAddress(String text) {
         try {
             return Optional.of(new URI(text))

@@ -7,7 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** Why a file or directory of the configuration cannot be used, as people say it. */
+/** Why a file or directory of the configuration cannot be used, in plain words. */
 public final class PathProblem {
     private PathProblem() {}
 

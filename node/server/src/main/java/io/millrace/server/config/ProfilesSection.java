@@ -109,7 +109,7 @@ final class ProfilesSection {
         return checked(path, new Element(name, null, bound(setting, "min"), bound(setting, "max"), writability));
     }
 
-    /** In ClickHouse the key alone counts, whatever its value. */
+    /** In ClickHouse the presence of the key counts, whatever its value. */
     private static boolean has(String path, ConfigNode setting, String flag) {
         if (setting.value(flag).filter(text -> Set.of("0", "false").contains(text.strip())).isPresent()) {
             throw new ConfigException(path + setting.name() + "." + flag + " cannot be switched off; remove it");

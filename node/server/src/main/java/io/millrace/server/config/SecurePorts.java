@@ -7,7 +7,7 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * Which of the node's ports speak TLS. As in ClickHouse, who names a port with TLS has the plain one only by naming it too.
+ * Which of the node's ports speak TLS. As in ClickHouse, naming a TLS port closes the plain one, unless that is named too.
  *
  * @param https         HTTP over TLS; 0 takes a free one
  * @param transfer      parts between nodes over TLS, for those with a certificate; 0 takes a free one
@@ -32,7 +32,7 @@ public record SecurePorts(OptionalInt https, OptionalInt transfer, Optional<Stri
                 TcpPorts.parse(root, isHttpPlain, hasCertificate(root)));
     }
 
-    /** The ports with TLS that stay closed, because there is no certificate to show, and a port without TLS to go on with. */
+    /** The TLS ports that stay closed because there is no certificate, while a plain port keeps the node usable. */
     public static List<String> unopened(ConfigNode root) {
         return Stream.concat(
                 Stream.of("http", "interserver_http")

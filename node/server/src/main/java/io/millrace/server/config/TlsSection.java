@@ -15,7 +15,7 @@ import java.util.Set;
 /**
  * The section {@code openSSL}, named as in ClickHouse, though it is Java's TLS that runs.
  *
- * @param server what this node shows to those who connect to it, and asks of them
+ * @param server for incoming connections: this node's certificate, and what it requires of peers
  * @param client the same where it connects to others: to nodes, and to ZooKeeper
  */
 public record TlsSection(TlsSettings server, TlsSettings client) {
@@ -23,7 +23,7 @@ public record TlsSection(TlsSettings server, TlsSettings client) {
             "disableProtocols", "privateKeyPassphraseHandler", "invalidCertificateHandler");
     private static final String ACCEPTING = "AcceptCertificateHandler";
     private static final String REJECTING = "RejectCertificateHandler";
-    /** Who has set one of these relies on it. */
+    /** Keys that must not be ignored, because an operator who has set one relies on it. */
     private static final Map<String, String> UNSUPPORTED = Map.of(
             "fips", "TLS in this Java has no such mode",
             "extendedVerification", "nodes are verified by their certificate authority, not by name");
@@ -80,7 +80,7 @@ public record TlsSection(TlsSettings server, TlsSettings client) {
     private static Check check(String prefix, String mode) {
         return switch (mode.toLowerCase(Locale.ROOT)) {
             case "none" -> Check.NONE;
-            case "relaxed", "once" -> Check.RELAXED; // they differ in what TLS 1.3 has no more
+            case "relaxed", "once" -> Check.RELAXED; // they differ only in renegotiation, which TLS 1.3 lacks
             case "strict" -> Check.STRICT;
             default -> throw new ConfigException(
                     prefix + "verificationMode is '" + mode + "', but must be none, relaxed, strict or once");

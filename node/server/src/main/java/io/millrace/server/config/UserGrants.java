@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * @param managesAccess of an unrestricted user; empty if {@code access_management} is not written
  */
 public record UserGrants(boolean isUnrestricted, Optional<Boolean> managesAccess, Grants grants, Set<String> roles) {
-    /** Nothing is written. */
+    /** The default, when the configuration says nothing. */
     public static final UserGrants USUAL = new UserGrants(true, Optional.empty(), Grants.NONE, Set.of());
 
     private static final String MANAGEMENT = "access_management";

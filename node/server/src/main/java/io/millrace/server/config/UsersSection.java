@@ -29,7 +29,7 @@ final class UsersSection {
             "password_bcrypt", "no_password", "networks", "profile", "ssl_certificates", "grants", "access_management",
             "default_database");
     private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-9])\\$[./A-Za-z0-9]{53}");
-    /** Ways to come in that ClickHouse has besides. */
+    /** ClickHouse's other authentication methods. */
     private static final Set<String> NOT_SUPPORTED = Set.of("password_scram_sha256_hex", "ldap", "kerberos", "ssh_keys",
             "http_authentication");
     private static final String DEFAULT = "default";
@@ -87,7 +87,7 @@ final class UsersSection {
         Password password = passwords.isEmpty() ? Password.NONE : password(path, passwords.getFirst());
         Optional<String> open = user.value("no_password");
         if (open.isPresent() && Set.of("0", "false").contains(open.get().strip())) {
-            // In ClickHouse the key alone opens, whatever its value; here nobody is let in who was not meant.
+            // In ClickHouse the key's presence allows login, whatever its value. Refuse it here, so that nobody is let in by mistake.
             throw new ConfigException(path + "no_password is " + open.get() + "; remove it, and set a password");
         }
         boolean isOpen = user.child("no_password").isPresent();
@@ -106,7 +106,7 @@ final class UsersSection {
         if (settings == null && !profile.equals(DEFAULT)) {
             throw new ConfigException(path + "profile names '" + profile + "', which is not in the section profiles");
         }
-        // Nobody has written this user, or it is ClickHouse's own: no decision to let everybody in.
+        // This user is implicit, or is ClickHouse's stock one: the operator has not decided to let everybody in.
         boolean isUndecided = user.name().equals(DEFAULT) && password.isEmpty() && !isOpen && certificates.isEmpty();
         users.put(user.name(), new User(password,
                 networks(path, user, isUndecided ? Networks.THIS_MACHINE : Networks.ALL),

@@ -19,7 +19,7 @@ final class ConsoleFiles {
     static final String PAGE = "index.html";
     private static final String OWN = "/io/millrace/console/";
     private static final int MAX_PATH_CHARS = 200;
-    /** No step can be empty, begin with a dot or hold an escape, so no path leads out, and a file has one name. */
+    /** No segment can be empty, begin with a dot or hold an escape, so no path leads out, and a file has one name. */
     private static final Pattern PATH = Pattern.compile("(?:[\\w-]+/)*[\\w-]+(?:\\.[\\w-]+)*\\.(\\w+)");
     private static final Pattern LIBRARY = Pattern.compile("lib/([\\w-]+)/(.+\\.(?:js|css))");
     private static final Pattern IMPORT_MAP = Pattern.compile("<script type=\"importmap\">(.*?)</script>",

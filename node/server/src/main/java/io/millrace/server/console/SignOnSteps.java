@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 final class SignOnSteps {
     /** A form with the code and what belongs to it. No foreign page can send a header. */
     private static final String GRANT = "X-Millrace-Grant";
-    /** Anybody can ask, and each makes the node ask the issuer. */
+    /** Limits concurrent requests: anybody can send one, and each makes the node call the issuer. */
     private static final int MAX_AT_ONCE = 8;
 
     private final CodeFlow flow;

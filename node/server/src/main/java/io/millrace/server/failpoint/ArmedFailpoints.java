@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Failpoints for tests: counted, and armed one by one. For any thread; no lock is held while a thread stands still. */
+/** Failpoints for tests: counted, and armed one by one. For any thread; no lock is held while a thread is paused. */
 public final class ArmedFailpoints implements Failpoints {
     private static final Logger LOG = LoggerFactory.getLogger(ArmedFailpoints.class);
     /** As after SIGKILL. */
@@ -92,7 +92,7 @@ public final class ArmedFailpoints implements Failpoints {
         LOG.warn("Failpoint armed: {}", rule);
     }
 
-    /** Threads that stand still there go on. Harmless to repeat. */
+    /** Paused threads continue. Idempotent. */
     public void disarm(String name) {
         point(name).disarm();
         LOG.warn("Failpoint disarmed: {}", name);

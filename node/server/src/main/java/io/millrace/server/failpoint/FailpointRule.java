@@ -5,13 +5,13 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a failpoint does, and when. Written as told in the package's documentation. */
+/** What a failpoint does, and when. The syntax is in the package's documentation. */
 public record FailpointRule(String name, Action action, When when) {
     private static final Pattern FORM = Pattern
             .compile("(?<name>[^=]+)=(?<action>halt|error|pause:(?<ms>\\d{1,9}))(?:@(?<when>.+))?");
     private static final Pattern CHANCE = Pattern.compile("(?<p>[01]|[01]?\\.\\d{1,9})/(?<seed>-?\\d{1,18})");
 
-    /** What happens to the thread that comes by. */
+    /** What happens to a thread that reaches the failpoint. */
     public sealed interface Action {
         /** The process ends at once. */
         record Halt() implements Action {
@@ -21,7 +21,7 @@ public record FailpointRule(String name, Action action, When when) {
             }
         }
 
-        /** The thread stands still. */
+        /** The thread is paused. */
         record Pause(Duration time) implements Action {
             @Override
             public String toString() {
@@ -38,7 +38,7 @@ public record FailpointRule(String name, Action action, When when) {
         }
     }
 
-    /** Which of the times that the place is reached count. */
+    /** Which of the times that the failpoint is reached fire it. */
     public sealed interface When {
         /** One time, counted from 1 since it was armed. */
         record Nth(long number) implements When {

@@ -1,15 +1,15 @@
 /**
  * Failpoints that can be armed, for tests of the built distribution: a process is halted, held or failed at an exact place of a protocol.
  *
- * <h2>Terms</h2> <i>reached</i>: the code came by. <i>fired</i>: it was armed, and it was this time's turn.
+ * <h2>Terms</h2> <i>reached</i>: a thread passed the failpoint. <i>fired</i>: it was armed, and its WHEN matched.
  *
  * <h2>Layout</h2> What a failpoint does is written {@code NAME=ACTION[@WHEN]}:
  *
  * <pre>
  * ACTION  halt          the process ends at once, as by SIGKILL, with status 137
- *         pause:MS      the thread stands still so long, or until the failpoint is disarmed
+ *         pause:MS      the thread sleeps that long, or until the failpoint is disarmed
  *         error         the thread gets a RetriableException
- * WHEN    N             only the Nth time from now, from 1; 1 if nothing is said
+ * WHEN    N             only the Nth time from now, from 1; 1 by default
  *         every         every time
  *         P/SEED        each time with probability P, from 0 to 1, drawn from SEED
  * </pre>

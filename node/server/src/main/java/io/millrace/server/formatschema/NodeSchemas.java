@@ -77,7 +77,7 @@ public final class NodeSchemas implements ExternalSchemas {
                 try {
                     address = address(settings);
                 } catch (UserException e) {
-                    // A reload has spoiled the profile's URL. That is not the fault of a message.
+                    // A reload has made the profile's URL invalid. That is not the fault of a message.
                     throw new DecoderUnavailableException(String.valueOf(e.getMessage()), e);
                 }
                 return registries.fetch(new RegistryApi(http, address, limits, tokens), id, mayWait);

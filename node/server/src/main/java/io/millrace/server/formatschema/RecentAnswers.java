@@ -3,7 +3,7 @@ package io.millrace.server.formatschema;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** A cache that forgets what was not used for the longest time. Any thread. */
+/** An LRU cache. Any thread. */
 final class RecentAnswers<K, V> {
     /** Added to each weight, so that the number of entries is bounded too. */
     private static final int ENTRY_CHARS = 1024;

@@ -26,7 +26,7 @@ final class Registries {
 
     private record Lookup(RegistryAddress address, SchemaId id) {}
 
-    /** The registry's word to a statement that it has no such schema. */
+    /** The registry's answer to a statement that it has no such schema. */
     private record Denial(RegistryFailure failure, long askedNs, long answeredNs) {}
 
     private record Registration(RegistryAddress address, String subject, String text) {}

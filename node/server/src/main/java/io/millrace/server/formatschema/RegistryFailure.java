@@ -10,9 +10,9 @@ final class RegistryFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
     enum Kind {
-        /** Worth another try at once. */
+        /** The registry is unreachable; worth another try at once. */
         AWAY,
-        /** Somebody must change something first. */
+        /** A retry will not help until the configuration or the rights change. */
         REFUSED,
         /** The registry works, and says that it has no such schema. */
         UNKNOWN_SCHEMA

@@ -15,7 +15,7 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Statements while the node starts: each waits a while for it to be ready, then is told what it waits for. Any thread. */
+/** Holds statements while the node starts: each waits a while, then fails with what the node is waiting for. Any thread. */
 public final class AwaitedQueries implements QueryService {
     private final Duration patience;
     private final Signal changed = Threads.PLATFORM.newSignal();

@@ -42,7 +42,7 @@ public final class Drain implements DrainControl, AutoCloseable {
     private final String nodeName;
     private final Signal changes = Threads.PLATFORM.newSignal();
     private volatile @Nullable DrainSteps steps;
-    /** Of the last step; empty if it had none. Owned by the thread {@code drain}. */
+    /** The failure of the last step; empty if it had none. Owned by the thread {@code drain}. */
     private String failure = "";
     // Guarded by this.
     private @Nullable Work work;
@@ -72,7 +72,7 @@ public final class Drain implements DrainControl, AutoCloseable {
         opened.calls().addGate(this::refuse);
     }
 
-    /** It throws, since a closed gate would make the caller wait instead of going to another replica. */
+    /** Throws, since a closed gate would make the caller wait instead of going to another replica. */
     private Optional<String> refuse(String service) {
         DrainSteps now = steps;
         if (now != null && now.isReplaced() && REPLACEABLE.contains(service)) {
@@ -89,7 +89,7 @@ public final class Drain implements DrainControl, AutoCloseable {
                     "Node " + nodeName + " is starting or stopping, and has no work to hand over");
         }
         isWanted = true;
-        // What an earlier look has found may be older than the caller's last insert.
+        // The result of an earlier check may be older than the caller's last insert.
         changes.raise();
         status = inState(DrainState.DRAIN_STATE_RUNNING);
         if (thread == null) {

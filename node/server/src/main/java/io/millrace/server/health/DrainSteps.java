@@ -31,7 +31,7 @@ final class DrainSteps {
     private final Leases leases;
     private final OnlyCopies copies;
     private @Nullable Hold mark;
-    /** Those that ran when the load balancers had turned away. Clients that come straight to the node must not hold the drain up. */
+    /** The statements that ran when the handover ended. Later ones, from direct clients, must not delay the drain. */
     private @Nullable Set<String> statements;
     private boolean isBegun;
     private boolean areInsertsFlushed;
@@ -67,7 +67,7 @@ final class DrainSteps {
         work.followConsumers().run();
     }
 
-    /** Whether another replica of the shard is live and not drained, as of the last look. */
+    /** Whether another replica of the shard is live and not drained, as of the last check. */
     boolean isReplaced() {
         return isReplaced;
     }

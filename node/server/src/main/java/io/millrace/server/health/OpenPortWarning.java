@@ -6,7 +6,7 @@ import io.millrace.server.config.NodeConfig;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Between shards, the port for parts takes queries and rows. Tells when other machines can use it without proving to be a node. Pure. */
+/** Warns if other machines can use the port for parts without authenticating as a node. Between shards it takes queries and rows. Pure. */
 public final class OpenPortWarning {
     private static final String FORMAT = "The cluster has several shards, and this node serves other nodes on {} without a secret or a"
             + " certificate. Whoever can reach interserver_http_port can try to pass for a node, and then read and write all data as any"

@@ -9,19 +9,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How the process of a node ends: as asked, or by the first fault. For any thread; nobody who tells of an end waits for it,
- * since the thread that ends the node waits for theirs.
+ * How the process of a node ends: as asked, or by the first fault. For any thread; a caller that requests the end does not wait for it,
+ * since the thread that stops the node waits for the caller's.
  */
 public final class ProcessEnd implements FaultHandler {
     /** Stopped as asked. */
     public static final int STOPPED = 0;
     /** Cannot run here as it is configured. */
     public static final int CANNOT_RUN = 1;
-    /** Another process is this node now. A restart would take it over in turn. */
+    /** Another process has taken over this node's identity. A restart would take it back. */
     static final int SUPERSEDED = 3;
     /** A bug. */
     static final int FAULT = 4;
-    /** The disk has failed a write, or is too full to start on. A restart mends it once the disk works. */
+    /** The disk has failed a write, or is too full to start on. A restart fixes it once the disk works. */
     public static final int DISK_FAILED = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(ProcessEnd.class);
@@ -59,7 +59,7 @@ public final class ProcessEnd implements FaultHandler {
         }
     }
 
-    /** What no thread has handled. A node whose heap is full is no node any more, whichever thread met it. */
+    /** Handles an exception that no thread has caught. A full heap ends the node, whichever thread met it. */
     public void uncaught(Thread thread, Throwable failure) {
         if (failure instanceof OutOfMemoryError) {
             fault("running thread " + thread.getName(), failure);

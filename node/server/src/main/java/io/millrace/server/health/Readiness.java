@@ -38,13 +38,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether queries here see what the cluster has. First the thread {@code startup} learns what there is: it waits until all
- * that the logs name at the start is applied. From then on a part counts as missing when it was known of then, was
- * damaged here, or for longer than a part is usually on its way. Parts that no replica has are told, but leave the node ready: one such part
- * would otherwise take all nodes, and all their tables, out of a load balancer. Any thread may ask.
+ * Whether queries here see what the cluster has. First the thread {@code startup} waits until everything that the logs have at the start is
+ * applied. From then on a part counts as missing if it was known at the start, was damaged here, or has been absent for longer than a fetch
+ * usually takes. Parts that no replica has are reported, but leave the node ready: one such part would otherwise take all nodes, and all
+ * their tables, out of a load balancer. Any thread may ask.
  */
 public final class Readiness implements NodeHealth {
-    /** Blocks come all the time, and each is here a moment after it was committed elsewhere. */
+    /** The usual fetch delay: blocks come all the time, and each is here a moment after it was committed elsewhere. */
     private static final long USUAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration TABLE_PATIENCE = Duration.ofSeconds(10);
@@ -58,12 +58,12 @@ public final class Readiness implements NodeHealth {
     private volatile OptionalLong drainedAtNs = OptionalLong.empty();
     private volatile Optional<String> rescue = Optional.empty();
     private volatile Supplier<Optional<String>> writeStop = Optional::empty;
-    /** Whether the table that was waited for last has an error of its own. Of the thread that learns. */
+    /** Whether the table that was waited for last has an error of its own. Owned by the thread that calls {@link #learn}. */
     private boolean isStuck;
-    /** How long tables without a replica are waited for. Likewise. */
+    /** How long tables without a replica are waited for. Owned by the same thread. */
     private Deadline unopenedFor;
 
-    /** What is asked once the node has joined. */
+    /** The components that are consulted once the node has joined. */
     private record Known(CatalogHolder catalog, Replicas replicas, long learnedAtNs) {}
 
     /** @param toleratedParts with how many missing ones the node counts as ready */
@@ -82,12 +82,12 @@ public final class Readiness implements NodeHealth {
         return waitingFor;
     }
 
-    /** A node that cannot write falls behind the cluster. The question must not block. */
+    /** A node that cannot write falls behind the cluster. The callback must not block. */
     public void followWriteStop(Supplier<Optional<String>> why) {
         writeStop = why;
     }
 
-    /** The node starts again within its process. For the thread that learns. */
+    /** The node starts again within its process. For the thread that calls {@link #learn}. */
     public void beginAnew() {
         waitingFor = "the node is starting";
         known = null;
@@ -96,7 +96,7 @@ public final class Readiness implements NodeHealth {
         rescue = Optional.empty();
     }
 
-    /** Until the node starts again. The message says what was found, and the way out. */
+    /** Holds until the node starts again. The message says what was found, and how to leave rescue mode. */
     public void inRescueMode(String message) {
         rescue = Optional.of(message);
     }
@@ -106,7 +106,7 @@ public final class Readiness implements NodeHealth {
         drainedAtNs = isDrained ? OptionalLong.of(ticker.nanoTime()) : OptionalLong.empty();
     }
 
-    /** How much of this time for load balancers to turn away a drain has not used up. */
+    /** How much of the handover time for load balancers is left, after what a drain has used. */
     public Duration restOf(Duration handover) {
         OptionalLong since = drainedAtNs;
         return since.isEmpty() ? handover

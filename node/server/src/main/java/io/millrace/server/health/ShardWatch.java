@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs each warning about shards when it begins to hold. It looks on the thread {@code shards}; any thread may wake it. */
+/** Logs each warning about shards when it begins to hold. It checks on the thread {@code shards}; any thread may wake it. */
 public final class ShardWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardWatch.class);
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bytes of an answer. The first ones are held back, so that until they overflow a failure can replace the answer; then the
- * answer is streamed in chunks, or, when the client waits for the end, goes to a file. Owned by one worker.
+ * answer is streamed in chunks, or, with {@code wait_end_of_query}, goes to a file. Owned by one worker.
  */
 final class AnswerBody extends OutputStream {
     private static final int CHUNK_BYTES = 1 << 16;
@@ -193,7 +193,7 @@ final class AnswerBody extends OutputStream {
         channel.send(LastHttpContent.EMPTY_LAST_CONTENT);
     }
 
-    /** The answer is cut off: sends what is left, and no end. The connection must be closed. */
+    /** The answer is aborted: sends what is buffered, but no terminator. The connection must be closed. */
     void sendRest() throws IOException {
         if (headOnly) {
             return;

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 final class AnswerEncoder extends HttpResponseEncoder {
     private boolean isStatusSent;
 
-    /** The first one fixes the status of its answer at 200. */
+    /** The first early header fixes the status of its answer at 200. */
     record EarlyHeader(String name, String value) {}
 
     @Override
@@ -24,7 +24,7 @@ final class AnswerEncoder extends HttpResponseEncoder {
             var _ = ctx.write(Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII), promise);
         } else if (isStatusSent && message instanceof HttpResponse response
                 && response.status().equals(HttpResponseStatus.CONTINUE)) {
-            var _ = promise.setSuccess(); // too late, and the body has come without it
+            var _ = promise.setSuccess(); // too late for 100 Continue: the body has come without it
         } else {
             super.write(ctx, message, promise);
         }

@@ -8,11 +8,11 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Whether a client keeps its connection waiting. First in the pipeline, where bytes are seen before they are a request; a byte
- * now and then does not keep a connection. Owned by the event loop.
+ * Detects clients that are too slow. It is first in the pipeline, where it sees bytes before they are a request; a byte now and then does
+ * not keep a connection open. Owned by the event loop.
  */
 final class ClientPace extends ChannelInboundHandlerAdapter {
-    /** A body may be written by hand, or as things happen; but not byte by byte. */
+    /** The minimum progress of a body: it may be typed by hand or streamed slowly, but not sent byte by byte. */
     static final long LEAST_BODY_BYTES = 1024;
     static final Duration LEAST_BODY_PERIOD = Duration.ofMinutes(5);
 
@@ -34,7 +34,7 @@ final class ClientPace extends ChannelInboundHandlerAdapter {
         this.nanoTime = nanoTime;
     }
 
-    /** The time runs from now on, if it was something else before. */
+    /** Restarts the timer, unless the same thing was awaited before. */
     void await(Awaited what) {
         if (what != awaited) {
             awaited = what;
@@ -60,7 +60,7 @@ final class ClientPace extends ChannelInboundHandlerAdapter {
         bytes += count;
     }
 
-    /** Why the client has used up its time, or empty text. To be asked now and then. */
+    /** Why the client has timed out, or empty text. Call it periodically. */
     String overdue() {
         long nowNs = nanoTime.getAsLong();
         return switch (awaited) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 final class ForeignPages {
     private static final String SITE = "Sec-Fetch-Site";
-    /** What no name service can turn into another machine. */
+    /** Host names that DNS cannot point at another machine. */
     private static final Pattern FIXED_HOST = Pattern.compile("(?:(?:.*\\.)?localhost|[\\d.]+|\\[.*])(?::\\d+)?");
 
     private ForeignPages() {}

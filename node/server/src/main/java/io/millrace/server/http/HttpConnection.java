@@ -31,11 +31,11 @@ import org.slf4j.LoggerFactory;
  * One connection: one request at a time, its body handed to a worker chunk by chunk. Owned by its event loop; only
  * {@link #finish}, {@link #roomAgain} and {@link #closeWhenIdle} are called from other threads, and only enqueue.
  *
- * <p>The socket is read only when a message is wanted. While a statement runs one is, so that a client that goes is noticed.
+ * <p>The socket is read only when a message is wanted. While a statement runs one is, so that a client that disconnects is noticed.
  */
 final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
-    /** How long an answer without an end lies before the end of the connection. */
+    /** How long the connection stays open after an unterminated answer. */
     private static final long LINGER_MS = 300;
     /** How long the rest of a body is taken from a client whose answer is already sent. */
     private static final long DRAIN_SECONDS = 10;
@@ -182,7 +182,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             if (answered) {
                 next(ctx);
             } else {
-                read(ctx); // the answer to nothing: notices a client that goes
+                read(ctx); // no message is expected: this read detects a disconnect
             }
         } else if (room) {
             read(ctx);
@@ -245,7 +245,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** After an answer without an end: some clients drop what they have not read yet when they meet the end of the connection. */
+    /** After an unterminated answer: some clients drop what they have not read yet when they meet the end of the connection. */
     private void lingerAndClose(ChannelHandlerContext ctx) {
         ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
             var _ = ctx.executor().schedule(() -> closeAfterWrites(ctx), LINGER_MS, TimeUnit.MILLISECONDS);
@@ -269,7 +269,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         ending = true;
         SslHandler tls = ctx.pipeline().get(SslHandler.class);
-        // Within TLS its own word for the end comes first.
+        // With TLS, close_notify is sent first.
         (tls == null ? channel.shutdownOutput() : tls.closeOutbound())
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
         limitDrain(ctx);
@@ -325,7 +325,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** What the client owes us now. */
+    /** What the server now waits for from the client. */
     private Awaited awaited() {
         HttpExchange exchange = current;
         if (exchange == null || answered) {
@@ -341,7 +341,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return unsent != null && unsent.totalPendingWriteBytes() > 0;
     }
 
-    /** From the upkeep, now and then: a client that takes too long holds nothing. */
+    /** Called periodically by {@code http-upkeep}: disconnects a client that takes too long. */
     void checkPace() {
         ChannelHandlerContext ctx = context;
         if (ctx != null) {

@@ -14,8 +14,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and the ways to its body and its answer. The event loop makes it and hands it to one worker; the flags are what
- * the two tell each other.
+ * One request and the ways to its body and its answer. The event loop makes it and hands it to one worker; the two communicate through the
+ * flags.
  */
 final class HttpExchange {
     private final HttpMethod method;
@@ -70,7 +70,7 @@ final class HttpExchange {
         return version.equals(HttpVersion.HTTP_1_1);
     }
 
-    /** Whether the client told how long its body is, or that it will tell. */
+    /** Whether the client has declared the length of its body, or will do so chunk by chunk. */
     boolean hasBodyLength() {
         return hasBodyLength;
     }
@@ -79,7 +79,7 @@ final class HttpExchange {
         return keepAlive;
     }
 
-    /** The client still waits for our leave to send the body, and may or may not send it once it has a final answer. */
+    /** The client still waits for 100 Continue, and may or may not send the body once it has a final answer. */
     boolean isContinueOwed() {
         return expectsContinue && !continueSent;
     }
@@ -101,7 +101,7 @@ final class HttpExchange {
         return responses;
     }
 
-    /** The statement that runs now, to be killed if the client goes. */
+    /** The statement that runs now, to be killed if the client disconnects. */
     @Nullable
     String runningQueryId() {
         return runningQueryId;

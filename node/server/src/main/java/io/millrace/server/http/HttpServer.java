@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * ClickHouse's HTTP interface. {@link #start} binds; {@link #close} ends everything it started. Thread-safe.
  *
  * <p>Threads: {@code http-io-*} move bytes and never wait; {@code http-query-*} run one statement each;
- * {@code http-meters-*} reads the meters, for one after the other who asks; {@code http-console} (virtual) answers one request
+ * {@code http-meters-*} reads the meters, for one request at a time; {@code http-console} (virtual) answers one request
  * for the console; {@code http-upkeep} forgets old sessions and kills statements whose client is gone.
  */
 public final class HttpServer {
@@ -67,7 +67,7 @@ public final class HttpServer {
     private final EventLoopGroup loops;
     private final ThreadPoolExecutor workers;
     private final Admission admission;
-    /** Meters ask the disk, and every table. Holds one request of a connection at most. */
+    /** A thread of its own, since meters query the disk and every table. It queues at most one request for each connection. */
     private final ThreadPoolExecutor meterReader;
     private final Optional<WebConsole> console;
     /** Has a thread for one request of a connection at most. */
@@ -77,7 +77,7 @@ public final class HttpServer {
     private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
     private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final Optional<HttpsPort> https;
-    /** By the words of {@link #ports}. Complete once the server has started. */
+    /** Keyed by the names of {@link #ports}. Complete once the server has started. */
     private final Map<String, Channel> listeners = new LinkedHashMap<>();
     private boolean closed;
 
@@ -345,7 +345,7 @@ public final class HttpServer {
         }
     }
 
-    /** Again and again, because a statement may not have been registered when it was killed first. */
+    /** Kills repeatedly, because a statement may not have been registered yet at the first try. */
     private void killUntilDone(HttpExchange exchange) {
         String queryId = exchange.runningQueryId();
         if (exchange.isDone()) {

@@ -37,12 +37,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * ClickHouse's port for Prometheus, which asks nobody for a password. One thread, {@code metrics-0}, serves all who ask, one after the other.
- */
+/** ClickHouse's port for Prometheus, which asks nobody for a password. One thread, {@code metrics-0}, serves one request at a time. */
 public final class MeterServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MeterServer.class);
-    /** Longer than most pause between two scrapes. */
+    /** Longer than most scrape intervals. */
     private static final int IDLE_SECONDS = 300;
     private static final int MAX_REQUEST_BYTES = 1 << 16;
 

@@ -13,11 +13,11 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a request says who asks: X-ClickHouse-User with a key or a certificate, or the header Authorization, or the parameters user and
+ * How a request identifies its user: X-ClickHouse-User with a key or a certificate, or the header Authorization, or the parameters user and
  * password; never two ways at once.
  */
 final class OfferedCredentials {
-    /** For who has sent none. */
+    /** The hint for a client that has sent no password. */
     private static final String HOW = "Send it as X-ClickHouse-Key, by Basic authentication or as the parameter password";
 
     private static final String USER = "X-ClickHouse-User";

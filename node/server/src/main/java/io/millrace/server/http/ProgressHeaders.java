@@ -46,7 +46,7 @@ final class ProgressHeaders {
         if (isStopped) {
             return;
         }
-        // After the first header an error has the status 200. DDL and plain INSERTs pay that price only to stay alive.
+        // After the first header an error has the status 200. DDL and plain INSERTs accept that only for keep-alive intervals.
         if ((context.readRows() > 0 || intervalMs >= KEEP_ALIVE_MS) && exchange.body().isComplete()) {
             QueryUsage usage = context.usage();
             QueryProgress now = new QueryProgress(context.readRows(), context.readBytes(), usage.writtenRows(),

@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Counts connections, and requests by what became of them. One for a server, with a handler for each connection. */
+/** Counts connections, and requests by outcome. One for a server, with a handler for each connection. */
 final class RequestMeters {
     private final Counter good;
     private final Counter refused;
@@ -35,7 +35,7 @@ final class RequestMeters {
                 "outcome", outcome);
     }
 
-    /** For one connection; stands between the encoder and whoever answers. */
+    /** For one connection; sits between the encoder and the handler that answers. */
     ChannelHandler newHandler() {
         return new Answers();
     }

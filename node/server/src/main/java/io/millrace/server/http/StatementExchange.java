@@ -106,7 +106,7 @@ final class StatementExchange implements ClientLink {
     /**
      * Carries it out, and sends all of the answer but its end. Afterwards nothing of the statement runs.
      *
-     * @return how long {@link #answer} has to wait: a wrong password's is slow
+     * @return how long {@link #answer} has to wait: the answer to a wrong password is delayed
      */
     Duration run() {
         try {
@@ -126,7 +126,7 @@ final class StatementExchange implements ClientLink {
     }
 
     /**
-     * The end of the answer, or the failure. Only now: whoever has seen it may use the session again, and ask the next.
+     * Sends the end of the answer, or the failure. This comes last: a client that has seen it may reuse the session at once.
      *
      * @return whether the connection can take another request
      */
@@ -260,7 +260,7 @@ final class StatementExchange implements ClientLink {
 
     private Verdict.Known known(ClientFacts client) {
         Offer offer = OfferedCredentials.of(exchange.headers(), reserved, exchange.responses().tlsSession());
-        // Passwords that wait must not take the places of statements.
+        // A login that waits for its password check must not hold a statement slot.
         return switch (authentication.logIn(offer, client, slot::release)) {
             case Verdict.Known known -> {
                 if (slot.isReleased()) {
@@ -342,7 +342,7 @@ final class StatementExchange implements ClientLink {
         stream.close();
     }
 
-    /** Result and session, also after a failure; a failure here is the answer's, or is added to it. */
+    /** Releases result and session, also after a failure. A failure here becomes the answer's, or is added to it. */
     private @Nullable Throwable giveBack(@Nullable Throwable failure) {
         Throwable first = failure;
         try {
@@ -390,7 +390,7 @@ final class StatementExchange implements ClientLink {
         return keep;
     }
 
-    /** The head went out as a success: the tagged text tells the client, and the missing end of the stream, too. */
+    /** The head was sent as a success, so the failure is reported by the tagged text and by leaving the stream unterminated. */
     private void breakOff(ErrorReport report) throws IOException {
         String tag = headers.exceptionTag();
         byte[] message = report.text().getBytes(StandardCharsets.UTF_8);

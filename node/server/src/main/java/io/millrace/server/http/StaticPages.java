@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Answers that need no statement and no user. Called on event loops, where nothing may block; but for the meters, which may. */
+/** Answers that need no statement and no user. Called on event loops, so nothing may block, except for reading the meters. */
 final class StaticPages {
     private static final String HTML = "text/html; charset=UTF-8";
 
@@ -59,7 +59,7 @@ final class StaticPages {
         return AnswerHeaders.whole(exchange, response, answer.body());
     }
 
-    /** To a request that could not be read. */
+    /** The answer to a request that could not be read. */
     List<HttpObject> refusal(Throwable cause) {
         HttpResponseStatus status = switch (cause) {
             case TooLongHttpLineException line -> HttpResponseStatus.REQUEST_URI_TOO_LONG;

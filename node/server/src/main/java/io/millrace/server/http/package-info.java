@@ -11,12 +11,12 @@
  *
  * <p><b>Steps</b> of a statement: 1. the head is read and routed on the event loop; 2. a worker takes over, the event loop feeds
  * it the body within bounds; 3. user, parameters, session; 4. the statement runs and its rows are encoded, compressed and held
- * back; 5. result and session are given back; 6. the end of the answer, or the failure instead of it, is sent; 7. the rest of
+ * back; 5. result and session are released; 6. the end of the answer, or the failure instead of it, is sent; 7. the rest of
  * the body is read and dropped, and the connection takes the next request.
  *
  * <p><b>Guarantees.</b> A failure before {@code holdBackBytes} of answer is an HTTP error with its code; a later one is the
- * tagged text and a stream without end, never a complete-looking answer. A body that is cut off, stalls or is corrupt fails
- * the statement; it never looks shorter than it was meant. A client that goes has its statement killed. A session is free again
+ * tagged text and an unterminated stream, never a complete-looking answer. A body that is cut off, stalls or is corrupt fails
+ * the statement; it never looks shorter than it was meant. A client that disconnects has its statement killed. A session is free again
  * before its last answer ends. A client that is refused while it still sends can read its answer: the connection ends in stages.
  * Memory per connection is bounded in both directions.
  *

@@ -55,7 +55,7 @@ public final class ClusterCheck implements Runnable {
         this.zooKeeper = zooKeeper;
     }
 
-    /** Returns the id of the cluster, which is founded if there is none. From now on no other will do. */
+    /** Returns the id of the cluster, which is created if there is none. From now on no other id is accepted. */
     public String join(Members members) {
         String clusterId = members.clusterId(UUID.randomUUID().toString());
         // The tree may have been claimed by a recovery since the connection was checked.
@@ -95,7 +95,7 @@ public final class ClusterCheck implements Runnable {
 
     /**
      * Enters rescue mode if a table has found another log in place of its own. While statements are left to apply, that may be the log of
-     * a table that was dropped and created again; until they have told, the table takes no rows.
+     * a table that was dropped and created again; until they are applied, the table takes no rows.
      */
     public void judgeTables() {
         fence.rescue()
@@ -172,7 +172,7 @@ public final class ClusterCheck implements Runnable {
         try {
             replica.standing().compareWithLog();
         } catch (CorruptionException e) {
-            // One table that cannot be read stands still by itself; it must not keep all others from ZooKeeper.
+            // One table that cannot be read stops on its own; it must not keep the others from using ZooKeeper.
             LOG.warn("The log of {} cannot be compared with this node's disk: {}", replica.path(), e.getMessage());
         }
     }

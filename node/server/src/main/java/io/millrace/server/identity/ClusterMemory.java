@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the data directory remembers of its cluster, to know it again. A directory of an earlier release has nothing here, and such a
+ * What the data directory remembers of its cluster, to recognize it. A directory of an earlier release has nothing here, and such a
  * release ignores it. Any thread.
  */
 public final class ClusterMemory {

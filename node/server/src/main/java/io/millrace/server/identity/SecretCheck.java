@@ -35,7 +35,7 @@ public record SecretCheck(Znodes znodes, String nodeName, String installationId,
     private static final String WAYS = ". If this node is meant for another cluster, give it its own zookeeper.root. Otherwise give it"
             + " the cluster's interserver_http_credentials, as the current ones or in 'old'";
 
-    /** What ZooKeeper keeps of a node's secrets. */
+    /** The fingerprints of a node's secrets, as ZooKeeper keeps them. */
     private record Fingerprints(String salt, List<String> values, boolean allowsNone) {
         static Fingerprints of(ClusterSecret secret, String salt) {
             return new Fingerprints(salt, secret.fingerprints(salt), secret.allowsNone());
@@ -102,7 +102,7 @@ public record SecretCheck(Znodes znodes, String nodeName, String installationId,
         return false;
     }
 
-    /** Of two nodes that found a cluster at once, the second is judged again. */
+    /** If two nodes create a cluster at once, the second is checked again. */
     private void write(Fingerprints own, Optional<Znode> found) {
         znodes.ensurePath("/cluster");
         try {

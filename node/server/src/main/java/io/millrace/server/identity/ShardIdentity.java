@@ -47,7 +47,7 @@ public record ShardIdentity(Znodes znodes, WriterFence fence, ClusterMemory memo
      */
     public Runnable check() {
         String shard = macros.shard();
-        ConfirmedRead.passThroughLeader(znodes); // to a server that lags, things seem to be missing
+        ConfirmedRead.passThroughLeader(znodes); // on a lagging ZooKeeper server, znodes seem to be missing
         List<KnownWriter> writers = KnownWriter.list(znodes);
         List<KnownWriter> own = writers.stream()
                 .filter(each -> each.installationId().equals(fence.installationId()))
@@ -140,7 +140,7 @@ public record ShardIdentity(Znodes znodes, WriterFence fence, ClusterMemory memo
         };
     }
 
-    /** Whether the shard went with its last node, and took its logs along. */
+    /** Whether the shard, with its logs, was removed with its last node. */
     private boolean isGone(List<Shard> entered) {
         ShardPaths paths = new ShardPaths(znodes, macros);
         return !entered.isEmpty() && entered.stream().noneMatch(each -> each.name().equals(macros.shard()))
@@ -158,7 +158,7 @@ public record ShardIdentity(Znodes znodes, WriterFence fence, ClusterMemory memo
         return this::beginAnew;
     }
 
-    /** How far the tables have followed their former logs means nothing for the new ones. */
+    /** The tables' positions in their former logs do not apply to the new ones. */
     private void beginAnew() {
         shardTables().forEach(table -> Replicas.deleteClosed(store, ShardRemains.logId(table)));
         memory.rememberShard(macros.shard());

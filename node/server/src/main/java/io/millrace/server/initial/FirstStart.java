@@ -33,7 +33,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the steps that {@code package-info} tells. Used by the thread {@code startup}. */
+/** Runs the steps in {@code package-info}. Used by the thread {@code startup}. */
 public final class FirstStart {
     private static final Logger LOG = LoggerFactory.getLogger(FirstStart.class);
     private static final String LEASE = "initial-statements";
@@ -57,16 +57,16 @@ public final class FirstStart {
     }
 
     /**
-     * Returns when all statements were run, here or elsewhere, or none is to be.
+     * Returns when all statements were run, here or elsewhere, or none is to be run.
      *
-     * @throws RetriableException not yet, for the reason that it tells; call again
+     * @throws RetriableException not yet, for the reason in its message; call again
      * @throws ConfigException    a statement cannot be run
      */
     public void run(List<InitialStatement> statements) {
         if (statements.isEmpty()) {
             return;
         }
-        // The log first: whoever appends to it for this has made the znode before. Step 1
+        // Read the log first: a node that appends initial statements has created the znode before. Step 1
         boolean hasStatements = log.lastIndex().isPresent();
         Optional<Versioned<InitialProgress>> progress = stored.readVersioned();
         if (progress.isPresent() && progress.get().value().isComplete()) {
@@ -87,7 +87,7 @@ public final class FirstStart {
         }
     }
 
-    /** What another node began to run is known here before it is gone on with. */
+    /** Catch up with what another node has run before continuing its work. */
     private void requireCaughtUp() {
         OptionalLong last = log.lastIndex();
         if (last.isPresent() && appliedIndex.getAsLong() < last.getAsLong()) {
@@ -160,7 +160,7 @@ public final class FirstStart {
         try (QueryResult result = queries.execute(request)) {
             if (result instanceof QueryResult.Rows rows) {
                 while (rows.next() != null) {
-                    // a query is run for its errors, as by a client that nobody looks at
+                    // the rows are discarded; a query is run only for its errors
                 }
             }
         } catch (UserException e) {

@@ -14,7 +14,7 @@ record InitialProgress(List<String> hashes, boolean isComplete) {
         hashes = List.copyOf(hashes);
     }
 
-    /** With one more statement, the one at {@code index}; those behind it were of another text. */
+    /** The progress with the statement at {@code index} added. Later hashes are dropped: they came from another text. */
     InitialProgress with(int index, String hash) {
         List<String> more = new ArrayList<>(hashes.subList(0, index));
         more.add(hash);

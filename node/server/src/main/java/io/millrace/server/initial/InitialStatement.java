@@ -16,7 +16,7 @@ public record InitialStatement(String file, int number, String text) {
 
     private static final Pattern UP_TO_PASSWORD = Pattern.compile("(?is)\\bUSER\\b.*?\\bIDENTIFIED\\b");
 
-    /** Tells it from others, also when the file is changed between two starts. It is stored, so no user's password goes into it. */
+    /** Identifies the statement, also when the file is changed between two starts. It is stored, so no user's password goes into it. */
     String hash() {
         Matcher login = UP_TO_PASSWORD.matcher(text);
         String hashed = login.find() ? text.substring(0, login.end()) : text;

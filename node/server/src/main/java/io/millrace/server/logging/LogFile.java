@@ -21,12 +21,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in a file that begins anew when it is full or old: {@code n.log} becomes {@code n.log.0}, that one {@code n.log.1}, as
+ * A log in a file that is rotated when it is full or old: {@code n.log} becomes {@code n.log.0}, that one {@code n.log.1}, as
  * ClickHouse's do. When the disk is full the node goes on; the lines that were lost are counted in the first that is written
  * again. Any thread.
  *
  * <p>Logback's rolling appender cannot do this. Its numbered files are at least 1 and at most 21, whatever {@code logger.count} says, it
- * does not rotate them by age, and on a full disk it drops lines without a word.
+ * does not rotate them by age, and on a full disk it drops lines silently.
  */
 final class LogFile extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final long RETRY_MS = 1000;
@@ -37,7 +37,7 @@ final class LogFile extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final Encoder<ILoggingEvent> encoder;
     private final InstantSource clock;
     private final ReentrantLock lock = new ReentrantLock();
-    /** Below this line guarded by the lock. */
+    /** This field and those below are guarded by the lock. */
     private @Nullable OutputStream out;
     private long sizeBytes;
     private Instant begunAt = Instant.EPOCH;
@@ -115,7 +115,7 @@ final class LogFile extends UnsynchronizedAppenderBase<ILoggingEvent> {
         return opened;
     }
 
-    /** Where that is not possible, as in a directory that is not the node's, the file grows on: rather too much than nothing. */
+    /** Rotates the file. If that fails, as in a directory that the node may not change, the file keeps growing, so that no line is lost. */
     private void beginAnew(Instant now) {
         try {
             rotate();

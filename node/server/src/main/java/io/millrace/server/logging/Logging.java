@@ -26,7 +26,7 @@ public final class Logging {
 
     private Logging() {}
 
-    /** For commands that talk to people: what goes wrong, on standard error. */
+    /** For interactive commands: only warnings and errors, on standard error. */
     public static void warningsOnly() {
         configure(new NodeConfig.Logger("warn", null));
     }
@@ -38,19 +38,19 @@ public final class Logging {
         ch.qos.logback.classic.Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         List<Appender<ILoggingEvent>> before = new ArrayList<>();
         root.iteratorForAppenders().forEachRemaining(before::add);
-        // Rather a line twice than a line lost.
+        // Add the new appenders first: a duplicate line is better than a lost one.
         next.forEach(root::addAppender);
         before.forEach(root::detachAppender);
         before.forEach(Appender::stop);
         root.setLevel(Level.toLevel(config.level()));
-        // Libraries tell of every reconnection; what matters of it we say ourselves.
+        // These libraries log every reconnection; the node logs what matters of that itself.
         for (String noisy : new String[] {"org.apache.zookeeper", "org.apache.kafka", "io.netty", "io.grpc",
             "software.amazon", "org.apache.hc", "org.apache.iceberg"}) {
             context.getLogger(noisy).setLevel(Level.WARN);
         }
         context.resetTurboFilterList();
         context.addTurboFilter(new RepeatedLines(InstantSource.system()));
-        // With a stack trace at each of the tries, one a second.
+        // These log a stack trace at each retry, once a second.
         for (String noisier : new String[] {"org.apache.zookeeper.ClientCnxn", "org.apache.curator"}) {
             context.getLogger(noisier).setLevel(Level.OFF);
         }
@@ -76,7 +76,7 @@ public final class Logging {
                 errors.addFilter(warnings);
                 appenders.add(errors);
             } catch (ConfigException e) {
-                // It has nothing that the log has not, and earlier releases did not write it.
+                // The error log only repeats lines of the main log, and earlier releases did not write it.
                 System.err.println("millrace: The node runs without logger.errorlog. " + e.getMessage());
             }
         }

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * Lets Kafka's clients say the same once a minute. As long as a topic is missing or a password is wrong they tell it at each try, one a
- * second, and nothing else would be found in the log. Lines that differ only in numbers that stand alone, such as a request's, are the
- * same; {@code events-1} and {@code 10.0.0.1} are names. Used by all threads.
+ * Limits equal log lines of Kafka's clients to one a minute. As long as a topic is missing or a password is wrong they log it at each try,
+ * one a second, and nothing else would be found in the log. Lines that differ only in numbers that stand alone, such as a request's, are
+ * the same; {@code events-1} and {@code 10.0.0.1} are names. Used by all threads.
  */
 final class RepeatedLines extends TurboFilter {
     private static final Duration PAUSE = Duration.ofMinutes(1);

@@ -40,7 +40,7 @@ record Account(Identity identity, List<LoginMethod> methods, List<Secret> secret
         return methods.stream().anyMatch(method -> method.kind() == kind);
     }
 
-    /** With {@code no_password} any password will do, as in ClickHouse. An empty one in the configuration takes only itself. */
+    /** With {@code no_password} any password will do, as in ClickHouse. An empty one in the configuration matches only an empty one. */
     boolean isOpenTo(String password) {
         return has(UserClauses.MethodKind.NO_PASSWORD) || (password.isEmpty()
                 && secrets.stream().anyMatch(secret -> !secret.isSlow() && secret.matches("")));

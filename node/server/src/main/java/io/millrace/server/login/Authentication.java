@@ -31,7 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Decides who may come in, by the users of the moment. One for all faces of a node, so that they count together. Thread-safe.
+ * Authenticates clients against the current users. All interfaces of a node share one, so that they share its counts. Thread-safe.
  * A decision may wait for a slow hash, the name service or the issuer of tokens, so none is for event loops.
  */
 public final class Authentication {
@@ -145,7 +145,7 @@ public final class Authentication {
                         .get(name)
                         .map(stored -> Account.of(stored, Set.of(), clock.instant()));
         long startNs = ticker.nanoTime();
-        // From elsewhere, a user's passwords cannot even be tried.
+        // From a host that is not allowed, a user's passwords cannot even be tried.
         Account account = found.filter(each -> each.networks().contains(from)).orElse(null);
         if (account != null && account.isOpenTo(password)) {
             return account.provedBy("no_password");
@@ -162,7 +162,7 @@ public final class Authentication {
                     + from.getHostAddress() + ". Set users." + name + ".password in the node's configuration, or users."
                     + name + ".no_password to allow any address"), Duration.ZERO);
         }
-        // Compared also for a user there is not, so that time tells nothing.
+        // Compared for an unknown user too, so that the timing reveals nothing.
         if (passwords.matches(account == null ? List.of() : account.secrets(), offer.credentials(), from, beforeWaiting)
                 && account != null) {
             return account.provedBy(PASSWORD);
@@ -188,7 +188,7 @@ public final class Authentication {
         return new Refused(failed(name + ": Authentication failed. " + reason), Duration.ZERO);
     }
 
-    /** What a wrong password for a user of the configuration costs, this costs too. */
+    /** This must take as long as a wrong password for a configured user. */
     private Directory directoryFor(Credentials offered, InetAddress from, Runnable beforeWaiting) {
         try {
             return directory();

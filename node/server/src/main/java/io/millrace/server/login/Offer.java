@@ -2,7 +2,7 @@ package io.millrace.server.login;
 
 import io.millrace.api.http.Credentials;
 
-/** What a client gives to prove who it is. Never printed. */
+/** The credentials that a client presents. Never printed. */
 public sealed interface Offer {
     /**
      * Neither a name nor a password: the default user, if that one needs none.

@@ -15,9 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Lets one comparison of passwords run at a time, so that those who guess get one core at most. The next turn goes to whoever looks
- * least like guessing: first by address, then by name, then the newest. If too many wait, whoever looks most like it is sent away.
- * Thread-safe.
+ * Runs one password comparison at a time, so that attackers get one core at most. The next turn goes to the client that looks least like
+ * guessing: first by address, then by name, then the newest. If too many wait, the most suspicious one is rejected. Thread-safe.
  */
 final class PasswordThrottle {
     static final int MAX_WAITING = 256;

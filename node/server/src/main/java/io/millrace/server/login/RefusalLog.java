@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells of wrong passwords in the log, once a minute at most: who guesses must not fill the disk. Thread-safe. */
+/** Logs wrong passwords, once a minute at most, so that an attacker cannot fill the disk. Thread-safe. */
 final class RefusalLog {
     private static final Logger LOG = LoggerFactory.getLogger(Authentication.class);
     private static final Duration PAUSE = Duration.ofMinutes(1);
@@ -34,7 +34,7 @@ final class RefusalLog {
         untold = 0;
     }
 
-    /** Somebody made it up, maybe to write lines of their own. */
+    /** The text comes from the client, who may try to inject log lines. */
     private static String printable(String name) {
         String shown = name.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
         return shown.length() <= MAX_NAME_CHARS ? shown : shown.substring(0, MAX_NAME_CHARS) + "…";

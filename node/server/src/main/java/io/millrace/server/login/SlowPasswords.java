@@ -16,8 +16,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Compares passwords, where each request brings one. A password that was right from an address is known again at once, by a
- * fingerprint under a key of this process. Any other waits for its turn, and a wrong one costs a slow hash whoever it is for. So
+ * Compares passwords, where each request brings one. A password that was right from an address is recognized at once, by a
+ * fingerprint under a key of this process. Any other waits for its turn, and a wrong one costs a slow hash for any user name. So
  * guesses cannot run side by side, and take as long for a name that does not exist. Outcomes are kept by the secret that they were
  * compared with, so none holds after a change. Thread-safe.
  */
@@ -31,7 +31,7 @@ final class SlowPasswords {
     private final PasswordThrottle turns;
     private final Remembered<Comparison> right = new Remembered<>();
     private final Remembered<Arrival> arrived = new Remembered<>();
-    /** So that a client with an old password, which tries again and again, takes nobody's turn. */
+    /** Known wrong passwords, so that a client that keeps retrying an old one takes nobody's turn. */
     private final Remembered<Miss> wrong = new Remembered<>();
 
     private record Comparison(Secret secret, ByteBuffer fingerprint) {}
@@ -40,7 +40,7 @@ final class SlowPasswords {
 
     private record Miss(List<Secret> secrets, ByteBuffer fingerprint) {}
 
-    /** Forgets what was not asked for longest. */
+    /** An LRU set. */
     private static final class Remembered<T> {
         private final LinkedHashMap<T, Boolean> byLastUse = new LinkedHashMap<>(16, 0.75f, true);
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says at the start who may come in without a password, and what to do about it. */
+/** Reports at the start which users can log in without a password, and what to do about it. */
 public final class UsersWithoutPassword {
     private static final Logger LOG = LoggerFactory.getLogger(UsersWithoutPassword.class);
 

@@ -7,13 +7,13 @@ import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 
-/** What became of somebody who wants to come in. */
+/** The outcome of a login attempt. */
 public sealed interface Verdict {
     /**
-     * They may.
+     * The login has succeeded.
      *
-     * @param method   by which they have proved it, as after {@code IDENTIFIED WITH}
-     * @param settings of their profile in the configuration
+     * @param method   how the user has authenticated, as after {@code IDENTIFIED WITH}
+     * @param settings of the user's profile in the configuration
      * @param database the current one, unless the client names another
      */
     record Known(Identity identity, String method, SettingValues settings, String database) implements Verdict {
@@ -48,9 +48,9 @@ public sealed interface Verdict {
     }
 
     /**
-     * They may not.
+     * The login is refused.
      *
-     * @param delay how long the answer has to wait, without holding a thread of which there are few
+     * @param delay how long the answer has to wait, without holding a thread of a bounded pool
      */
     record Refused(UserException why, Duration delay) implements Verdict {}
 }

@@ -17,11 +17,11 @@ final class WrongPasswords {
     /** 3.2 s at most: clients wait 10 s and more for an answer. */
     private static final int MAX_DOUBLINGS = 5;
     private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(5);
-    /** Addresses and names together; of more the oldest are forgotten. */
+    /** The limit on addresses and names together; beyond it the oldest are forgotten. */
     private static final int MAX_KEPT = 10_000;
 
     private final Ticker ticker;
-    /** By the keys of addresses and names, in order of their last one. */
+    /** Keyed by address or name, in order of their last wrong password. */
     private final Map<Object, Recent> recent = new LinkedHashMap<>();
 
     private record Recent(int count, long lastNs) {}
@@ -30,13 +30,13 @@ final class WrongPasswords {
         this.ticker = ticker;
     }
 
-    /** Of one more. */
+    /** Counts one more wrong password, and returns its delay. */
     synchronized Duration delay(String name, InetAddress from) {
         int count = Math.max(next(keyOf(from)), next(keyOf(name)));
         return FIRST_DELAY.multipliedBy(1L << Math.min(count - 1, MAX_DOUBLINGS));
     }
 
-    /** A name that somebody made up may be long. */
+    /** A name comes from the client, and may be long. */
     static Object keyOf(String name) {
         return name.hashCode();
     }
@@ -46,7 +46,7 @@ final class WrongPasswords {
         return address instanceof Inet6Address ? (Object) ByteBuffer.wrap(address.getAddress()).getLong() : address;
     }
 
-    /** The recent ones, as far as they make the delay longer. */
+    /** The number of recent wrong passwords that count for the delay. */
     synchronized int count(Object key) {
         Recent last = recent.get(key);
         return last == null || ticker.nanoTime() - last.lastNs() > FORGOTTEN_AFTER.toNanos() ? 0 : last.count();

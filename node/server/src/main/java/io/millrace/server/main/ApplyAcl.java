@@ -9,7 +9,7 @@ import io.millrace.server.logging.Logging;
 import java.io.PrintStream;
 import java.time.Duration;
 
-/** {@code millrace server --apply-acl}: gives the znodes that exist to those who may use the node's new ones, and ends. */
+/** {@code millrace server --apply-acl}: sets the ACL of the node's new znodes on all existing ones, and exits. */
 final class ApplyAcl {
     private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(10);
     private static final long TOLD_EACH = 10_000;

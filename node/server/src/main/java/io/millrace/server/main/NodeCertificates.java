@@ -92,7 +92,7 @@ final class NodeCertificates implements AutoCloseable {
             return Optional.empty();
         }
         try {
-            // Whether a client has to show a certificate is said port by port. One that is shown has to be good.
+            // Each port decides whether a client must present a certificate. One that is presented must be valid.
             return Optional.of(read(server.withCheck(Check.STRICT)));
         } catch (ConfigException e) {
             if (ports.isAny()) {

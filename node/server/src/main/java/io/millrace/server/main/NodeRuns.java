@@ -48,7 +48,7 @@ final class NodeRuns {
                 start.accept(pieces);
                 restarts.acquire();
                 if (isStopping()) {
-                    return; // statements may still need the pieces
+                    return; // statements may still need the components
                 }
                 queries.hold(); // the start may have got that far meanwhile
                 pieces.closeAll();
@@ -87,7 +87,7 @@ final class NodeRuns {
     }
 
     /**
-     * Opens a port, which stays the same in all runs even if the configuration leaves it to chance.
+     * Opens a port, which stays the same in all runs even if the configuration asks for any free port.
      *
      * @param open returns the port that it has bound
      */

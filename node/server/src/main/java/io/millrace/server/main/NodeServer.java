@@ -56,8 +56,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node. What needs ZooKeeper is started by the thread {@code startup}, so that a node without it still says what is the
- * matter. {@link #close} may be called at any time, once.
+ * A running node. What needs ZooKeeper is started by the thread {@code startup}, so that a node without it still reports what it waits for.
+ * {@link #close} may be called at any time, once.
  */
 final class NodeServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
@@ -170,7 +170,7 @@ final class NodeServer implements AutoCloseable {
         }
     }
 
-    /** A node that was away may still have passwords that were changed meanwhile. */
+    /** A node that was disconnected may still have passwords that were changed meanwhile. */
     private static Directory currentDirectory(Principals principals) {
         principals.awaitCurrent();
         return principals.directory();
@@ -229,7 +229,7 @@ final class NodeServer implements AutoCloseable {
         return availability.handover().plus(availability.unfinished()).plus(CLOSE_PATIENCE);
     }
 
-    /** Before {@link #close}, if the node could go on: tells load balancers, and serves while they turn away. */
+    /** Before {@link #close}, if the node is healthy: reports not ready, and serves until load balancers stop using it. */
     void handOver() {
         Duration handover = readiness.restOf(inForce.get().availability().handover());
         readiness.stopping();

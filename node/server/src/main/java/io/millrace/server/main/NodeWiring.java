@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
 /** Steps 3 to 5 of the start in their order, up to the first statement that is served. Used once, by the thread {@code startup}. */
 final class NodeWiring {
     private static final Logger LOG = LoggerFactory.getLogger(NodeWiring.class);
-    /** For all tables to be opened that a new node finds in the log, and for their logs. */
+    /** The timeout for a new node to open all tables that it finds in the DDL log, and to apply their logs. */
     private static final Duration LEARNING_PATIENCE = Duration.ofMinutes(5);
     private static final Duration LEARNING_PAUSE = Duration.ofSeconds(1);
 
@@ -70,7 +70,7 @@ final class NodeWiring {
     private final Drain drain;
 
     /**
-     * How clients reach the node.
+     * The ports and interfaces through which clients reach the node.
      *
      * @param sqlPorts those that are open already, by scheme
      * @param queries  where their statements wait
@@ -217,11 +217,11 @@ final class NodeWiring {
 
     /**
      * A new or emptied node knows of no table yet, and would answer that there is nothing. So it first tries to learn what the cluster
-     * has. It takes statements whatever came of that, since one of them may be the cure.
+     * has. It takes statements even if that fails, since one of them may fix the problem.
      */
     private void serve(StatementRunner statements, ClusterWiring cluster, StorageWiring storage, TableWiring tables) {
         BooleanSupplier isInVain = () -> start.isStopping() || cluster.rescue.isOn();
-        // Its tables still have rows that the cluster has deleted.
+        // Until it has run the ON CLUSTER statements that it missed, its tables have rows that the cluster has deleted.
         tables.orders.awaitBacklog(LEARNING_PATIENCE, () -> !isInVain.getAsBoolean())
                 .ifPresent(why -> LOG.warn("Taking queries, although this node {}", why));
         BooleanSupplier learn = () -> start.readiness()

@@ -80,7 +80,7 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
                 .toList();
     }
 
-    /** Reads ledgers for one answer; without ZooKeeper it asks in vain only once. Owned by the call's thread. */
+    /** Reads ledgers for one answer; after one failure to reach ZooKeeper it does not try again. Owned by the call's thread. */
     private final class LedgerCounters {
         private boolean isUnreachable;
 
@@ -101,7 +101,7 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker,
             try {
                 return ledgers.read(key).map(ledger -> ledger.value().counters());
             } catch (RetriableException e) {
-                isUnreachable = true; // the rest of the answer holds without them
+                isUnreachable = true; // the rest of the answer is valid without them
                 return Optional.empty();
             }
         }

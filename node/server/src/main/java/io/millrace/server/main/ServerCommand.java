@@ -43,7 +43,7 @@ public final class ServerCommand {
 
     private ServerCommand() {}
 
-    /** The options. Not annotations, which would cost each node's start more. */
+    /** The options. They are built by hand, because annotations would slow each node's start. */
     public static CommandSpec spec() {
         CommandSpec spec = CommandSpec.create().name("millrace server");
         spec.usageMessage().description(DESCRIPTION).footer(KEYS);
@@ -81,7 +81,7 @@ public final class ServerCommand {
             statements = InitialFiles.of(initial, System.getenv());
             remarksOn(config).forEach(remark -> System.err.println("millrace: " + remark));
         } catch (ConfigException e) {
-            // there is no log yet, and the sentence says all
+            // there is no log yet, and the message is enough
             System.err.println("millrace: " + e.getMessage());
             return 1;
         }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Steps of the start that must wait for something: for ZooKeeper, or for room on the disk. Each is tried until it is done, and
- * whoever asks meanwhile is told why not yet. Used by the thread {@code startup}.
+ * the reason for the wait is reported meanwhile. Used by the thread {@code startup}.
  *
  * @param waitingFor told what the start waits for, whenever that changes
  */
@@ -36,7 +36,7 @@ record StartRetry(Ticker ticker, BooleanSupplier isStopping, Consumer<String> wa
     }
 
     /**
-     * @param trouble what is the matter as long as the step fails; the failure's message follows
+     * @param trouble describes the problem while the step fails; the failure's message follows
      * @throws RetriableException the node is stopping, or the thread was interrupted
      */
     <T> T untilDone(String trouble, Supplier<T> step) {

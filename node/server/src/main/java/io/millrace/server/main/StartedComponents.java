@@ -13,7 +13,7 @@ final class StartedComponents {
     private final Deque<AutoCloseable> pieces = new ArrayDeque<>();
     private volatile boolean isStopping;
 
-    /** Closes the piece at once if the node is stopping already. */
+    /** Closes the component at once if the node is stopping already. */
     void keep(AutoCloseable piece) {
         synchronized (this) {
             if (!isStopping) {

@@ -20,7 +20,7 @@ record Startup(ConfigInForce inForce, NodeConfig config, PartStore store, NodeCe
         MeterList meters, Failpoints failpoints, Readiness readiness, ProcessEnd end, StartedComponents started,
         NodeRuns runs, AuditTrail audit, Loops loops) {
 
-    /** The piece is closed when the node stops, before those that were kept earlier. */
+    /** The component is closed when the node stops, before those that were kept earlier. */
     <T extends AutoCloseable> T keep(T piece) {
         started.keep(piece);
         return piece;

@@ -261,7 +261,7 @@ final class TableWiring {
         new FragmentService(live.reads(), resources, activity, live.principals(),
                 () -> start.inForce().get().database(), orders::backlog)
                 .serve();
-        // The disk may be full, and opening puts right what the last run has left.
+        // The disk may be full, and opening cleans up what the last run has left.
         start.patiently().untilDone("the tables cannot be opened yet", () -> {
             lifecycle.start(catalog.catalog());
             return live;
@@ -311,7 +311,7 @@ final class TableWiring {
                 profile.get(QuerySettings.MAX_INSERT_BLOCK_SIZE), profile.get(QuerySettings.MAX_BLOCK_SIZE).intValue());
     }
 
-    /** Surroundings of views, defaults and keys, which belong to no session. */
+    /** The contexts for views, defaults and keys, which belong to no session. */
     private Supplier<QueryContext> serverContexts() {
         start.inForce().follow(next -> () -> serverSettings = serverSettings(next));
         Instant startedAt = Instant.now();

@@ -35,7 +35,7 @@ final class TransferPorts implements AutoCloseable {
         this.runs = runs;
     }
 
-    /** What this node wants of the others when it fetches parts. */
+    /** What this node requires of the peers that it fetches parts from. */
     static ClientGuard guard(ConfigInForce inForce, NodeCertificates certificates) {
         return new ClientGuard(() -> inForce.get().secret(),
                 inForce.get().securePorts().transfer().isPresent() ? certificates.client() : Optional.empty(),
@@ -94,7 +94,7 @@ final class TransferPorts implements AutoCloseable {
                 () -> open.stream().mapToInt(TransferServer::connectionCount).sum());
     }
 
-    /** {@code host:port} by what nodes call the port among their addresses. */
+    /** {@code host:port}, keyed by the port's name in a node's addresses. */
     Map<String, String> addresses() {
         return Map.copyOf(addresses);
     }

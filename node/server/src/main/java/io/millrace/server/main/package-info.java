@@ -1,5 +1,5 @@
 /**
- * The process: reads the configuration, makes the pieces of a node, wires them, starts and stops them in order.
+ * The process: reads the configuration, creates the components of a node, wires them, starts and stops them in order.
  *
  * <h2>Start</h2>
  *
@@ -13,13 +13,13 @@
  *
  * {@code NodeServer} does steps 1 and 2, and {@code NodeWiring} the others: it joins the cluster ({@code ClusterWiring}), starts storage
  * and replication ({@code StorageWiring}), opens the catalog and the tables ({@code TableWiring}), and serves statements.
- * The broker is never waited for. Stop goes the other way round. After a recovery of ZooKeeper, {@code NodeRuns} stops and
+ * The broker is never waited for. Shutdown runs in reverse order. After a recovery of ZooKeeper, {@code NodeRuns} stops and
  * repeats steps 3 to 5.
  *
  * <h2>Failpoints</h2> {@link io.millrace.server.failpoint.StartFailpoints}. Steps 1 and 2 write nothing that others see; 2 has nothing
  * durable at all.
  *
- * <h2>After a crash</h2> Every step is repeated at the next start; what each left behind is told in the packages it belongs to.
+ * <h2>After a crash</h2> Every step is repeated at the next start; what each left behind is described in its own package.
  */
 @NullMarked
 package io.millrace.server.main;

@@ -49,7 +49,7 @@ public final class AdminServer implements AutoCloseable {
         this.port = server.getPort();
     }
 
-    /** Binds and serves whoever is on this machine, without failpoints. */
+    /** Binds and serves clients on this machine, without failpoints. */
     public static AdminServer start(String host, int port, AdminSource source) {
         return start(host, port, source, Authentication.ofThisMachine(), Optional.empty());
     }
@@ -73,7 +73,7 @@ public final class AdminServer implements AutoCloseable {
      *
      * @param host address to bind
      * @param port 0 takes a free one
-     * @param authentication of callers; only health is told to everybody
+     * @param authentication of callers; only health needs none
      * @param tls for all callers; empty for plain connections
      * @param failpoints that may be armed by calls; empty on every node but those of tests
      * @throws ConfigException the port cannot be bound; the message says what to do
@@ -130,7 +130,7 @@ public final class AdminServer implements AutoCloseable {
         return port;
     }
 
-    /** Tells the health service's callers, when they ask for {@value #READY}, what this says; a moment late. */
+    /** Makes the health service report this readiness under {@value #READY}, with a short delay. */
     public void followReadiness(BooleanSupplier isReady) {
         health.setStatus(READY, ServingStatus.NOT_SERVING);
         calls.execute(() -> {

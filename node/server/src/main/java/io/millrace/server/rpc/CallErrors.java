@@ -13,7 +13,7 @@ import io.millrace.values.error.UserException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a client is told of a failure. Stateless. */
+/** Converts a failure to the status that the client gets. Stateless. */
 final class CallErrors {
     private static final Logger LOG = LoggerFactory.getLogger(CallErrors.class);
 

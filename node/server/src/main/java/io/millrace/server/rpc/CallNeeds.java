@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** What each method of the admin RPC asks of its caller: the same as the statement or system table that does its job. Pure. */
+/** What each method of the admin RPC requires of its caller: the same as the statement or system table that does its job. Pure. */
 final class CallNeeds {
     private static final String REFLECTION = "grpc.reflection.";
     private static final Map<String, Rule> RULES = rules();
     private static final Rule OPEN = new Rule(Effect.LOOKS, (_, _) -> {});
-    /** Of a method that is not listed here. */
+    /** The effect of a method that is not listed here. */
     private static final Rule CLOSED = new Rule(Effect.CHANGES,
             (caller, _) -> caller.require(Need.global(Privilege.ALL)));
 
@@ -33,7 +33,7 @@ final class CallNeeds {
         LOOKS,
         /** Goes into the audit trail. */
         CHANGES,
-        /** Its statement asks for grants, and goes into the audit trail. Not allowed in readonly mode. */
+        /** Its statement checks the grants, and goes into the audit trail. Not allowed in readonly mode. */
         RUNS_STATEMENT
     }
 
@@ -71,7 +71,7 @@ final class CallNeeds {
             read(caller, "replicas");
             onTable(caller, Privilege.SHOW_TABLES, request.getDatabase(), request.getTable());
         });
-        // The names of parts have values of rows in them.
+        // Part names reveal values of rows.
         add(rules, AdminGrpc.getListPartsMethod(), Effect.LOOKS, (caller, request) -> {
             read(caller, "parts");
             caller.requireWhole(request.getDatabase(), request.getTable());

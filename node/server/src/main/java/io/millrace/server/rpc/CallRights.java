@@ -22,7 +22,7 @@ import io.millrace.values.error.UserException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the calls of a known user to its grants, and tells the audit trail. For any thread. */
+/** Checks the calls of an authenticated user against its grants, and records them in the audit trail. For any thread. */
 public record CallRights(Principals principals, AuditTrail audit) {
     private static final Context.Key<Principal> CALLER = Context.key("principal");
     private static final Context.Key<ClientFacts> CLIENT = Context.key("client");

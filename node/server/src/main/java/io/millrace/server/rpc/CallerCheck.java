@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Lets through whom the node's users say, by Basic in the metadata {@code authorization}. Everybody may ask for health;
+ * Authenticates callers as the node's users, by Basic in the metadata {@code authorization}. Everybody may ask for health;
  * other calls go on to {@link CallRights}. Runs on the call's own virtual thread, so that a refusal can wait in it.
  */
 final class CallerCheck implements ServerInterceptor {
@@ -94,7 +94,7 @@ final class CallerCheck implements ServerInterceptor {
         try {
             Thread.sleep(delay);
         } catch (InterruptedException e) {
-            // the server is closing; the refusal is due all the same
+            // the server is closing; the call is still refused
             Thread.currentThread().interrupt();
         }
     }

@@ -27,7 +27,7 @@ public record ConsumerView(String database, String table, int index, String cons
     }
 
     /**
-     * What a consumer tells of itself, with what it does not know.
+     * Combines a consumer's own status with the ledgers' counters.
      *
      * @param counters the ledger's, where they are at hand; asked once per assigned topic partition
      */

@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  */
 public record ReplicaView(String name, String node, boolean isAlive, long appliedIndex, String stateHash,
         OptionalLong logEndIndex, Optional<Detail> detail) {
-    /** What ZooKeeper tells of a replica, and what this node knows if it is its own. */
+    /** What ZooKeeper has on a replica, and what this node knows if it is its own. */
     public static ReplicaView of(ReplicaStatus status, OptionalLong logEndIndex, Optional<Detail> detail) {
         return new ReplicaView(status.replica(), status.state().node(), status.isAlive(),
                 status.state().appliedIndex(), status.state().stateHash(), logEndIndex, detail);
@@ -31,7 +31,7 @@ public record ReplicaView(String name, String node, boolean isAlive, long applie
      */
     public record Detail(String phase, long queueSize, Optional<String> readOnlyReason,
             Optional<String> lastException) {
-        /** What the replica tells of itself. */
+        /** From the replica's own status. */
         public static Detail of(ReplicaSummary view) {
             return new Detail(view.phase().name(), view.queueSize(), present(view.reason()),
                     present(view.lastError()));

@@ -16,7 +16,7 @@ import io.millrace.sql.access.Principal;
 import io.millrace.sql.syntax.GrantTarget;
 import io.millrace.sql.syntax.Privilege;
 
-/** Lists without the tables and values that their system tables would not show to the caller. Pure. */
+/** Filters lists, removing the tables and values that their system tables would not show to the caller. Pure. */
 final class ShownAnswers {
     private ShownAnswers() {}
 

@@ -92,7 +92,7 @@ final class Conversation implements Runnable {
         }
     }
 
-    /** A node that starts answers Hello at once, and counts the connection with a later query. */
+    /** A starting node answers Hello at once, and counts the session at a later query. */
     private void takePlace(Verdict.Known user) {
         if (place.equals(QueryService.Place.NONE)) {
             place = services.queries().connect(user.principal(true));
@@ -164,7 +164,7 @@ final class Conversation implements Runnable {
         };
     }
 
-    /** Of the configuration and the session. While a statement runs, its own settings hold. */
+    /** The timeouts of the configuration and the session. While a statement runs, its own settings hold. */
     private TcpTimeouts timeouts(Verdict.Known user, Session session) {
         return new TcpTimeouts(services.config().get().profile().with(user.settings()).with(session.settings()));
     }

@@ -219,7 +219,7 @@ final class TcpStatement implements ClientLink {
 
     private @Nullable Block readRows() {
         Optional<DataPacket> data = input.readData();
-        // Without room the client is not reading, so it does not wait for this either. To wait for it would block both sides.
+        // If there is no room, the client is not reading, and so is not waiting for this packet. Waiting for room would deadlock.
         if (data.isPresent() && hello.revision() >= Revisions.PROFILE_EVENTS_IN_INSERT && socket.hasRoom()) {
             sendEvents(QueryProgress.NONE);
         }

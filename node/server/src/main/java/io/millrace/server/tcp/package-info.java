@@ -15,12 +15,12 @@
  * answers each with ProfileEvents; some clients wait for that.
  * <li>For a result, the server sends a block without rows, the rows, Totals, Extremes, ProfileInfo and the end mark.
  * <li>Meanwhile the conversation's thread sends Progress and looks for Cancel.
- * <li>The statement's resources are given back. The server sends EndOfStream or Exception. Then step 2 again, or Ping and Pong.
+ * <li>The statement's resources are released. The server sends EndOfStream or Exception. Then step 2 again, or Ping and Pong.
  * </ol>
  *
  * <p><b>Guarantees.</b> An INSERT gets EndOfStream only after all its rows are committed. Data without the end mark fail the INSERT. A
- * client that goes has its statement cancelled. After a packet that cannot be read, nothing more is read as a packet: the client gets an
- * Exception and the connection ends. Queues are bounded in both directions, and packets count as statements' memory.
+ * client that disconnects has its statement cancelled. After a packet that cannot be read, nothing more is read as a packet: the client
+ * gets an Exception and the connection ends. Queues are bounded in both directions, and packets count as statements' memory.
  *
  * <p><b>After a crash.</b> Nothing here is durable.
  */

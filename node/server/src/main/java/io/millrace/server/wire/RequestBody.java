@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A request's body between the event loop, which offers, and one worker, which reads. Bounded: above
  * {@link #HIGH_BYTES} the event loop stops reading the socket until the worker has taken half of it.
  *
- * <p>A body that cannot be had whole never looks like one that ends early: reading it throws.
+ * <p>A truncated body never looks like a complete one: reading it throws.
  */
 public final class RequestBody extends InputStream {
     public static final int HIGH_BYTES = 1 << 20;

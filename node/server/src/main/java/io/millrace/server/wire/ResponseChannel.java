@@ -126,6 +126,6 @@ public final class ResponseChannel {
     }
 
     private void close() {
-        var _ = channel.close(); // the event loop hears of it
+        var _ = channel.close(); // the event loop is notified
     }
 }

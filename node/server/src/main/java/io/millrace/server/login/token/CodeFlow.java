@@ -84,7 +84,7 @@ public final class CodeFlow {
         }
     }
 
-    /** It has come straight from the issuer, which stands for its signature: OpenID Connect Core 1.0, section 3.1.3.7. */
+    /** The token has come straight from the issuer, so its signature need not be checked: OpenID Connect Core 1.0, section 3.1.3.7. */
     private static void checkIdToken(String token, String issuer, String clientId, String nonce) {
         JWTClaimsSet claims;
         try {

@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Says who a bearer token names, by the section {@code oidc} of the moment. Thread-safe. It may wait for the issuer: not for event loops. */
+/** Finds the user of a bearer token, by the current section {@code oidc}. Thread-safe. It may wait for the issuer: not for event loops. */
 public final class IssuedTokens {
     private static final int MAX_CHARS = 64 << 10;
     /** For an issuer whose clock is ahead. */
@@ -87,7 +87,7 @@ public final class IssuedTokens {
         if (!(claim(claims, section.userClaim()) instanceof String user) || user.isEmpty()) {
             throw refusal("it has no claim " + section.userClaim() + " with the user's name");
         }
-        // Where people sign up by themselves, they can give any address.
+        // Where users sign up by themselves, they can claim any email address.
         if (section.userClaim().equals("email") && "false".equals(String.valueOf(claims.getClaim("email_verified")))) {
             throw refusal("the issuer has not verified its email address");
         }

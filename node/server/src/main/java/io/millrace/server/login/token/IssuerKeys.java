@@ -22,16 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The public keys of one issuer. They are read again when they are old, or when a token names an unknown one. One caller reads, and only
- * it waits for that, and those who have no key. Thread-safe.
+ * The public keys of one issuer. They are read again when they are old, or when a token names an unknown one. One caller reads them; others
+ * wait for it only if they have no key. Thread-safe.
  */
 final class IssuerKeys {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
-    /** So long a key that the issuer has withdrawn may still be believed. */
+    /** For this long, a key that the issuer has withdrawn may still be trusted. */
     static final Duration FRESH = Duration.ofMinutes(5);
     /** The same while the issuer does not answer. */
     static final Duration USABLE = Duration.ofHours(1);
-    /** Between two readings, since anybody can name unknown keys. */
+    /** The minimum time between two readings, since anybody can name unknown keys. */
     static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
 
@@ -100,7 +100,7 @@ final class IssuerKeys {
                     : IssuerDocument.address(source.issuer(), pages, "jwks_uri");
             JWKSet keys = readableKeys(pages.read(address));
             return new Known(keys, clock.instant(), clock.instant(), false);
-        } catch (IOException | ParseException | RuntimeException e) { // Nimbus lets some nonsense through as the last
+        } catch (IOException | ParseException | RuntimeException e) { // Nimbus throws RuntimeException for some malformed input
             LOG.warn("The keys of the issuer {} cannot be read, so tokens with new keys are refused: {}",
                     source.issuer(), e.toString());
             return new Known(before.keys(), before.readAt(), clock.instant(), true);
