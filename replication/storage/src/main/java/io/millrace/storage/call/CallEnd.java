@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One side of a call: the messages that have come, and the window for those that go. For any thread; no lock is held on the wire. */
+/** One side of a call: the messages that have arrived, and the window for outgoing ones. For any thread; no lock is held while sending. */
 final class CallEnd implements PeerCall {
     /** What a message costs beyond its bytes, so that empty ones fill the window too. */
     private static final int OVERHEAD_BYTES = 64;
@@ -28,16 +28,16 @@ final class CallEnd implements PeerCall {
         this.out = out;
     }
 
-    /** What the other side has said. It exists before the way there does. Never blocks. */
+    /** What the other side has sent. It exists before the wire to that side does. Never blocks. */
     static final class Inbox implements CallWire {
         private final Signal signal;
         // Guarded by this.
         private final Deque<byte[]> messages = new ArrayDeque<>();
         private final List<Runnable> whenBroken = new ArrayList<>();
         private long queuedBytes;
-        /** Taken here, and not reported yet. */
+        /** Bytes consumed here, and not reported yet. */
         private int takenBytes;
-        /** Sent from here, and not reported as taken. */
+        /** Bytes sent from here, and not reported as consumed. */
         private long unreadBytes;
         private boolean isSending;
         private boolean isClosed;

@@ -13,7 +13,7 @@ public interface CallNetwork {
 
     /**
      * @param back gets what the callee sends, and never blocks
-     * @return the way to the callee
+     * @return the wire to the callee
      * @throws PeerLostException the node cannot be reached
      */
     CallWire connect(NodeInfo node, CallRequest request, CallWire back, Deadline deadline);

@@ -15,7 +15,7 @@ import java.util.Arrays;
 public record CallOutcome(int code, String text) {
     private static final int LOST = -1;
     private static final int RETRIABLE = -2;
-    /** Three bytes for each of them fit one frame. */
+    /** At three bytes for each character, the text still fits one frame. */
     private static final int MAX_CHARS = 16_000;
 
     public CallOutcome {
@@ -34,7 +34,7 @@ public record CallOutcome(int code, String text) {
         return new CallOutcome(failure.code().number(), String.valueOf(failure.getMessage()));
     }
 
-    /** A new exception each time, so that it has the stack of the thread that meets it. */
+    /** A new exception each time, so that it has the stack of the thread that throws it. */
     RuntimeException toException() {
         return switch (code) {
             case LOST -> new PeerLostException(text);

@@ -25,11 +25,11 @@ import org.slf4j.LoggerFactory;
 
 /** The calls of one node, whatever carries them. Handlers run on the threads {@code call-<service>}. For any thread. */
 public final class NodeCalls implements PeerCalls, AutoCloseable {
-    /** For each service by itself, so that many queries keep no insert out. */
+    /** A limit for each service, so that many queries cannot block inserts. */
     public static final int MAX_CALLS = 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCalls.class);
-    /** A caller that is refused can ask another replica. */
+    /** The longest wait at the gates. A caller that is refused can ask another replica. */
     private static final Duration MAX_PATIENCE = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
@@ -53,7 +53,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
         this.ticker = ticker;
     }
 
-    /** Of a node that can call only itself. */
+    /** For a node that can call only itself. */
     public static NodeCalls alone(String node) {
         return new NodeCalls(node, CallNetwork.NONE, Threads.PLATFORM, Ticker.SYSTEM);
     }
@@ -97,7 +97,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
     /**
      * Begins to serve a call. Never blocks.
      *
-     * @param back the way to the caller
+     * @param back the wire to the caller
      * @return gets what the caller sends, and never blocks
      */
     public CallWire accept(CallRequest request, CallWire back) {
@@ -107,7 +107,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
         return inbox;
     }
 
-    /** @return why not */
+    /** @return why the call is refused */
     private synchronized Optional<String> start(CallRequest request, CallEnd.Inbox inbox, CallEnd call) {
         Handler service = services.get(request.service());
         if (isClosed) {

@@ -17,7 +17,7 @@ public record Replies<A>(Map<String, A> answers, Map<String, RuntimeException> f
         failures = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(failures));
     }
 
-    /** Whether the node was still silent at the deadline. It may be at work. */
+    /** Whether the node was still silent at the deadline. It may still be working. */
     public boolean isLate(String node) {
         return failures.get(node) instanceof PeerLostException lost && lost.getCause() instanceof TimeoutException;
     }

@@ -48,7 +48,7 @@ public final class ColdDisk implements AutoCloseable {
                 Threads.PLATFORM, Ticker.SYSTEM);
     }
 
-    /** Nobody watches it. */
+    /** Without metrics. */
     public static ColdDisk open(String name, ObjectStore objects, Optional<CacheSpace> cache) {
         return open(name, objects, cache, Meters.NONE);
     }
@@ -63,7 +63,7 @@ public final class ColdDisk implements AutoCloseable {
         return name;
     }
 
-    /** To list and delete. Its calls are not watched, and have only the store's own limits of time. */
+    /** To list and delete. Its calls are not watched, and have only the store's own timeouts. */
     public ObjectStore objects() {
         return line.objects();
     }
@@ -72,7 +72,7 @@ public final class ColdDisk implements AutoCloseable {
         return cacheSpace;
     }
 
-    /** What the files of its cache take. */
+    /** The size of the files in its cache. */
     public long cachedBytes() {
         return cache.map(FileCache::sizeBytes).orElse(0L);
     }
@@ -86,7 +86,7 @@ public final class ColdDisk implements AutoCloseable {
         blocks.dropAll();
     }
 
-    /** The failure that has made it {@linkplain #isAway away}. */
+    /** The failure that has made it {@linkplain #isAway unreachable}. */
     public Optional<String> absence() {
         return line.absence();
     }
@@ -96,7 +96,7 @@ public final class ColdDisk implements AutoCloseable {
         return line.isAway();
     }
 
-    /** @throws UserException S3_ERROR with the cause, while the disk {@linkplain #isAway is away} */
+    /** @throws UserException S3_ERROR with the cause, while the disk {@linkplain #isAway is unreachable} */
     public void requirePresent() {
         line.requirePresent();
     }
@@ -133,7 +133,7 @@ public final class ColdDisk implements AutoCloseable {
         return blocks;
     }
 
-    /** It does not wait. Whoever waits for the store fails. */
+    /** Does not wait. Threads that are waiting for the store fail. */
     @Override
     public void close() {
         line.close();

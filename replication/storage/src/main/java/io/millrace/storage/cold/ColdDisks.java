@@ -13,7 +13,7 @@ public final class ColdDisks implements AutoCloseable {
     public static final ColdDisks NONE = new ColdDisks(List.of());
 
     private final List<ColdDisk> disks;
-    /** Those that parts name and the configuration lacks. */
+    /** The disks that parts name and the configuration lacks. */
     private final Map<String, ColdDisk> absent = new ConcurrentHashMap<>();
 
     /** @param disks closed with these */
@@ -33,13 +33,13 @@ public final class ColdDisks implements AutoCloseable {
         return disks.stream().filter(disk -> disk.name().equals(name)).findFirst();
     }
 
-    /** A disk that is not configured is always away, and says why. The tails of its parts can still be read. */
+    /** A disk that is not configured is always unreachable, and says why. The tails of its parts can still be read. */
     public ColdDisk named(String name) {
         return find(name).orElseGet(() -> absent.computeIfAbsent(name, _ -> new ColdDisk(name, Optional.empty(),
                 Optional.empty(), ColdTimeouts.USUAL, ColdMemory.ofHeap(), Meters.NONE, Threads.PLATFORM, Ticker.SYSTEM)));
     }
 
-    /** Their state. What they do is counted in the meters that each was opened with. */
+    /** Registers the disks' state. Their activity is counted in the meters that each was opened with. */
     public void showIn(Meters meters) {
         meters.gauge("ClickHouseMetrics_FilesystemCacheSize", "Bytes in the caches of cold disks.",
                 () -> disks.stream().mapToLong(ColdDisk::cachedBytes).sum());

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of a cold part. An object that is missing, damaged or out of reach gives a {@link UserException} with S3_ERROR. Only a damaged
+ * The file of a cold part. An object that is missing, damaged or unreachable gives a {@link UserException} with S3_ERROR. Only a damaged
  * copy of the tail gives a {@link CorruptionException}. For any thread.
  */
 public final class ColdFile implements PartBytes {
@@ -29,7 +29,7 @@ public final class ColdFile implements PartBytes {
     private final long sizeBytes;
     private final Supplier<byte[]> keptTail;
     private volatile Supplier<String> subject;
-    /** Finds it while a reader has it, so that a merge of parts whose indexes overfill their cache does not read one for each chunk. */
+    /** Finds the index while a reader has it, so that a merge whose indexes overfill their cache does not read one for each chunk. */
     private volatile WeakReference<SstIndex> latestIndex = new WeakReference<>(null);
 
     ColdFile(ColdDisk disk, String key, PartId part, long sizeBytes, Supplier<byte[]> keptTail) {
@@ -79,7 +79,7 @@ public final class ColdFile implements PartBytes {
         return index;
     }
 
-    /** What no {@link ReadAhead} has announced is read past the cache, unless it belongs to an index or a projection. */
+    /** What no {@link ReadAhead} has announced is read without the cache, unless it belongs to an index or a projection. */
     @Override
     public byte @Nullable [] chunk(int columnId, int granule, int stream) {
         return chunk(index(), columnId, granule, stream);
@@ -123,7 +123,7 @@ public final class ColdFile implements PartBytes {
         return index.decode(block, tail, (int) from);
     }
 
-    /** From the store itself. */
+    /** Reads from the object store itself. */
     byte[] read(long offset, int lengthBytes) {
         try {
             return disk.line().read(key, offset, lengthBytes);
@@ -161,13 +161,13 @@ public final class ColdFile implements PartBytes {
                 .toArray();
     }
 
-    /** It reads past the cache. */
+    /** Bypasses the cache. */
     @Override
     public PartFile openFile() {
         return new ColdPartFile(this);
     }
 
-    /** It reads past the cache. */
+    /** Bypasses the cache. */
     @Override
     public PartInput openPairs() {
         return new ColdInput(this);

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the pairs of a cold part in order, past the cache, a few megabytes for each request. Owned by one thread. */
+/** Reads the pairs of a cold part in order, bypassing the cache, a few megabytes for each request. Owned by one thread. */
 final class ColdInput implements PartInput {
     private final ColdFile file;
     private final SstIndex index;

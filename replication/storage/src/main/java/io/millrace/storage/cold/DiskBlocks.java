@@ -23,7 +23,7 @@ final class DiskBlocks {
     /** A block or a column of a part. */
     private record Numbered(PartId part, int number) {}
 
-    /** The last request for a column that is read without a plan. */
+    /** The last request for a column that is read without read-ahead. */
     private record Streak(int endBlockExclusive, int sizeBytes) {}
 
     private final Optional<FileCache> cache;
@@ -101,12 +101,12 @@ final class DiskBlocks {
         cache.ifPresent(files -> files.dropDamaged(span));
     }
 
-    /** Without a plan, only queries read indexes and projections; merges and mutations read the rest. */
+    /** Without read-ahead, only queries read indexes and projections; merges and mutations read the rest. */
     private static boolean isKept(int columnId) {
         return columnId >= IndexDirectory.FIRST_INDEX_ID;
     }
 
-    /** Step 4. A reader without a plan that goes on where its last request ended gets more, while half of the memory is free. */
+    /** Step 4. A reader without read-ahead that continues where its last request ended gets more, while half of the memory is free. */
     private Downloads.Arrived fetch(ColdFile file, SstIndex index, int block, int columnId) {
         Span span = spanOf(file, index, block, block + 1);
         int end = block + 1;
@@ -135,7 +135,7 @@ final class DiskBlocks {
                 isKept, owner);
     }
 
-    /** Whether reading it would need a new request. */
+    /** Whether reading the block would need a new request. */
     boolean isMissing(ColdFile file, SstIndex index, int block) {
         if (block >= index.firstTailBlock() || decoded.has(new Numbered(file.part(), block))) {
             return false;
@@ -145,11 +145,11 @@ final class DiskBlocks {
     }
 
     /**
-     * Says that a query is going to read these blocks. Those in the cache become the last to go. The missing ones are ordered, neighbours
-     * together.
+     * Says that a query is going to read these blocks. Those in the cache become the last to be evicted. The missing ones are requested,
+     * neighbours together.
      *
-     * @param isUrgent whether they are ordered even without memory to spare
-     * @return false if some are not ordered
+     * @param isUrgent whether they are requested even without memory to spare
+     * @return false if some are not requested
      */
     boolean expect(ColdFile file, SstIndex index, SortedSet<Integer> blocks, boolean isUrgent, Object scan) {
         int first = 0;
@@ -172,7 +172,7 @@ final class DiskBlocks {
         return first == end || downloads.place(order(file, index, first, end, true, scan), isUrgent);
     }
 
-    /** Its decoded blocks are left to age. */
+    /** The part's decoded blocks are left to be evicted. */
     void drop(PartId part) {
         indexes.remove(part);
         downloads.drop(part);

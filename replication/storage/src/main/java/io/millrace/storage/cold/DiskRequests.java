@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The requests of one disk, and whether it is away. Each request runs on a light thread, whose socket an interrupt closes; the caller
- * only watches it, and so can leave at any time. For any thread.
+ * The requests of one disk, and whether it is unreachable. Each request runs on a light thread, whose socket an interrupt closes; the
+ * caller only watches it, and so can stop waiting at any time. For any thread.
  */
 final class DiskRequests implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRequests.class);
     /** A request that brings less than this in its time counts as silent. */
     private static final int STEP_BYTES = 64 << 10;
-    /** No object has it. That the store says so is an answer. */
+    /** No object has this key. The store's "not found" counts as an answer. */
     private static final String PROBE_KEY = "probe";
 
     private final String disk;
@@ -39,12 +39,12 @@ final class DiskRequests implements AutoCloseable {
     private final Threads threads;
     private final Ticker ticker;
     private final ColdCounts counts;
-    /** Why the disk is away; null while it is not. Whoever sets it starts the thread that probes. */
+    /** Why the disk is unreachable; null while it is not. The thread that sets it starts the probing thread. */
     private final AtomicReference<@Nullable String> absence = new AtomicReference<>();
     private final Signal closing;
     /** When bytes last came. */
     private volatile long arrivalNs;
-    /** The object that last gave bytes. Keys that may not list the whole bucket are refused a missing one, so it is the better probe. */
+    /** The last object read. Credentials that may not list the bucket get an error for a missing key, so this is the better probe. */
     private volatile String soundKey = PROBE_KEY;
     private volatile boolean isClosed;
 
@@ -157,9 +157,9 @@ final class DiskRequests implements AutoCloseable {
     }
 
     /**
-     * Runs a call that may not be repeated, and that may take long for a good reason. It is given up when the disk is away.
+     * Runs a call that may not be repeated, and that may take long for a good reason. It is given up when the disk is unreachable.
      *
-     * @param started is told of the call's thread, which may outlive a failure
+     * @param started receives the call's thread, which may outlive a failure
      */
     void run(String key, Runnable work, Consumer<Task> started) {
         requirePresent();
@@ -183,7 +183,7 @@ final class DiskRequests implements AutoCloseable {
         return "No answer came for " + address(key) + " within " + silence.toMillis() + " ms";
     }
 
-    /** One object may fail by itself. The disk is away only if a probe fails too. */
+    /** One object may fail by itself. The disk is unreachable only if a probe fails too. */
     private void examine(String key, String cause) {
         counts.failures().increment();
         String other = soundKey;
@@ -202,7 +202,7 @@ final class DiskRequests implements AutoCloseable {
         }) == null;
     }
 
-    /** Any one key may be refused for good, so the probes take turns. Nothing but closing ends them, or the disk would stay away. */
+    /** Any one key may be refused for good, so the probes alternate. Only closing ends them, or the disk would stay unreachable. */
     private void probeUntilAnswered(String failedKey) {
         List<String> keys = List.of(soundKey, PROBE_KEY, failedKey);
         try {
@@ -227,7 +227,7 @@ final class DiskRequests implements AutoCloseable {
         }
     }
 
-    /** Work on a light thread, which is given what to run whenever it gets on. */
+    /** Work on a light thread. The work gets a callback to run whenever it makes progress. */
     private final class Call {
         private final Signal ended = threads.newSignal();
         private final Task thread;
@@ -268,7 +268,7 @@ final class DiskRequests implements AutoCloseable {
             return ended.count() > 0;
         }
 
-        /** What the store says. Anything else is thrown. */
+        /** The store's error message. Any other failure is thrown. */
         @Nullable
         String failure() {
             return switch (thrown) {
@@ -300,7 +300,7 @@ final class DiskRequests implements AutoCloseable {
         }
     }
 
-    /** Waits until something is so, which is asked again whenever the signal rings, and often enough to notice a cancelled statement. */
+    /** Waits for a condition. It is checked whenever the signal is raised, and often enough to notice a cancelled statement. */
     private void await(Signal signal, BooleanSupplier isSo) {
         try {
             for (long seen = signal.count(); !isSo.getAsBoolean(); seen = signal.count()) {

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The spans of one disk that wait for a request, are on their way, or have come and are still in memory. Readers of the same block share
+ * The spans of one disk that wait for a request, are in flight, or have arrived and are still in memory. Readers of the same block share
  * one download. For any thread; the lock guards all fields, also those of the downloads, and nothing waits under it.
  */
 final class Downloads {
@@ -27,7 +27,7 @@ final class Downloads {
     private static final int MOST_RUNNING = 32;
     /** The others are left for blocks that a reader waits for. */
     private static final int MOST_RUNNING_AHEAD = 24;
-    /** After so long, bytes that nobody has read give way to others. */
+    /** After so long, bytes that nobody has read may be evicted. */
     private static final long STALE_NS = Duration.ofSeconds(30).toNanos();
     /** What a download counts as at least, which bounds their number. */
     private static final int LEAST_BYTES = 16 << 10;
@@ -79,9 +79,9 @@ final class Downloads {
     private final NavigableMap<Span, Download> all = new TreeMap<>();
     private final SequencedSet<Download> awaited = new LinkedHashSet<>();
     private final SequencedSet<Download> ahead = new LinkedHashSet<>();
-    /** Those that have come and are still to be read, the longest unused first. */
+    /** Downloads that have arrived and are still to be read, the longest unused first. */
     private final SequencedSet<Download> unread = new LinkedHashSet<>();
-    /** Those that are only kept while there is room: their scan has passed them, or the cache has them too. */
+    /** Downloads that are only kept while there is room: their scan has passed them, or the cache has them too. */
     private final SequencedSet<Download> spent = new LinkedHashSet<>();
     private long heldBytes;
     private long spentBytes;
@@ -99,7 +99,7 @@ final class Downloads {
         return budgetBytes;
     }
 
-    /** Of what is still to be read. */
+    /** The size of what is still to be read. */
     synchronized long busyBytes() {
         long nowNs = ticker.nanoTime();
         while (!unread.isEmpty() && nowNs - unread.getFirst().usedNs > STALE_NS) {
@@ -113,7 +113,7 @@ final class Downloads {
     }
 
     /**
-     * Returns false if there is no memory for it, or the disk is away.
+     * Returns false if there is no memory for it, or the disk is unreachable.
      *
      * @param isUrgent whether a reader is about to wait for it, so that it is placed in any case
      */
@@ -144,7 +144,7 @@ final class Downloads {
         }
     }
 
-    /** A block that has come already; null otherwise. */
+    /** A block that has arrived already; null otherwise. */
     synchronized @Nullable Arrived poll(Span block, int number) {
         Download download = block.findIn(all);
         return download == null || download.bytes == null ? null : read(download, block, number);
@@ -153,7 +153,7 @@ final class Downloads {
     /**
      * Waits for a block.
      *
-     * @param otherwise begins with the block, and is placed unless the block is ordered already
+     * @param otherwise begins with the block, and is placed unless the block is requested already
      */
     Arrived await(Span block, int number, Order otherwise) {
         Download download;
@@ -201,7 +201,7 @@ final class Downloads {
                 (int) (block.offset() - download.order.span().offset()));
     }
 
-    /** Its own readers are done with it. */
+    /** The download's own readers are done with it. */
     private void finish(Download download) {
         if (download.isInCache) {
             remove(download);
@@ -225,7 +225,7 @@ final class Downloads {
         }
     }
 
-    /** Nobody needs it but those who wait for it now. */
+    /** Only the readers that are waiting now still need the download. */
     private void giveUp(Download download) {
         if (download.bytes != null) {
             finish(download);

@@ -37,7 +37,7 @@ final class FileCache {
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{32})_([0-9]{1,18})_([0-9]{1,9})\\.blocks");
     private static final int PAGE_BYTES = 4096;
     private static final int ENTRY_HEAP_BYTES = 200;
-    /** The time of a file tells the next start when it was used. It is not set more often than this. */
+    /** A file's modification time records its last use for the next start. It is not set more often than this. */
     private static final long STAMP_EVERY_MS = 60_000;
     private static final long MOST_RESERVE_BYTES = 4L << 30;
     /** Larger writes would each take that much native memory. */
@@ -61,7 +61,7 @@ final class FileCache {
     private final NavigableMap<Span, Entry> entries = new TreeMap<>();
     /** The least recently used first. */
     private final SequencedSet<Entry> byUse = new LinkedHashSet<>();
-    /** Of the entries, and of the files that are being written. */
+    /** The size of the entries, and of the files that are being written. */
     private long takenBytes;
     private final AtomicBoolean isFailing = new AtomicBoolean();
 
@@ -145,7 +145,7 @@ final class FileCache {
         return find(span) != null;
     }
 
-    /** Makes the file with this span the last to go, if there is one. */
+    /** Makes the file with this span the last to be evicted, if there is one. */
     void use(Span span) {
         long nowMs = clock.millis();
         Entry entry;
@@ -163,7 +163,7 @@ final class FileCache {
         stamp(pathOf(entry.span), nowMs);
     }
 
-    /** Null if they are not here. It does not count as a use. */
+    /** Null if the span is not cached. It does not count as a use. */
     byte @Nullable [] read(Span span) {
         Entry entry = find(span);
         if (entry == null) {
@@ -193,7 +193,7 @@ final class FileCache {
         }
     }
 
-    /** Returns whether they are here now. */
+    /** Returns whether the span is cached now. */
     boolean put(Span span, byte[] bytes) {
         long needed = diskBytes(span);
         if (needed > space.maxBytes()) {
@@ -255,7 +255,7 @@ final class FileCache {
         }
     }
 
-    /** Returns whether it is that small now. */
+    /** Returns whether the cache is within the limit now. */
     private boolean evictTo(long limitBytes) {
         List<Span> evicted = new ArrayList<>();
         boolean fits;

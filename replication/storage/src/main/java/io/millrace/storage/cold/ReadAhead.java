@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the chunks of one scan before it reads them. The scan has numbered granules, and tells this of each read beforehand. No call waits
+ * Fetches the chunks of one scan before it reads them. The scan has numbered granules, and announces each read beforehand. No call waits
  * for the store, or fails because of it. For any thread; close it.
  */
 public final class ReadAhead implements AutoCloseable {
@@ -34,7 +34,7 @@ public final class ReadAhead implements AutoCloseable {
             return index.blockOf(SstPairs.rank(columnId, number, Math.max(0, stream)));
         }
 
-        /** The last streams of a chunk may be in one more block, which the index does not tell. It comes with the next granule. */
+        /** The last streams of a chunk may be in one more block, which the index does not show. It comes with the next granule. */
         int endBlockExclusive(SstIndex index, int stream) {
             int end = firstBlock(index, stream) + 1;
             return stream == WHOLE ? Math.max(end, index.blockOf(SstPairs.rank(columnId, number + 1, 0))) : end;
@@ -49,7 +49,7 @@ public final class ReadAhead implements AutoCloseable {
     private final Map<Lane, ReadPattern> lanes = new ConcurrentHashMap<>();
     private final Set<Downloads> used = ConcurrentHashMap.newKeySet();
 
-    /** @param placeCount at how many places of the plan the scan goes on by turns, as in a merge */
+    /** @param placeCount how many places of the plan the scan reads alternately, as in a merge */
     public ReadAhead(int granuleCount, Plan plan, int placeCount) {
         this.granuleCount = granuleCount;
         this.plan = plan;

@@ -8,7 +8,7 @@ import java.util.BitSet;
  * thread.
  */
 final class ReadPattern {
-    /** A scan that ends early has fetched at most so many times what it has read in vain. */
+    /** A scan that ends early wastes at most this multiple of what it has read. */
     private static final int GROWTH = 4;
     private static final int MOST_LOOKED_BACK = 1024;
     /** Threads leave gaps between them, but not of this size. */
@@ -17,14 +17,14 @@ final class ReadPattern {
     private final int granuleCount;
     private final BitSet read = new BitSet();
     private final BitSet ordered = new BitSet();
-    /** How many granules were last ordered upwards, and downwards. */
+    /** How many granules were last requested upwards, and downwards. */
     private final int[] windows = new int[2];
 
     ReadPattern(int granuleCount) {
         this.granuleCount = granuleCount;
     }
 
-    /** Returns whether that is new. */
+    /** Returns whether the granule is read for the first time. */
     synchronized boolean read(int granule) {
         boolean isNew = !read.get(granule);
         read.set(granule);
@@ -33,9 +33,9 @@ final class ReadPattern {
     }
 
     /**
-     * How many granules after this one should be on their way. It is 0 until half of the last order is read, so that requests are large.
+     * How many granules after this one should be on their way. It is 0 until half of the last prefetch is read, so that requests are large.
      *
-     * @param isMissing whether this granule is not on its way, so that the last order cannot be trusted
+     * @param isMissing whether this granule is not on its way, so that the last prefetch cannot be trusted
      */
     synchronized int wanted(int granule, int step, boolean isMissing) {
         int left = step > 0 ? granuleCount - 1 - granule : granule;
@@ -46,7 +46,7 @@ final class ReadPattern {
         return Math.min(left, GROWTH * readBefore(granule, step));
     }
 
-    /** In the longest stretch before the granule of which at least half was read. */
+    /** The granules read in the longest stretch before this one of which at least half was read. */
     private int readBefore(int granule, int step) {
         int most = Math.min(MOST_LOOKED_BACK, step > 0 ? granule : granuleCount - 1 - granule);
         int count = 0;

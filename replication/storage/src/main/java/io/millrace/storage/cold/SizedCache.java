@@ -9,8 +9,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values on the heap, up to a size. The newest stays in any case. Of two others, drawn at random, the less recently used goes. With the
- * least recently used of all, a repeated scan that is a little too large would find nothing. For any thread.
+ * Values on the heap, up to a size. The newest stays in any case. Of two others, drawn at random, the less recently used is evicted. With
+ * strict LRU, a repeated scan that is a little too large would find nothing. For any thread.
  */
 final class SizedCache<K, V> {
     private final long limitBytes;

@@ -6,9 +6,9 @@ import io.millrace.storage.sst.SstFooter;
 import io.millrace.storage.sst.SstIndex;
 import java.util.Arrays;
 
-/** Fetches the tail of a file backwards: the footer tells where the index begins, and the index where the tail does. */
+/** Fetches the tail of a file backwards: the footer gives the start of the index, and the index that of the tail. */
 final class TailReading {
-    /** Enough for most parts of some megabytes. */
+    /** Enough for most parts of a few megabytes. */
     private static final int FIRST_BYTES = 64 << 10;
     private static final int MOST_BYTES = 1 << 30;
 

@@ -19,14 +19,14 @@ final class ArmedReplica implements LogStop {
     private final CapturedFiles files;
     private final Signal ends;
     private final LedgerHistory history = new LedgerHistory();
-    /** Of the replica's owner: whether the marker was seen before the last reading of the log began. */
+    /** Owner thread only: whether the marker was seen before the last reading of the log began. */
     private boolean hadSeenMarker;
-    /** Of the replica's owner. */
+    /** Used only by the replica's owner thread. */
     private long lastAdmittedTxn;
     private volatile @Nullable Capture capture;
     private volatile @Nullable String miss;
 
-    /** @param ends rung when it has captured, or never will */
+    /** @param ends raised when it has captured, or never will */
     ArmedReplica(TableReplica replica, MarkerWatch marker, CapturedFiles files, Signal ends) {
         this.replica = replica;
         this.marker = marker;
@@ -46,7 +46,7 @@ final class ArmedReplica implements LogStop {
             return read;
         }
         if (lastAdmittedTxn > cut.orElse(Long.MAX_VALUE)) {
-            miss("has looked for the marker when it was gone"); // and another replica of the node just before
+            miss("has looked for the marker when it was gone"); // and another replica of the node saw it just before
             return read;
         }
         List<IndexedEntry> before = read.stream().takeWhile(entry -> entry.txn() < cut.orElse(Long.MAX_VALUE)).toList();
@@ -97,7 +97,7 @@ final class ArmedReplica implements LogStop {
         return history;
     }
 
-    /** Why there is no capture; it follows the node's name. */
+    /** Why there is no capture; the text follows the node's name in a message. */
     String whyNot() {
         ReplicaSummary now = replica.view();
         return Objects.requireNonNullElse(miss, "lags behind the table's log (" + now.phase()

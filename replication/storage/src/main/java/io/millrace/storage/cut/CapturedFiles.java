@@ -19,7 +19,7 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files that one cut needs of a node: those that are here, and those that may still come. For any thread. */
+/** The files that one cut needs of a node: those that are here, and those that may still arrive. For any thread. */
 final class CapturedFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CapturedFiles.class);
 
@@ -68,7 +68,7 @@ final class CapturedFiles {
     }
 
     /**
-     * Holds what has arrived. Lets damaged files go, which cannot be fetched again while they are held.
+     * Holds what has arrived. Releases damaged files, which cannot be fetched again while they are held.
      *
      * @param reopened tables that were opened again, and count the references to their files anew
      */

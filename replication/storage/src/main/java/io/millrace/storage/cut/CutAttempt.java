@@ -180,7 +180,7 @@ public final class CutAttempt implements AutoCloseable {
         return ledgers;
     }
 
-    /** Goes on without the nodes with which it fails. */
+    /** Runs the step for each node, and continues without those for which it fails. */
     private void withEach(Consumer<Callee> step) {
         for (Callee callee : List.copyOf(callees)) {
             try {

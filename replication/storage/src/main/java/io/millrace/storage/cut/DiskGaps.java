@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What a replica's disk lacks of the rows that its log has told it of. */
+/** What a replica's disk lacks of the rows that its log names. */
 public final class DiskGaps {
     private static final int MOST_NAMED = 10;
 
@@ -30,7 +30,7 @@ public final class DiskGaps {
         return gaps;
     }
 
-    /** The first of them, for a sentence. Empty for none. */
+    /** The first few, joined for a message. Empty for none. */
     static Optional<String> listed(List<String> all) {
         return all.isEmpty() ? Optional.empty()
                 : Optional.of(String.join(", ", all.subList(0, Math.min(MOST_NAMED, all.size())))

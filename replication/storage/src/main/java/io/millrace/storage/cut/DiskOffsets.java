@@ -24,7 +24,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * The offsets that fit some tables of one disk, by its journal, for a node without ZooKeeper. A ledger stands after the last commit that
+ * The offsets that fit some tables of one disk, by its journal, for a node without ZooKeeper. A ledger is placed after the last commit that
  * one of these tables has applied. Immutable.
  */
 public final class DiskOffsets {
@@ -103,7 +103,7 @@ public final class DiskOffsets {
                 && seen.counters().deadLettered() == known.counters().deadLettered() ? seen : known;
     }
 
-    /** All that the disk knows of. */
+    /** All ledgers that the disk knows of. */
     public Map<LedgerKey, LedgerState> ledgers() {
         Map<LedgerKey, LedgerState> ledgers = new LinkedHashMap<>();
         states.forEach((path, state) -> ledgers.put(LedgerKey.ofPath(path), state));

@@ -26,7 +26,7 @@ final class LedgerHistory {
             LedgerHistory::toSent, LedgerHistory::of);
     private static final int FIRST_LOOK_BACK = 256;
 
-    /** @param txn that wrote it. Versions would not do: they begin again when ZooKeeper is rebuilt */
+    /** @param txn that wrote it. Versions would not do: they begin again when ZooKeeper is recovered */
     record Step(LedgerPosition position, long txn) {}
 
     /** The form in which it goes to the coordinator. */

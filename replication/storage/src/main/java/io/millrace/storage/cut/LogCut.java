@@ -23,7 +23,7 @@ public final class LogCut {
     private final List<String> nodes = new ArrayList<>();
     private final List<String> dissenters = new ArrayList<>();
     private final Map<String, String> misses = new TreeMap<>();
-    /** Without its parts. */
+    /** The first capture, without its parts. */
     private @Nullable Capture first;
 
     /** A part, the nodes that hold it, and for each whole cover the nodes that hold that. */

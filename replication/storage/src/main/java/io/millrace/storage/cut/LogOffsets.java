@@ -58,7 +58,7 @@ public final class LogOffsets {
         return Math.max(index, wanted);
     }
 
-    /** Where {@link #advanceTo} has come to. Those of other ledgers that feed the table may be among them. */
+    /** The offsets at the index that {@link #advanceTo} has reached. They may include other ledgers that feed the table. */
     public TableOffsets offsets() {
         if (isTruncated) {
             return TableOffsets.unknown("the table's log was truncated meanwhile");

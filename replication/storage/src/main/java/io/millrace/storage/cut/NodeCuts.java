@@ -26,10 +26,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's share in cuts: it arms its replicas, and holds their files while the coordinator's call lasts. For any thread. */
+/** A node's side of cuts: it arms its replicas, and holds their files while the coordinator's call lasts. For any thread. */
 public final class NodeCuts implements HeldCuts {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCuts.class);
-    /** For replicas that lag. The cut goes on without them. */
+    /** How long to wait for replicas that lag. The cut then goes on without them. */
     static final Duration CAPTURE_PATIENCE = Duration.ofSeconds(10);
     private static final Duration LOOK_EVERY = Duration.ofMillis(500);
     private static final int PARTS_PER_PIECE = 2000;
@@ -115,7 +115,7 @@ public final class NodeCuts implements HeldCuts {
         return parts;
     }
 
-    /** Lets the files of a cut go. Harmless to repeat. */
+    /** Releases the files of a cut. Harmless to repeat. */
     public void release(String cutId) {
         Optional.ofNullable(held.remove(cutId)).ifPresent(CapturedFiles::close);
     }

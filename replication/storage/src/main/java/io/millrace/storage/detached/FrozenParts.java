@@ -21,7 +21,7 @@ public final class FrozenParts {
     private final Path shadow;
     private final String table;
 
-    /** @param partition empty if all were frozen. Each FREEZE of one partition has an instant, and so a file, of its own */
+    /** @param partition empty if all were frozen. Each FREEZE of one partition has its own point in time, and so its own file */
     public record Offsets(Optional<String> partition, String text) {}
 
     public FrozenParts(LooseFiles files, UUID tableId) {
@@ -57,7 +57,7 @@ public final class FrozenParts {
         return folder;
     }
 
-    /** Two states of one table partition would be restored with rows twice. */
+    /** Restoring two states of one table partition would double rows. */
     private static void requireNewPartitions(Path folder, List<PartFolder> parts) {
         Set<String> frozen = PartFolder.in(folder).stream().map(PartFolder::partition).collect(Collectors.toSet());
         for (PartFolder part : parts) {
@@ -87,7 +87,7 @@ public final class FrozenParts {
         }
     }
 
-    /** The names of the parts in all backups. */
+    /** The names of the parts in all frozen copies. */
     public Set<String> partNames() {
         return Folders.list(shadow)
                 .stream()

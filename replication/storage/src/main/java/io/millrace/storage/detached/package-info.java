@@ -1,5 +1,5 @@
 /**
- * Parts outside their table: detached parts and backups. Operators copy these folders, also to other clusters.
+ * Parts outside their table: detached parts and frozen parts. Operators copy these folders, also to other clusters.
  *
  * <h2>Layout</h2>
  * <pre>

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All that one node's store says about the cluster, except for the catalog. {@code storage.zkrecovery.DiskSurvey} makes it.
+ * All that one node's store records about the cluster, except for the catalog. {@code storage.zkrecovery.DiskSurvey} makes it.
  *
  * @param intents the oldest first
  * @param floor   by path: how far each ledger was in the records that were trimmed
@@ -27,7 +27,7 @@ public record DiskReport(String node, String installationId, List<ReplicaReport>
         floor = Collections.unmodifiableSortedMap(new TreeMap<>(floor));
     }
 
-    /** For another node. It takes about 200 bytes for each part, and at most 64 MiB for tails and intents. */
+    /** For another node. It takes about 200 bytes for each part, and at most 64 MiB for log tails and intents. */
     public byte[] encode() {
         return FORMAT.encode(out -> {
             out.text(node);

@@ -19,9 +19,9 @@ import java.util.TreeMap;
  * A transaction that this node has sent, and that was not refused.
  *
  * @param clusterId  of the cluster that it was sent to
- * @param ops        those that a rebuild needs, in their order; no checks
+ * @param ops        those that a recovery needs, in their order; no checks
  * @param isApplied  false if the outcome is not known
- * @param logIndexes of its log entries, in their order; empty if no reply has told them
+ * @param logIndexes of its log entries, in their order; empty if no reply has reported them
  */
 public record Intent(String clusterId, long atMs, List<ZnodeOp> ops, boolean isApplied, List<Long> logIndexes) {
 
@@ -40,7 +40,7 @@ public record Intent(String clusterId, long atMs, List<ZnodeOp> ops, boolean isA
         logIndexes = List.copyOf(logIndexes);
     }
 
-    /** Whether it is no transaction, but the {@linkplain Journal#noteFork note of a fork}. */
+    /** Whether it is not a transaction, but the {@linkplain Journal#noteFork note of a fork}. */
     public boolean isNoteOfFork() {
         return ops.isEmpty();
     }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes an intent for each transaction of this node that a rebuild would need. For any thread. */
+/** Writes an intent for each transaction of this node that a recovery of ZooKeeper would need. For any thread. */
 final class IntentNotes implements WriteNotes {
 
     private static final Logger LOG = LoggerFactory.getLogger(IntentNotes.class);
@@ -59,7 +59,7 @@ final class IntentNotes implements WriteNotes {
                         || JournalPaths.isChildOf("receipts", op.path()))));
     }
 
-    /** A node with a full disk must still commit the DROP that frees it. */
+    /** Not thrown: a node with a full disk must still commit the DROP that frees it. */
     private void failed(RetriableException e) {
         if (!isFailing) {
             isFailing = true;

@@ -21,7 +21,7 @@ import java.util.UUID;
 /** The journal's records in one store. It needs neither ZooKeeper nor open tables. Stateless; for any thread. */
 public final class Journal {
 
-    /** Tails and intents are kept, and trimmed, by the span of time in which they were written. */
+    /** Log tails and intents are kept, and trimmed, by the span of time in which they were written. */
     static final long SPAN_MS = 10_000;
 
     private static final String SPACE = "journal";
@@ -37,7 +37,7 @@ public final class Journal {
     private final PartStore store;
     private final MetaSpace space;
 
-    /** Tails and intents, the oldest first. */
+    /** Log tails and intents, the oldest first. */
     public record Records(List<TailPiece> tails, List<Intent> intents) {}
 
     public Journal(PartStore store) {
@@ -45,7 +45,7 @@ public final class Journal {
         this.space = store.space(SPACE);
     }
 
-    /** Makes the piece durable with the change that raises the applied index. */
+    /** Makes the log tail's entries durable with the change that raises the applied index. */
     public void add(TailPiece piece, PartSetChange change) {
         change.put(space, spanKey(piece.atMs() / SPAN_MS) + TAIL + piece.tableId() + "/"
                 + hex(piece.fromIndexExclusive()) + hex(piece.toIndex()), piece.encode());
@@ -101,7 +101,7 @@ public final class Journal {
         return store.record(tableId, part).filter(record -> record.state() == PartState.PREPARED).isPresent();
     }
 
-    /** The bytes of tails and intents in each span, by its number. */
+    /** The bytes of log tails and intents in each span, by its number. */
     SortedMap<Long, Long> spanBytes() {
         SortedMap<Long, Long> sizes = new TreeMap<>();
         space.forEach(RECORDS, (key, value) -> sizes.merge(
@@ -153,8 +153,8 @@ public final class Journal {
     }
 
     /**
-     * Forgets tails, intents and the floor. It is for a node whose history the cluster does not continue, because it has forked or was
-     * left out of a rebuild. Other nodes keep theirs: until the new logs are applied, a second rebuild would need them.
+     * Discards log tails, intents and the floor. It is for a node whose history the cluster does not continue, because it has forked or was
+     * left out of a recovery. Other nodes keep theirs: until the new logs are applied, a second recovery would need them.
      */
     public void forget() {
         space.deleteAll(RECORDS);

@@ -33,15 +33,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notes this node's transactions, keeps the mirror and the witness current, and trims. The thread {@code journal} owns it; a test may
- * call {@link #doWork} instead. A round that cannot read ZooKeeper trims nothing, so in rescue mode the journal stays as it is.
+ * Records this node's transactions, keeps the mirror and the rollback detector current, and trims. The thread {@code journal} owns it; a
+ * test may call {@link #doWork} instead. A round that cannot read ZooKeeper trims nothing, so in rescue mode the journal stays as it is.
  */
 public final class JournalKeeper implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JournalKeeper.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final int FORMER_IDS_KEPT = 20;
-    /** In looks: trimming reads all records. */
+    /** Counted in ledger checks, because trimming reads all records. */
     private static final int TRIM_EVERY = 10;
 
     private final Journal journal;
@@ -52,11 +52,11 @@ public final class JournalKeeper implements AutoCloseable {
     private final Supplier<Set<String>> ownZnodes;
     private final MirrorReader reader;
     private Mirror mirror;
-    /** Of the mirror, and of later looks. */
+    /** The ledgers of the mirror, updated by later checks. */
     private final SortedMap<String, LedgerState> ledgers = new TreeMap<>();
-    /** Those that have moved most recently come last. */
+    /** The ledgers that have moved most recently come last. */
     private final SequencedMap<String, LedgerState> moving = new LinkedHashMap<>();
-    /** What the disk has of them. */
+    /** The ledger states that are on disk. */
     private Map<String, LedgerState> stored = Map.of();
     private int nextLedger;
     private boolean hasReadAll;
@@ -69,7 +69,7 @@ public final class JournalKeeper implements AutoCloseable {
     private volatile @Nullable Loop loop;
 
     /**
-     * From now on the fence's transactions are noted.
+     * From now on the fence's transactions are recorded.
      *
      * @param ownZnodes more paths for the mirror, of znodes that never change: the schemas of outboxes
      */
@@ -182,7 +182,7 @@ public final class JournalKeeper implements AutoCloseable {
         LedgerStates.advance(ledgers, read);
     }
 
-    /** Whether a RESTORE has set the ledger's group since the last mirror. The ledger does not tell once a consumer has taken it. */
+    /** Whether a RESTORE has set the ledger's group since the last mirror. The ledger does not show that once a consumer has taken it. */
     private boolean wasRestored(String ledger, Mirror next) {
         String group = JournalPaths.RESTORED_GROUPS + "/" + ZnodeName.escape(LedgerKey.ofPath(ledger).group());
         return next.znodes().containsKey(group) && !next.znodes().get(group).equals(mirror.znodes().get(group));

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * @param look     how often the keeper looks at ledgers, and at what has changed
+ * @param look     how often the keeper checks the ledgers, and what has changed
  * @param mirror   how often it reads the whole mirror
- * @param kept     how long tails and intents stay
- * @param maxBytes of tails and intents; beyond it the oldest go in any case
+ * @param kept     how long log tails and intents stay
+ * @param maxBytes of log tails and intents; beyond it the oldest go in any case
  */
 public record JournalLimits(Duration look, Duration mirror, Duration kept, long maxBytes) {
 

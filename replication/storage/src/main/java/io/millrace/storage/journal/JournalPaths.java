@@ -16,7 +16,7 @@ public final class JournalPaths {
     public static final String ORDERS = "/cluster/orders";
     static final String BACKUPS = "/cluster/backups";
     static final String RESTORED_GROUPS = "/cluster/restored-groups";
-    /** They are read together, and a restored group before its ledgers, which lie deeper. */
+    /** These roots are read together, and a restored group before its ledgers, which lie deeper. */
     static final Set<String> OF_POSITIONS = Set.of("/kafka", "/kafka-clusters", RESTORED_GROUPS);
     /** The mirror has these, with all below them. */
     public static final List<String> MIRRORED = List.of("/kafka", "/kafka-clusters", "/kafka-names", "/refreshes",

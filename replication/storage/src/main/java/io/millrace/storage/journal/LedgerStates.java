@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /** The states of ledgers, by the ledger's path. */
 public final class LedgerStates {
 
-    /** The order of one ledger's states in time. RESTORE and a rebuild lower {@code consumed}, but raise the epoch. */
+    /** The order of one ledger's states in time. RESTORE and a recovery lower {@code consumed}, but raise the epoch. */
     public static final Comparator<LedgerState> ORDER = Comparator.comparingLong(LedgerState::epoch)
             .thenComparingLong(state -> state.counters().consumed());
 
@@ -31,7 +31,7 @@ public final class LedgerStates {
         return states;
     }
 
-    /** Where the entry's commit has left its ledgers, if the entry tells. */
+    /** Where the entry's commit has left its ledgers, if the entry records that. */
     static SortedMap<String, LedgerState> of(LogEntry entry) {
         SortedMap<String, LedgerState> states = new TreeMap<>();
         if (entry instanceof LogEntry.PartsAdded added) {

@@ -14,10 +14,10 @@ import java.util.TreeMap;
 /**
  * A copy of the znodes that change slowly. It is not of one instant.
  *
- * @param formerClusterIds those that this disk's mirrors had before a rebuild
+ * @param formerClusterIds those that this disk's mirrors had before a recovery
  * @param takenAtMs        when all of it was last read; some znodes may be newer
  * @param znodes           by path
- * @param beginnings       by path: the first state that this node saw of a ledger after the last RESTORE or rebuild
+ * @param beginnings       by path: the first state that this node saw of a ledger after the last RESTORE or recovery
  */
 public record Mirror(String clusterId, List<String> formerClusterIds, long takenAtMs, List<RememberedNode> nodes,
         SortedMap<String, Copy> znodes, SortedMap<String, LedgerState> beginnings) {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /** Reads the mirror from ZooKeeper, and learns of changes. Owned by the keeper's thread, except for {@link #changed}. */
 final class MirrorReader implements AutoCloseable {
 
-    /** Stands for the nodes among the roots. */
+    /** A pseudo-root that stands for the list of nodes. */
     static final String NODES = "/nodes";
 
     private static final int BATCH = 500;
@@ -34,7 +34,7 @@ final class MirrorReader implements AutoCloseable {
     private final Set<String> changedRoots = ConcurrentHashMap.newKeySet();
     private final Map<String, Watch> watches = new HashMap<>();
 
-    /** @param onNodes told at once of nodes that come or go; it must not block */
+    /** @param onNodes called at once when nodes join or leave; it must not block */
     MirrorReader(Znodes znodes, Runnable onNodes) {
         this.znodes = znodes;
         this.onNodes = onNodes;
@@ -101,7 +101,7 @@ final class MirrorReader implements AutoCloseable {
         return children;
     }
 
-    /** A seek writes the znode of its group, and a job that ends that of all jobs. Blocks and refreshes are left to the intents. */
+    /** A seek writes its group's znode, and a finished job the jobs' parent znode. Blocks and refreshes are left to the intents. */
     private static boolean isWatched(String path) {
         return JournalPaths.MIRRORED.contains(path) || path.startsWith(JournalPaths.PLACEMENTS + "/")
                 || path.substring(0, path.lastIndexOf('/')).equals(JournalPaths.BACKUPS)

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RollbackDetector {
 
-    /** How many ledgers one look reads. */
+    /** How many ledgers one check reads. */
     static final int LOOKED_AT = 32;
 
     private static final int BATCH = 500;
@@ -37,8 +37,8 @@ public final class RollbackDetector {
     }
 
     /**
-     * Says so if ZooKeeper has gone back. A server that lags shows that too. A cluster that was rebuilt has another id, so it never does.
-     * Any thread.
+     * Describes the difference if ZooKeeper has gone back. A server that lags shows that too. A cluster that was recovered has another id,
+     * so it never does. Any thread.
      *
      * @throws RetriableException not known now
      */
@@ -63,7 +63,7 @@ public final class RollbackDetector {
                 .or(() -> lostInsert(applied));
     }
 
-    /** Its replica would delete the parts, as those of a commit that was never made. */
+    /** Finds a lost insert. Its replica would delete the parts, as those of a commit that was never made. */
     private Optional<String> lostInsert(List<Intent> applied) {
         return applied.stream()
                 .flatMap(intent -> intent.entries().stream())

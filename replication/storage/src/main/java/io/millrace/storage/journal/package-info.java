@@ -1,10 +1,10 @@
 /**
- * What a disk remembers, so that ZooKeeper can be {@linkplain io.millrace.storage.zkrecovery rebuilt}.
+ * What each node records on its disk, so that ZooKeeper can be {@linkplain io.millrace.storage.zkrecovery recovered}.
  *
  * <h2>Terms</h2>
- * The <i>tail</i> of a replica is the log entries that it has applied lately. An <i>intent</i> is a transaction that this node has sent,
- * with its outcome if that is known. The <i>mirror</i> is a copy of the znodes that change slowly. The <i>floor</i> is how far each ledger
- * was in the records that were trimmed: above it, this disk has forgotten no commit. A <i>span</i> is ten seconds of the node's clock.
+ * A replica's <i>log tail</i> is the entries that it has applied recently. An <i>intent</i> is a transaction that this node sent, with its
+ * outcome if known. The <i>mirror</i> is a copy of the slowly changing znodes. The <i>floor</i> is how far each ledger was in the records
+ * that were trimmed: above it, this disk has a record of every commit. Records are grouped in ten-second spans of the node's clock.
  *
  * <h2>Layout</h2>
  * In the store's space {@code journal}, which format level 6 ignores. A value is four letters, the version u8 = 1, a body and a CRC-32C.
@@ -16,14 +16,14 @@
  * floor                           MJLS   ledgers
  * seen/&lt;cluster id&gt;               MJLS   the ledgers that have moved last
  * </pre>
- * An intent without operations notes that the node has forgotten the journal of a fork.
- * A {@link io.millrace.storage.journal.DiskReport}, MJDR, carries them to another node.
+ * An intent without operations records that the node has discarded the journal of a fork. A {@link io.millrace.storage.journal.DiskReport},
+ * MJDR, carries them to another node.
  *
  * <h2>Steps</h2>
  * <ol>
  * <li>Before a fenced transaction is sent, write its intent. After it, write the outcome, or delete the intent if it was refused. Neither
  * is synced.
- * <li>Write the tail in the batch of the applied index. That also syncs the intents before it.
+ * <li>Write the log tail in the batch of the applied index. That also syncs the intents before it.
  * <li>Read the mirror at the start, every three minutes, and within seconds of a change that is not a block. Every two seconds, read some
  * ledgers for the {@link io.millrace.storage.journal.RollbackDetector}.
  * <li>Trim a span when it is ten minutes old, the mirror is newer, and every shard has had a live node for ten minutes. Beyond 64 MiB,
@@ -31,12 +31,12 @@
  * </ol>
  *
  * <h2>Guarantees</h2>
- * A commit costs no request to ZooKeeper and no sync. A failure to note it does not fail it. Nothing is trimmed while ZooKeeper is away, or
- * is not the cluster's.
+ * A commit costs no request to ZooKeeper and no sync. A failure to record it does not fail it. Nothing is trimmed while ZooKeeper is
+ * unreachable, or is not the cluster's.
  *
  * <h2>After a crash</h2>
- * Tails always fit the applied index. After kill -9 an intent may lack its outcome. After a power failure the last intents may be missing,
- * but none whose entry this node has applied. Nothing is repaired: the planner reckons with both.
+ * Log tails always match the applied index. After kill -9 an intent may lack its outcome. After a power failure the last intents may be
+ * missing, but none whose entry this node has applied. Nothing is repaired: the planner allows for both.
  */
 @NullMarked
 package io.millrace.storage.journal;

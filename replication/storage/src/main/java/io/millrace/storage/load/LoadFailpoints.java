@@ -14,9 +14,9 @@ public final class LoadFailpoints {
     public static final String AFTER_FETCH = "load.4.after";
     /** The copies for a table that stays are prepared. */
     public static final String AFTER_COPIES = "load.5.after";
-    /** A holder is about to answer with its entries and its pledge, each time. */
+    /** A participant is about to answer with its entries and its fence token, each time. */
     public static final String BEFORE_PLEDGE = "load.6.before";
-    /** A holder has learnt that the copies are committed. */
+    /** A participant has learnt that the copies are committed. */
     public static final String BEFORE_APPLY = "load.7.before";
     /** It has applied them, and has not answered. */
     public static final String AFTER_APPLY = "load.7.after";

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Step 4: waits until this node's replica has the parts that were loaded. For any thread. */
 public record LoadedParts(String name, TableReplica replica) {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** For a part that no live replica has. */
+    /** How long to wait for a part that no live replica has. */
     private static final Duration LOST_AFTER = Duration.ofSeconds(20);
     /** A fetch that brings less than this in a second counts as stuck. */
     private static final long SLOWEST_BYTES = 1 << 20;

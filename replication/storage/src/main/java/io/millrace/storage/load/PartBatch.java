@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Step 2: makes prepared parts of some saved parts. One thread runs {@link #prepare}; after it, another may own the batch. */
 final class PartBatch {
-    /** These say nothing about a mutation. */
+    /** Errors that do not show that a mutation fails on the rows. */
     private static final Set<ErrorCode> NOT_OF_THE_ROWS = Set.of(ErrorCode.MEMORY_LIMIT_EXCEEDED,
             ErrorCode.TIMEOUT_EXCEEDED, ErrorCode.QUERY_WAS_CANCELLED, ErrorCode.ABORTED);
 
@@ -69,8 +69,8 @@ final class PartBatch {
     }
 
     /**
-     * On the local disk, while it works: a file is received whole before its chunks are copied, and a mutation needs scratch space. Uploaded
-     * parts pass through one at a time.
+     * The local disk space that the batch needs: a file is received whole before its chunks are copied, and a mutation needs scratch space.
+     * Uploaded parts pass through one at a time.
      */
     long neededBytes() {
         LongSummaryStatistics sizes = saved.stream().mapToLong(part -> part.fact().sizeBytes()).summaryStatistics();
@@ -87,7 +87,7 @@ final class PartBatch {
         return prepared;
     }
 
-    /** By the id of the mutation that was left out. */
+    /** The notices, by the id of the mutation that was left out. */
     Map<Long, String> notices() {
         return notices;
     }

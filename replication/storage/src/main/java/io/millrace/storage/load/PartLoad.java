@@ -36,7 +36,7 @@ public final class PartLoad implements AutoCloseable {
     private static final int BATCHES_AT_ONCE = 4;
     private static final int BATCH_PARTS = 100;
     private static final long BATCH_BYTES = 16 << 20;
-    /** For ZooKeeper, each time. */
+    /** How long to wait for ZooKeeper, each time. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(200);
 
@@ -200,7 +200,7 @@ public final class PartLoad implements AutoCloseable {
         return Deadline.after(context.ticker(), PATIENCE);
     }
 
-    /** Does not wait for the threads, since one may be waiting for a file. Each ends at its next chunk, and its parts go then. */
+    /** Does not wait for the threads, since one may be waiting for a file. Each ends at its next chunk, and its parts are deleted then. */
     @Override
     public void close() {
         allowance.cancel();

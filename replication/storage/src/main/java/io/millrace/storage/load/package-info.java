@@ -10,8 +10,8 @@
  * Each saved part gets a log entry of its own, in the order in which it was given, so the last row of a key stays the last. The new parts
  * have level 0, no block hash and no Kafka offsets.
  *
- * <p>A part that was cold is uploaded, if its table's {@link io.millrace.storage.mergescheduler.TargetDisk} says so. It passes through the local
- * disk as one received file, and batches run side by side only while the disk has room for all of them.
+ * <p>A part that was cold is uploaded if its table's {@link io.millrace.storage.mergescheduler.TargetDisk} says so. It passes through the
+ * local disk as one received file, and batches run side by side only while the disk has room for all of them.
  *
  * <h2>After a crash</h2>
  * Received files are deleted at the next start, and the log decides about prepared parts, as for an insert. An object that no

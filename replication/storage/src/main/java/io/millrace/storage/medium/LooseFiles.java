@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.function.Function;
 
 /**
- * Part files outside the database: detached parts and backups.
+ * Part files outside the database: detached parts and frozen parts.
  *
  * @param directory where they may be kept; hard links to the files of parts work there
  * @param opener    opens such a file; the caller closes it

@@ -5,9 +5,9 @@ import java.util.function.DoubleSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * What a {@code PartStore} keeps its bytes on: a map of small records, a database of part files, and named part files beside
- * it. It knows nothing of what the bytes mean or of the order of steps; the store does. Opened for one store, which closes it
- * when nobody is inside any more; safe for use by many threads until then.
+ * What a {@code PartStore} keeps its bytes on: a map of small records, a database of part files, and named part files beside it. It knows
+ * nothing of what the bytes mean or of the order of steps; the store does. Opened for one store, which closes it when no operation is
+ * running; safe for use by many threads until then.
  *
  * <p>Any operation throws {@link io.millrace.coordination.failure.RetriableException} when the disk is full or fails: it may
  * then be tried again as it is. Reading throws {@link io.millrace.coordination.failure.CorruptionException} when what it
@@ -24,13 +24,13 @@ public interface Medium extends MediumRecords, NamedPartFiles, PartDatabase, Aut
     long totalBytes();
 
     /**
-     * Lets others see how the medium is; what has nothing to tell tells nothing.
+     * Registers the medium's metrics, if it has any.
      *
      * @param gate see {@code PartStore#showIn}
      */
     default void showIn(Meters meters, UnaryOperator<DoubleSupplier> gate) {}
 
-    /** Frees everything, the place included. */
+    /** Frees everything, including the directory. */
     @Override
     void close();
 }

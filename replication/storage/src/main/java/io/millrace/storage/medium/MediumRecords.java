@@ -15,6 +15,6 @@ public interface MediumRecords {
     /** Makes all changes durable, or none. */
     void write(List<RecordChange> changes);
 
-    /** The same without a sync. They outlive the process, but a power failure may take them until the next {@link #write}. */
+    /** The same without a sync. They outlive the process, but a power failure may lose them until the next {@link #write}. */
     void writeUnsynced(List<RecordChange> changes);
 }

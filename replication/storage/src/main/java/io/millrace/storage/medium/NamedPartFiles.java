@@ -31,10 +31,10 @@ public interface NamedPartFiles {
     /** Removes whatever is there. */
     void clear(PartDirectory directory);
 
-    /** Gives a file another name, over what has it; durable when this returns. */
+    /** Renames a file, replacing any file of that name; durable when this returns. */
     void move(PartId part, PartDirectory from, PartDirectory to);
 
-    /** Gives a file a second name, over what has it. A crash may take it back. */
+    /** Gives a file a second name, replacing any file of that name. A crash may undo it. */
     void addName(PartId part, PartDirectory from, PartDirectory to);
 
     /** Gives files in {@link PartDirectory#TMP} a second name in {@link PartDirectory#PARTS}; durable when this returns. */

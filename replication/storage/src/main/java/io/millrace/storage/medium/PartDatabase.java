@@ -13,12 +13,12 @@ public interface PartDatabase {
     void ingest(List<PartId> parts);
 
     /**
-     * Who is to be told of a part that had to be taken out of the database because it is damaged; its name may still be there.
-     * On the thread that met it: the listener must not do more than note it.
+     * Sets the listener for parts that were taken out of the database as damaged; their names may still exist. It runs on the thread that
+     * found the damage, and must only record the part.
      */
     void onLoss(Consumer<PartId> listener);
 
-    /** The parts in the database. Made for the start: it takes its time. */
+    /** The parts in the database. Slow; meant for startup. */
     Set<PartId> ingested();
 
     /** One value of a part in the database, its checksum compared; null when there is no such pair. */
@@ -54,8 +54,8 @@ public interface PartDatabase {
     boolean relink(PartId part);
 
     /**
-     * Makes the names in {@link PartDirectory#PARTS} those of the parts in the database, and of the very same files: lost ones
-     * come back, others go. For the start.
+     * Makes the names in {@link PartDirectory#PARTS} those of the parts in the database, and of the very same files: lost ones come back,
+     * others go. Meant for startup.
      */
     void matchNames();
 }

@@ -6,7 +6,7 @@ public enum PartDirectory {
     PARTS("parts"),
     /** Being written or received. */
     TMP("tmp"),
-    /** Damaged, or not believed: kept until a good copy is here, since it may be the last one. */
+    /** Damaged, or suspect: kept until a good copy is here, since it may be the last one. */
     QUARANTINE("quarantine"),
     /** Not part files, but what is kept here of cold parts. */
     TAILS("tails");

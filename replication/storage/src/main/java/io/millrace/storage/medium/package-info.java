@@ -1,4 +1,4 @@
-/** What the store needs of a disk: small records, a database of parts, and part files. */
+/** What the store needs from a disk: small records, a database of parts, and part files. */
 @NullMarked
 package io.millrace.storage.medium;
 

@@ -10,9 +10,9 @@ import java.util.function.Function;
  * Chooses the parts to merge. A pure function of its arguments.
  *
  * <p>The <i>growth</i> of a merge is the size of all its sources divided by the size of the largest. It counts values, not files: a small
- * file is mostly fixed bytes, and a merged one is compressed better. With growth g a row is written
- * about log(total / insert) / log(g) times. Fresh parts must reach a high growth. The bar falls as parts get older and as the
- * partition fills. Of the merges that pass it, the one that writes the fewest bytes for each part it removes is chosen.
+ * file is mostly fixed bytes, and a merged one is compressed better. With growth g a row is written about log(total / insert) / log(g)
+ * times. Fresh parts must reach a high growth. That threshold falls as parts get older and as the partition fills. Of the merges that pass
+ * it, the one that writes the fewest bytes for each part it removes is chosen.
  *
  * <p>A <i>run</i> is a list of parts of one partition that are neighbours in block order and free to be merged.
  *
@@ -26,9 +26,9 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
     private static final long PART_OVERHEAD_BYTES = 64 << 10;
     /** What publishing and fetching a result costs, as bytes written. */
     private static final long MERGE_OVERHEAD_BYTES = 1 << 20;
-    /** The bar falls between a quarter of this number of parts and all of it. */
+    /** The growth threshold falls between a quarter of this number of parts and all of it. */
     private static final int CROWDED_PARTS = 80;
-    /** The bar falls between these ages for a merge of up to 1 MiB. Larger merges wait longer, by the root of their size. */
+    /** The growth threshold falls between these ages for a merge of up to 1 MiB. Larger merges wait longer, by the root of their size. */
     private static final long FRESH_MS = 60_000;
     private static final long SETTLED_MS = 600_000;
     /** Of merges that cost about the same the first is taken: one from the middle would leave small parts between large ones. */

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whose turn it is to do one kind of background work in the table partitions of a table. The replica that ranks first does it, and
- * the others take over when it is left undone. For any thread; may ask ZooKeeper.
+ * Which replica does one kind of background work in the table partitions of a table. The replica that ranks first does it, and the others
+ * take over when it is left undone. For any thread; may ask ZooKeeper.
  */
 public final class ExecutorTurn {
     private static final Logger LOG = LoggerFactory.getLogger(ExecutorTurn.class);

@@ -15,7 +15,7 @@ final class MergeClaims {
     record Reservation(String partition, long lastBlock) {}
 
     private final Set<PartId> claimed = new HashSet<>();
-    /** Those of the claimed parts that are being moved to another disk. */
+    /** The claimed parts that are being moved to another disk. */
     private final Set<PartId> relocated = new HashSet<>();
     private final List<Reservation> reservations = new ArrayList<>();
     private volatile boolean isStopped;

@@ -43,7 +43,7 @@ record MergeContext(ReplicaContext replicas, MergeLimits limits, MemoryBudget me
     /**
      * Where a new cold part of a table goes. Never into the folder of a former cluster id, which another cluster may share.
      *
-     * @throws UserException the disk is not configured here, or is known to be away
+     * @throws UserException the disk is not configured here, or is known to be unreachable
      */
     ColdPlace placeOn(String disk, UUID tableId) {
         return placeOn(replicas, disk, tableId);

@@ -23,7 +23,7 @@ public final class MergeHistory {
 
     MergeHistory() {}
 
-    /** Sets who is told of each merge that ends, on the thread that ran it. */
+    /** Sets the listener for each merge that ends, on the thread that ran it. */
     public void onFinished(Consumer<FinishedMerge> next) {
         listener = next;
     }

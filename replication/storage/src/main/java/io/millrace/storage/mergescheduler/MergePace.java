@@ -3,11 +3,11 @@ package io.millrace.storage.mergescheduler;
 import io.millrace.storage.merge.MergeSettings;
 import java.time.Duration;
 
-/** How long background merges rest during heavy inserts. Merging a row costs about as much as ingesting it. Pure. */
+/** How long background merges pause during heavy inserts. Merging a row costs about as much as ingesting it. Pure. */
 final class MergePace {
-    /** Of all processors, for all merges together. */
+    /** The least share of all processors, for all merges together. */
     private static final double LEAST_SHARE = 0.125;
-    /** Merges speed up from a fifth of this many parts, and no longer rest at all of them. */
+    /** Merges speed up from a fifth of this many parts, and no longer pause at this many. */
     private static final int URGENT_PARTS = 500;
 
     private MergePace() {}

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 final class MergePublisher {
     private static final Logger LOG = LoggerFactory.getLogger(MergePublisher.class);
     private static final Duration POLL = Duration.ofMillis(200);
-    /** These two keep a transaction well below ZooKeeper's limit of 1 MB. */
+    /** This limit and the next keep a transaction well below ZooKeeper's limit of 1 MB. */
     private static final int MAX_DROPPED_PARTS = 10_000;
     private static final int MAX_DROPPED_PARTITIONS = 1000;
 
@@ -70,7 +70,7 @@ final class MergePublisher {
     }
 
     /**
-     * Steps 2 to 4 of a merge. Takes care of the prepared result, whatever happens.
+     * Steps 2 to 4 of a merge. Takes ownership of the prepared result, whatever happens.
      *
      * @throws SourcesGoneException nothing was committed
      */
@@ -266,7 +266,7 @@ final class MergePublisher {
         };
     }
 
-    /** Repeats an attempt that gives nothing or fails for now, until the deadline. */
+    /** Repeats an attempt that returns empty or fails transiently, until the deadline. */
     private <T> T repeat(Supplier<Optional<T>> attempt) {
         Retry retry = Retry.doubling(Duration.ofMillis(5), POLL);
         while (true) {

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 final class MergeRunner {
     /** How long a finished result waits for ZooKeeper. */
     private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(30);
-    /** During heavy inserts a background merge rests after each stretch of work. */
+    /** During heavy inserts a background merge pauses after each stretch of work. */
     private static final Duration STRETCH = Duration.ofMillis(50);
 
     /** How a merge ended, unless it failed. */

@@ -207,7 +207,7 @@ final class MergeScheduler {
     }
 
     private long affordableBytes(int partCount) {
-        long mostBytes = context.roomBytes() / 2; // the other half is for inserts
+        long mostBytes = context.roomBytes() / 2; // the other half of the room is for inserts
         MergeSettings settings = recipe.get().settings();
         boolean isPatient = partCount < PATIENT_PARTS
                 && IntStream.of(settings.partsToDelayInsert(), settings.partsToThrowInsert())

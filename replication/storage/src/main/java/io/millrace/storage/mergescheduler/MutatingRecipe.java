@@ -46,7 +46,7 @@ final class MutatingRecipe implements MergeRecipe {
                 .stream()
                 .filter(each -> read.stream().map(VisiblePart::fact).anyMatch(each::isPendingFor))
                 .toList();
-        // One piece of a repair may have been found unchanged by a later mutation, which the other pieces still lack.
+        // One input of a repair may have been found unchanged by a later mutation, which the other inputs still lack.
         this.dataVersion = read.stream()
                 .mapToLong(part -> Math.min(part.fact().dataVersion(), lastMutationId))
                 .reduce(mutations.lastId(), Math::max);
@@ -67,7 +67,7 @@ final class MutatingRecipe implements MergeRecipe {
         }
     }
 
-    /** Of the result. */
+    /** The data version of the result. */
     long dataVersion() {
         return dataVersion;
     }

@@ -19,7 +19,7 @@ import java.util.Set;
 final class MutationPurge {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Retry FILE_PAUSES = Retry.doubling(Duration.ofMillis(2), Duration.ofSeconds(1));
-    /** No log entry tells that a stopped replica was removed from the table. */
+    /** Polled, because no log entry reports that a stopped replica was removed from the table. */
     private static final Duration REPLICA_PAUSE = Duration.ofSeconds(5);
 
     private final MergeContext context;
@@ -41,7 +41,7 @@ final class MutationPurge {
     Duration run() {
         List<Mutation> unfinished = index.mutations().unfinished();
         List<PartFact> parts = index.partsAndStandIns(); // after the list, so that they are not older
-        List<PartFact> uncovered = index.uncovered(); // before the files are listed, since a recovery may leave some
+        List<PartFact> uncovered = index.uncovered(); // before the files are listed, since a repair may leave some
         List<Mutation> applied = unfinished.stream()
                 .filter(each -> parts.stream().noneMatch(each::isPendingFor))
                 .filter(each -> isReported(each) || uncovered.stream().noneMatch(part -> mayBringOldRows(part, each)))
@@ -61,7 +61,7 @@ final class MutationPurge {
         return waitCount == 0 ? REPLICA_PAUSE : FILE_PAUSES.pauseAfter(waitCount);
     }
 
-    /** The recovery of a missing part fetches its sources, which may be from before the mutation. */
+    /** The repair of a missing part fetches its sources, which may be from before the mutation. */
     private static boolean mayBringOldRows(PartFact missing, Mutation mutation) {
         return missing.minBlock() < mutation.id() && mutation.command().concerns(missing);
     }
@@ -85,7 +85,7 @@ final class MutationPurge {
         if (!news.isEmpty()) {
             context.replicas().store().deletion().clearQuarantine();
             context.reach(MutationFailpoints.AFTER_PURGE);
-            // A closed table looks empty.
+            // Fails if the table is closed, which would otherwise look empty.
             new MergePublisher(context, replica, TIMEOUT, claims::requireOpen)
                     .report(new MutationEvent.Purged(news, replicas)); // step 5
             context.reach(MutationFailpoints.AFTER_REPORT);

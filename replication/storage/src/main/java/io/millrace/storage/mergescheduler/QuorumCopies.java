@@ -32,7 +32,7 @@ final class QuorumCopies {
         this.marks = new QuorumMarks(context.replicas().znodes(), replica.path());
     }
 
-    /** Whether the merge may start. Whoever has a single source covers its result. */
+    /** Whether the merge may start. A replica that has the only source of a merge covers its result. */
     boolean await(List<PartFact> sources, Runnable checkpoint) {
         QuorumMark mark = sources.size() == 1 ? QuorumMark.NONE : marks.read();
         int copyCount = mark.copiesFrom(sources.getFirst().minBlock());

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Commits what recovery has decided about a missing part. For any thread. Throws as {@link TableMerges} does, and
+ * Commits what the part repair has decided about a missing part. For any thread. Throws as {@link TableMerges} does, and
  * {@link SourcesGoneException} if the part has left the part set.
  */
 public final class RepairCommits {
@@ -30,14 +30,14 @@ public final class RepairCommits {
         publishers.apply(TIMEOUT).sync();
     }
 
-    /** Replaces the part with a prepared one, and takes care of that one whatever happens. Works while merges are stopped. */
+    /** Replaces the part with a prepared one, and takes ownership of that one whatever happens. Works while merges are stopped. */
     public void replace(PartFact missing, PartFact prepared) {
         publishers.apply(TIMEOUT)
                 .replace("rebuild-" + prepared.partId(), List.of(missing), Optional.of(prepared), false, () -> {});
     }
 
     /**
-     * Replaces the part with the merge of its pieces.
+     * Replaces the part with the merge of its ancestors.
      *
      * @param pieces in block order; the caller holds a reference to each
      * @param check  throws to refuse the result

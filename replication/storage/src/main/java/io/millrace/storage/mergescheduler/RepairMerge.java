@@ -17,7 +17,7 @@ import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a missing part again from its pieces. Interim results are never committed. Used once, by one thread. */
+/** Makes a missing part again from its ancestors. Interim results are never committed. Used once, by one thread. */
 final class RepairMerge {
     private static final Logger LOG = LoggerFactory.getLogger(RepairMerge.class);
 
@@ -115,7 +115,7 @@ final class RepairMerge {
         return next;
     }
 
-    /** In rounds, because after a chain of merges there may be more pieces than fit into memory at once. */
+    /** In rounds, because after a chain of merges there may be more ancestors than fit into memory at once. */
     private Optional<VisiblePart> merge(MutatingRecipe recipe, List<VisiblePart> parts) {
         if (parts.isEmpty()) {
             return Optional.empty();
@@ -144,7 +144,7 @@ final class RepairMerge {
         return written.getLast();
     }
 
-    /** Leaves the pieces among them alone. */
+    /** Deletes only interim results, not the ancestors among these parts. */
     private void discard(List<VisiblePart> parts) {
         List<VisiblePart> interim = parts.stream().filter(written::contains).toList();
         if (written.removeAll(interim)) {

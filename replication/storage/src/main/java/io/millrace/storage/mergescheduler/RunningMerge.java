@@ -39,7 +39,7 @@ public record RunningMerge(UUID tableId, Reason reason, List<PartFact> sources, 
         return partition() + "_" + sources.getFirst().minBlock() + "_" + sources.getLast().maxBlock() + "_" + level;
     }
 
-    /** Of the sources' files. */
+    /** The size of the sources' files. */
     public long sourceBytes() {
         return sources.stream().mapToLong(PartFact::sizeBytes).sum();
     }

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * {@link UnknownOutcomeException} if it may have been.
  */
 public final class TableMerges implements AutoCloseable {
-    /** Changes that come within this time cause one look at the table partition. */
+    /** Changes that come within this time cause one check of the table partition. */
     private static final Duration LOOK_DELAY = Duration.ofMillis(100);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration STOP_POLL = Duration.ofMillis(5);
@@ -96,7 +96,7 @@ public final class TableMerges implements AutoCloseable {
      * Replaces a part with a copy on another disk. Works while merges are stopped. The current {@link Allowance} can cancel it.
      *
      * @param disk     a cold disk; empty for the local one
-     * @param onCopied is told often about how many bytes of the part's file are copied; it may wait, or throw to cancel
+     * @param onCopied is called often with roughly how many bytes of the part's file are copied; it may wait, or throw to cancel
      * @throws UserException also S3_ERROR and NOT_ENOUGH_SPACE
      */
     public Relocation.Outcome relocate(PartId part, Optional<String> disk, LongConsumer onCopied) {

@@ -96,7 +96,7 @@ public final class TableMutations {
     }
 
     /**
-     * Waits until the rows from before the mutation are gone from disk. Only the statement's own limit of time ends the wait early.
+     * Waits until the rows from before the mutation are gone from disk. Only the statement's own timeout ends the wait early.
      *
      * @param sync as {@code mutations_sync}: 0 waits for no replica, 1 for this one, 2 for all, 3 for the live ones
      * @throws UserException UNFINISHED if the mutation fails or is killed, or with 2 if a replica is not alive
@@ -150,7 +150,7 @@ public final class TableMutations {
                     .filter(other -> !mutation.purgedBy().contains(other.replica()))
                     .toList();
         } catch (RetriableException e) {
-            // Must not look as if the statement could be sent again.
+            // The error must not suggest that the statement can be sent again.
             throw new UserException(ErrorCode.UNFINISHED,
                     "Mutation " + mutation.name() + " is done here and goes on in the background."
                             + " The other replicas cannot be listed: " + e.getMessage(),

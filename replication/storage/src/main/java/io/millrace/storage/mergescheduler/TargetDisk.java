@@ -37,7 +37,7 @@ public record TargetDisk(List<String> coldDisks) {
      * Where to write a new part of a table: on the disk of the same name, or else on the first. Empty for the local disk.
      *
      * @param sourceDisk the cold disk that the rows come from; empty if they were local
-     * @throws io.millrace.values.error.UserException              the disk is known to be away
+     * @throws io.millrace.values.error.UserException              the disk is known to be unreachable
      * @throws io.millrace.coordination.failure.RetriableException ZooKeeper cannot be asked
      */
     public Optional<ColdPlace> placeIn(TableReplica table, Optional<String> sourceDisk) {

@@ -21,7 +21,7 @@
  * <h2>Steps of a relocation</h2> A <i>relocation</i> moves a part to another disk. It is a replacement with one source, whose result has
  * a new id and the source's rows, blocks, level and data version. So it applies no mutation, and those that were pending stay pending.
  * <ol>
- * <li>Copy the part, chunk by chunk, and record the copy as prepared. A cold copy is uploaded, and its tail is read back.</li>
+ * <li>Copy the part, chunk by chunk, and record the copy as prepared. A cold copy is uploaded, and its file tail is read back.</li>
  * <li>As step 2 of a merge. For a cold copy, also check that all nodes can read cold parts.</li>
  * <li>Commit parts-replaced, as in a merge.</li>
  * <li>Wait until this replica has applied the entry.</li>
@@ -37,8 +37,8 @@
  *
  * <h2>Steps of a mutation</h2>
  * A mutation's id is its log index. It is <i>pending</i> for a part whose blocks and <i>data version</i> are all lower. Every merge and
- * repair applies to each part that it reads the pending mutations, and gives the result their data version. So a row has each mutation
- * once. Each replica stores the list of mutations with its part set.
+ * repair applies to each part that it reads the pending mutations, and gives the result their data version. So each mutation is applied to
+ * a row once. Each replica stores the list of mutations with its part set.
  * <ol>
  * <li>Log the mutation.</li>
  * <li>The executor of a table partition searches each part for rows to change.</li>
@@ -57,7 +57,7 @@
  * such replica, and is never repaired.
  *
  * <h2>After a crash</h2>
- * Unfinished files are deleted at startup. The log decides about a prepared result, as about the parts of an insert; also when the
+ * Unfinished files are deleted at startup. The log decides whether a prepared result is kept, as for the parts of an insert, also when the
  * outcome of step 3 is unknown. Nothing else is durable: the merge is chosen again.
  */
 @NullMarked

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which copies stand for which parts of the source, and what is left to copy. Owned by the mover.
+ * Which copies are valid for which parts of the source, and what is left to copy. Owned by the mover.
  *
  * <p>It keeps the parts that are still to be copied readable. So if a copied part is merged with newer ones, those are copied from their
  * old files, and the large copy need not be made again.
@@ -169,7 +169,7 @@ final class CopyPlan implements AutoCloseable {
         }
     }
 
-    /** Pieces and parts whose blocks overlap, directly or through others, stand or fall together. */
+    /** Pieces and parts whose blocks overlap, directly or through others, stay valid or become invalid together. */
     private void update(List<Piece> list, List<PartRecord> parts, Changes changes, List<PartRecord> covered) {
         List<Piece> next = new ArrayList<>();
         try {
@@ -313,7 +313,7 @@ final class CopyPlan implements AutoCloseable {
         }
     }
 
-    /** The copies that have stopped standing since the last call. */
+    /** The copies that have become invalid since the last call. */
     List<PartId> takeUnwanted() {
         List<PartId> taken = List.copyOf(unwanted);
         unwanted.clear();

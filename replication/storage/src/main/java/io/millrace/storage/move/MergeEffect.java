@@ -1,8 +1,8 @@
 package io.millrace.storage.move;
 
-/** What the merges of a table may do to its rows. It decides whether copies of a merge's sources stand for its result. */
+/** What the merges of a table may do to its rows. It decides whether copies of a merge's sources are valid for its result. */
 public enum MergeEffect {
-    /** Rows are not combined. One that is missing after a merge was removed on purpose, by a TTL or DEDUPLICATE, and must stay away. */
+    /** Rows are not combined. One that is missing after a merge was removed on purpose, by a TTL or DEDUPLICATE, and must not come back. */
     KEEPS_ROWS,
     /** Rows that are combined move together, so the target can combine them as well. */
     COMBINES_WITHIN_SLOTS,

@@ -27,12 +27,12 @@ import java.util.stream.Stream;
 
 /** Step 5: the transaction of one move. Owned by the mover. */
 record MoveCommit(MoveContext context, MovedTable table, MovedRows rows, String token, MoveMessage.Agreed target) {
-    /** What must be read before the last look at the source's parts, so that the transaction fails if that look is outdated. */
+    /** What must be read before the last check of the source's parts, so that the transaction fails if that check is outdated. */
     record Guard(List<ZnodeOp> ops, Map<String, Integer> structureVersions) {}
 
     Guard guard(List<PartFact> parts, ZnodeOp noNewOrder) {
         TableReplica replica = table.replica();
-        // A raised version makes the merges under way look again. They then find their sources gone, or the DELETE.
+        // A raised version makes the merges under way check again. They then find their sources gone, or the DELETE.
         boolean raisesPartitions = rows instanceof MovedRows.Parts || rows.mergeEffect() == MergeEffect.MIXES_SLOTS;
         Tables tables = new Tables(context.node().znodes());
         Map<String, Integer> versions = Stream
@@ -48,7 +48,7 @@ record MoveCommit(MoveContext context, MovedTable table, MovedRows rows, String 
     }
 
     /**
-     * @param others the placement and the pledges
+     * @param others the placement and the fence tokens
      * @return false if a check has failed; nothing was written then
      */
     boolean send(Guard guard, List<ZnodeOp> others, List<PartFact> parts, List<PartFact> copies) {

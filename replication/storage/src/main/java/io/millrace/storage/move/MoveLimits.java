@@ -4,7 +4,7 @@ import io.millrace.coordination.shard.Placements;
 import java.time.Duration;
 
 /**
- * @param patience    for each wait without progress: ZooKeeper, a missing part, a mutation, an order
+ * @param patience    for each wait without progress: ZooKeeper, a missing part, a mutation, an ON CLUSTER statement
  * @param freeze      after which the mover thaws the placement by itself
  * @param littleBytes of source parts that may be left to copy when it freezes
  * @param maxCopies   of one move of slots. Each takes about 230 bytes of the transaction

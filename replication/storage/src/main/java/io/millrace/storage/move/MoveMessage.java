@@ -30,7 +30,7 @@ sealed interface MoveMessage {
     record Agreed(TablePath path, String replica) implements MoveMessage {}
 
     /**
-     * To the holder, followed by {@link Rows} and {@link End}. Answered by {@link Written}.
+     * To the primary receiver, followed by {@link Rows} and {@link End}. Answered by {@link Written}.
      *
      * @param coldDisk where the rows lie in the source
      */
@@ -41,7 +41,7 @@ sealed interface MoveMessage {
 
     record End() implements MoveMessage {}
 
-    /** Of a prepared part. */
+    /** The answer for a copy that is now a prepared part. */
     record Written(PartRecord copy) implements MoveMessage {}
 
     /** Not answered. */

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /**
  * From this node's shard to another.
  *
- * @param receivers the live nodes of the target. It is asked again after each pledge, and throws if the target takes no rows any more
+ * @param receivers the live nodes of the target. It is asked again after each fence token, and throws if the target takes no rows any more
  */
 public record MoveRoute(String fromShard, String toShard, Supplier<List<NodeInfo>> receivers) {
     public MoveRoute {

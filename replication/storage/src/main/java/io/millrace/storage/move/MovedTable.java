@@ -39,7 +39,7 @@ public record MovedTable(String name, TableReplica replica, TableMerges merges, 
         }
     }
 
-    /** Call it after a look at the parts, because a closed table looks empty. */
+    /** Call it after reading the parts, because a closed table looks empty. */
     void requireAsBefore() {
         ReplicaPhase phase = replica.view().phase();
         if (phase != ReplicaPhase.FOLLOWING) {

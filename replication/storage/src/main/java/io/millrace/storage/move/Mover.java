@@ -54,7 +54,7 @@ final class Mover implements AutoCloseable {
     private Deadline nextLook;
     private Deadline nextReport;
     private long untoldBytes;
-    /** The part of the source's rows that is expected to move. */
+    /** The fraction of the source's rows that is expected to move. */
     private double share = 1;
     /** Rows from later blocks are sent without a limit on the rate. */
     private long lastLimitedBlock = Long.MAX_VALUE;
@@ -324,7 +324,7 @@ final class Mover implements AutoCloseable {
         if (nextLook.isPassed()) {
             long startNs = context.node().ticker().nanoTime();
             plan.update();
-            // With very many parts, looking must not take most of the time.
+            // With very many parts, checking them must not take most of the time.
             nextLook = context.deadline(LOOK_PAUSE.plusNanos(4 * (context.node().ticker().nanoTime() - startNs)));
         }
     }

@@ -163,7 +163,7 @@ final class Receiver {
         }
     }
 
-    /** The holder may have dropped the copy already. If it is still wanted, {@link #pledge} tries again. */
+    /** The primary receiver may have dropped the copy already. If it is still wanted, {@link #pledge} tries again. */
     private void fetchEarly(MoveMessage.Fetch fetch) {
         try {
             fetch(fetch.holder(), fetch.copy().fact());
@@ -232,7 +232,7 @@ final class Receiver {
                 .filter(copy -> !copies.contains(copy.partId()))
                 .forEach(copy -> fetch(hold.holder(), copy.fact()));
         FenceToken pledge = node.fence().pledge();
-        table.requireAsBefore(); // a table that is opened again raises the fence, and then deletes what was prepared
+        table.requireAsBefore(); // a reopened table raises the fence, and then deletes what was prepared
         hasPledged = true;
         call.send(new MoveMessage.Pledged(pledge));
         context.reach(MoveFailpoints.RECEIVER_AFTER_PLEDGE);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The mover's calls to the replicas of the target. It can do without any of them that stops, except the holder. Owned by the mover. */
+/** The mover's calls to the replicas of the target. The move survives the loss of any but the primary receiver. Owned by the mover. */
 final class Receivers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Receivers.class);
     private static final Duration POLL = Duration.ofMillis(50);
@@ -50,7 +50,7 @@ final class Receivers implements AutoCloseable {
         this.holder = context.service().open(context.calls(), live.getFirst(), opening);
     }
 
-    /** Step 1. Returns the holder's answer. */
+    /** Step 1. Returns the primary receiver's answer. */
     MoveMessage.Agreed open() {
         MoveMessage.Agreed agreed = answerOfHolder().as(MoveMessage.Agreed.class);
         uncalled().forEach(node -> add(node, opening.neededBytes()));

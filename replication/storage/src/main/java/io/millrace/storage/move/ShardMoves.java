@@ -43,8 +43,8 @@ public final class ShardMoves {
     /**
      * Runs one move on the calling thread.
      *
-     * @param progress is told the bytes that were sent, about as on disk, or 0. It may block to limit the rate, and throw to stop the
-     *                 move. It is not called while the placement is frozen, and not told of new rows that come faster than it allows
+     * @param progress receives the bytes that were sent, about as on disk, or 0. It may block to limit the rate, and throw to stop the
+     *                 move. It is not called while the placement is frozen, and not called for new rows that come faster than it allows
      * @return the parts that the target has gained
      * @throws UserException           refused; nothing was moved
      * @throws RetriableException      nothing was moved

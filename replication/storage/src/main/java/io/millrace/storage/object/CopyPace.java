@@ -7,7 +7,7 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Holds all streams that share it to a number of bytes a second. For any thread. */
+/** Limits all streams that share it to a number of bytes a second. For any thread. */
 public final class CopyPace {
     /** Time that was lost by oversleeping may be made up for. */
     private static final long BURST_NS = 20_000_000;
@@ -25,7 +25,7 @@ public final class CopyPace {
         this.dueNs = ticker.nanoTime();
     }
 
-    /** Waits until it is the turn of these bytes. {@code check} is called at least once, and throws to end the wait. */
+    /** Waits until the rate allows these bytes. {@code check} is called at least once, and throws to end the wait. */
     public void pass(long bytes, Runnable check) {
         check.run();
         long limit = bytesPerSecond.getAsLong();

@@ -12,11 +12,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The objects below one directory or prefix, which need not exist yet. A key is a relative path with {@code /}. Whoever reads sees every
- * write and deletion that has returned. For any thread; calls block, and an interrupt ends them with a failure.
+ * The objects below one directory or prefix, which need not exist yet. A key is a relative path with {@code /}. A reader sees every write
+ * and deletion that has returned. For any thread; calls block, and an interrupt ends them with a failure.
  * <p>
- * Every failure, also of a stream, is a {@link UserException} that names the object and the cause. The store has already retried what may
- * pass.
+ * Every failure, also of a stream, is a {@link UserException} that names the object and the cause. The store has already retried transient
+ * failures.
  */
 public interface ObjectStore extends AutoCloseable {
     /** An absolute path or a URL, without credentials. It does not depend on how the user has spelt the place. */
@@ -25,7 +25,7 @@ public interface ObjectStore extends AutoCloseable {
     /** @param expectedBytes about how large it will be, to choose buffers; it may become larger */
     ObjectWriter create(String key, long expectedBytes);
 
-    /** As {@link #create}, but the commit fails if the key exists by then. Only S3 also tells apart two commits of the same moment. */
+    /** As {@link #create}, but the commit fails if the key exists by then. Only S3 also distinguishes two commits of the same moment. */
     default ObjectWriter createNew(String key, long expectedBytes) {
         ObjectWriter writer = create(key, expectedBytes);
         return new ObjectWriter() {
@@ -56,7 +56,7 @@ public interface ObjectStore extends AutoCloseable {
     /**
      * As {@link #put}, unless the key exists. Of several callers, one wins.
      *
-     * @param bytes must differ from those of other callers, because they tell the winner after a lost reply
+     * @param bytes must differ from those of other callers, because they identify the winner after a lost reply
      */
     boolean putIfAbsent(String key, byte[] bytes);
 

@@ -13,7 +13,7 @@ final class BytePlanes {
     /** By their codes, which are durable. */
     private static final List<Transform> TRANSFORMS = List.of(Transform.TRANSPOSE, Transform.DELTA,
             Transform.DOUBLE_DELTA, Transform.XOR);
-    /** Fewer bytes are not worth a try. */
+    /** Fewer bytes are not worth trying. */
     private static final int MIN_BYTES = 512;
 
     private BytePlanes() {}

@@ -152,7 +152,7 @@ public final class ChunkDecoder {
         return new FixedBytesColumn(out, width, 0, count);
     }
 
-    /** With one place more, for {@link #addUp}. */
+    /** The array has one extra element, for {@link #addUp}. */
     private int[] lengths(ByteReader in, int count) {
         int[] lengths = new int[count + 1];
         numbers.ints(in, count, lengths);
@@ -207,7 +207,7 @@ public final class ChunkDecoder {
         return codes;
     }
 
-    /** Also not negative. */
+    /** Also checks that no code is negative. */
     private static boolean areBelow(int end, int[] codes) {
         int signs = 0;
         for (int code : codes) {

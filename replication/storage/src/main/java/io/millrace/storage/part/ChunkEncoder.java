@@ -20,7 +20,7 @@ import java.util.Arrays;
 public final class ChunkEncoder {
     static final int PLAIN = 0;
     static final int DICTIONARY = 1;
-    /** A dictionary of one string pays from here on. */
+    /** From this many rows on, a dictionary of one string is smaller. */
     static final int MIN_CONSTANT_ROWS = 3;
 
     private final IntCodec ints = new IntCodec();
@@ -96,7 +96,7 @@ public final class ChunkEncoder {
         }
     }
 
-    /** The same bytes as of the rows one by one. */
+    /** Writes the same bytes as encoding the rows one by one. */
     private void constant(ConstColumn column, ByteWriter out) {
         Column one = column.single();
         if (column.rowCount() < MIN_CONSTANT_ROWS) {
@@ -250,7 +250,7 @@ public final class ChunkEncoder {
         return distinct;
     }
 
-    /** The first of {@link #used}. */
+    /** Writes the first {@code distinct} entries of {@link #used}. */
     private void entries(Column dictionary, int distinct, ByteWriter out) {
         if (!(dictionary instanceof StringColumn strings)) {
             encode(dictionary.gather(used, distinct), out);
@@ -263,7 +263,7 @@ public final class ChunkEncoder {
         strings(strings, used, distinct, size, out);
     }
 
-    /** Returns their sum. */
+    /** Returns the sum of the lengths. */
     private static int lengths(StringColumn column, int[] rows, int count, long[] to) {
         int[] offsets = column.offsets();
         int offset = column.offset();

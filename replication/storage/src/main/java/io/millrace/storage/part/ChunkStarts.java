@@ -9,7 +9,7 @@ public interface ChunkStarts {
 
     /**
      * That many bytes, or all of a shorter chunk. Null if they cannot be had in this way, also when they are damaged: reading the whole
-     * chunk tells more.
+     * chunk gives the cause.
      */
     byte @Nullable [] read(int granule, int sizeBytes);
 }

@@ -8,7 +8,7 @@ import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.type.dynamic.JsonType;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the granules of one column of a part, and gathers what the manifest says of it. Owned by one thread. */
+/** Encodes the granules of one column of a part, and gathers its metadata for the manifest. Owned by one thread. */
 final class ColumnChunks {
     /** Takes the chunk of a granule as stream 0, and then its streams, if it has any. The bytes must be copied. */
     @FunctionalInterface
@@ -50,7 +50,7 @@ final class ColumnChunks {
         counted.add(0, out);
     }
 
-    /** Of all rows, also of a constant. */
+    /** The size of all rows, also for a constant column. */
     static long sizeBytes(Column values) {
         if (!(values instanceof ConstColumn c)) {
             return values.sizeBytes();

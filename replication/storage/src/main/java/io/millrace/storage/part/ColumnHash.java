@@ -36,7 +36,7 @@ final class ColumnHash {
     private final List<ColumnHash> children = new ArrayList<>();
 
     private @Nullable Column lastDictionary;
-    /** Two for each entry. */
+    /** Two words for each dictionary entry. */
     private long[] entryWords = new long[0];
     private boolean[] entryKnown = new boolean[0];
 
@@ -48,7 +48,7 @@ final class ColumnHash {
     private void update(Column column, byte @Nullable [] nulls, int nullsOffset) {
         int rows = column.rowCount();
         if (rows == 0) {
-            return; // no piece and an empty piece are the same
+            return; // an empty update and no update give the same hash
         }
         count += rows;
         switch (column) {
@@ -200,7 +200,7 @@ final class ColumnHash {
         b = y;
     }
 
-    /** The same as of the rows one by one; false if it is not known how. */
+    /** The same hash as for the rows one by one; false if this shape has no shortcut. */
     private boolean constant(Column one, int rows) {
         switch (one) {
             case ByteColumn c -> repeat(c.valueAt(0), c.valueAt(0), rows);

@@ -20,14 +20,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Rows of one granule after another, in memory that is used again and stays in the caches: what a call returns is valid until the
- * next one. Rows that are all the same become a constant, which costs the rest of the way next to nothing: sorted rows often have
- * them. Owned by one thread.
+ * Rows of one granule after another, in memory that is used again and stays in the caches: what a call returns is valid until the next one.
+ * Rows that are all the same become a constant, which makes the later steps nearly free: sorted rows often have them. Owned by one thread.
  */
 final class GranuleRows {
-    /** What giant rows take is made for them and not kept. */
+    /** Buffers above this size are allocated for one use and not kept. */
     private static final int MAX_KEPT_BYTES = 8 << 20;
-    /** Of fewer rows a constant is encoded like other values. */
+    /** With fewer rows a constant is encoded like other values. */
     private static final int MIN_CONSTANT_ROWS = ChunkEncoder.MIN_CONSTANT_ROWS;
 
     private byte[] bytes = new byte[0];
@@ -55,7 +54,7 @@ final class GranuleRows {
             case FixedBytesColumn c -> isConstant(c.bytes(), c.startAt(0), count, c.width());
             case StringColumn c -> c.endAt(count - 1) == c.startAt(0);
             case ArrayColumn c -> c.endAt(count - 1) == c.startAt(0);
-            // Floats that are equal may differ in their bits, and what stands under NULL differs at will.
+            // Floats that are equal may differ in their bits, and the values under NULL are arbitrary.
             case FloatColumn c -> false;
             case DoubleColumn c -> false;
             case NullableColumn c -> false;
@@ -197,7 +196,7 @@ final class GranuleRows {
         return inner.get(index);
     }
 
-    /** Of what is kept. */
+    /** The capacity for a buffer that is kept. */
     private static int roomFor(int count) {
         return Math.max(PartLayout.GRANULE_ROWS + 1, count + (count >>> 2));
     }

@@ -114,7 +114,7 @@ final class GranuleStatistics {
         return at;
     }
 
-    /** The same of rows that are not NULL; -1 if there are none. */
+    /** The same for rows that are not NULL; -1 if there are none. */
     private void findExtremes(long[] of, int rowCount, byte[] nulls, int offset) {
         int least = -1;
         int most = -1;

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** The skip indexes and projections that one part has; the layout is in the package's documentation. */
 public record IndexDirectory(List<Listed> indexes) {
 
-    /** The column id under which, as granule 0, the directory stands. */
+    /** The column id under which the directory is stored, as granule 0. */
     public static final int COLUMN_ID = 0xFFFE;
     public static final int FIRST_INDEX_ID = 0xF000;
     public static final int MAX_INDEXES = COLUMN_ID - FIRST_INDEX_ID;
@@ -41,7 +41,7 @@ public record IndexDirectory(List<Listed> indexes) {
         return find(signatureOf(projection));
     }
 
-    /** Of the index without rows by which a TTL marks a part that it has compressed again. */
+    /** The signature of the index without rows by which a TTL marks a part that it has compressed again. */
     public static String signatureOf(ColumnCodec recompression) {
         return OF_A_RECOMPRESSION + recompression.compression() + " " + recompression.level();
     }

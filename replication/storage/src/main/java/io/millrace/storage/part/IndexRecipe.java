@@ -3,7 +3,7 @@ package io.millrace.storage.part;
 import io.millrace.values.type.Block;
 import java.util.List;
 
-/** How to summarize rows for one skip index. What a summary means is known only to whoever gives the recipe. Immutable. */
+/** How to summarize rows for one skip index. What a summary means is known only to the recipe's provider. Immutable. */
 public interface IndexRecipe {
 
     /** Makes one summary. Owned by one thread. */

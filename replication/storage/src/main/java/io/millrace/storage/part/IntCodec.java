@@ -57,7 +57,7 @@ final class IntCodec {
         long runBytes = 24 + ((long) runCount * (Math.min(bits, 8 * width) + 13) + 7 >>> 3);
         long best = Math.min(Math.min(packedBytes, deltaBytes), runBytes);
         if (best + (plainBytes >>> 4) >= plainBytes) {
-            // Byte-aligned values compress better below us than packed ones.
+            // Byte-aligned values compress better in the file's blocks than packed ones.
             out.u8(PLAIN);
             plain(values, count, width, out);
         } else if (runBytes == best && runCount * 2L <= count) {
@@ -78,7 +78,7 @@ final class IntCodec {
         out.bits(value, width);
     }
 
-    // Each loop does what the compiler turns into vectors: a difference and its least in one loop it does not.
+    // Separate loops, so that the JIT vectorizes them: it does not for a difference and its minimum in one loop.
 
     /** Range of the values, range of their differences, and runs of equal ones. */
     private void measure(long[] values, int count) {

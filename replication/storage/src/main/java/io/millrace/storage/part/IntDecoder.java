@@ -158,7 +158,7 @@ final class IntDecoder {
         return lengths;
     }
 
-    /** As differences, because filling each run would cost a wrong guess of the processor at its end, and many runs are short. */
+    /** As differences, because filling each run would cost a branch misprediction at its end, and many runs are short. */
     private static void spread(int[] values, int[] lengths, int[] out, int count) {
         Arrays.fill(out, 0, count, 0);
         for (int run = 1, at = -1; run < values.length; run++) {

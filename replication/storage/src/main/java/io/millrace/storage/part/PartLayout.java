@@ -9,7 +9,7 @@ public final class PartLayout {
     public static final int GRANULE_ROWS = 8192;
     /** {@code partId(16) | columnId(2) | granule(4)}, big-endian. The key of a stream has two bytes more. */
     public static final int KEY_BYTES = 22;
-    /** The column id under which, as granule 0, the manifest stands: after all columns. */
+    /** The column id under which the manifest is stored, as granule 0: after all columns. */
     public static final int MANIFEST_COLUMN_ID = 0xFFFF;
     /** Version of the manifest, the chunk encodings and the content checksum together. */
     static final int FORMAT_VERSION = 1;

@@ -10,8 +10,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a part says of itself, kept in its own file. Block numbers are not here: they are the log's, known only after the file
- * is written.
+ * A part's metadata, kept in its own file. Block numbers are not here: they are the log's, known only after the file is written.
  *
  * @param tablePartition  the id of the PARTITION BY value
  * @param level           0 for an inserted part, one more than its highest source for a merged one

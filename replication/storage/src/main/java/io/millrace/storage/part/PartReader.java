@@ -25,7 +25,7 @@ public final class PartReader {
         this(manifest, source, e -> e, new ChunkDecoder());
     }
 
-    /** @param damage told of every damage that is met; what it returns is thrown */
+    /** @param damage called for all damage that is found; what it returns is thrown */
     public PartReader(PartManifest manifest, ChunkSource source, UnaryOperator<CorruptionException> damage,
             ChunkDecoder decoder) {
         this.decoder = decoder;
@@ -63,7 +63,7 @@ public final class PartReader {
                         chunk -> decoder.decodeCoded(column.type(), chunk, manifest.granuleRows(granule)));
     }
 
-    /** The lengths of plain strings as 4-byte integers; null if the start of the chunk does not tell them. */
+    /** The lengths of plain strings as 4-byte integers; null if the start of the chunk does not have them. */
     public @Nullable Column readLengths(int columnId, int granule, ChunkStarts starts) {
         int rowCount = manifest.granuleRows(granule);
         byte[] start = starts.read(granule, ChunkDecoder.lengthsBytes(rowCount));
@@ -79,7 +79,7 @@ public final class PartReader {
         return readPaths(columnId, granule, _ -> {});
     }
 
-    /** @param beforeStream is told of each stream that is about to be read; the chunk itself is stream 0 */
+    /** @param beforeStream is called for each stream that is about to be read; the chunk itself is stream 0 */
     public PathSource readPaths(int columnId, int granule, IntConsumer beforeStream) {
         ManifestColumn column = require(columnId);
         int rowCount = manifest.granuleRows(granule);

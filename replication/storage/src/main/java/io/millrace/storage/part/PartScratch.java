@@ -19,7 +19,7 @@ public final class PartScratch {
         return splitsJson;
     }
 
-    /** The projections of the next parts get smaller pieces when this has no more. Whoever closes it frees what a failed write held. */
+    /** The next parts' projections get smaller pieces when this allowance runs out. Closing it frees what a failed write held. */
     public void holdPiecesIn(Allowance memory) {
         pieceMemory = memory;
     }

@@ -22,7 +22,7 @@ public record PartSpec(PartId partId, UUID tableId, String tablePartition, Table
         }
     }
 
-    /** Whether a column's codec has one. */
+    /** Whether any column's codec has a transform. */
     public boolean hasTransforms() {
         return layout.columns().stream().anyMatch(column -> column.codec().transform() != ColumnCodec.Transform.NONE);
     }

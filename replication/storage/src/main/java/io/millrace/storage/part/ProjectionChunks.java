@@ -19,7 +19,7 @@ final class ProjectionChunks extends IndexChunks {
 
     /** What the pieces of all projections of one part hold together, besides the last step. */
     static final long PIECE_BYTES = 16 << 20;
-    /** A piece may always have this part of its size, so that few groups are not written again and again. */
+    /** A piece may always have this fraction of its size, so that few groups are not written again and again. */
     private static final int UNCOUNTED_PART = 16;
     /** A granule is added in several steps if the empty states of its groups could take more than this. */
     private static final long STEP_BYTES = 4 << 20;

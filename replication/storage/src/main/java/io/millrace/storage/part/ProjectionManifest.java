@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a projection in a part says of itself; the layout is in the package's documentation.
+ * The metadata of a projection in a part; the layout is in the package's documentation.
  *
  * @param failure    why it could not be made; empty if it was
  * @param pieceRows  the row count of each piece
  */
 public record ProjectionManifest(String failure, List<Integer> pieceRows, List<Stored> columns) {
 
-    /** Pieces are sorted each by itself, so a search reads a granule of each. Hence they are smaller than a table's. */
+    /** Pieces are sorted each by itself, so a search reads a granule of each. Hence granules are smaller than a table's. */
     public static final int GRANULE_ROWS = 2048;
 
     private static final int MAGIC = 0x4A50524D; // "MRPJ"

@@ -5,7 +5,7 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.util.List;
 
-/** How to derive the rows of one projection from those of a part. What they mean is known only to whoever gives the recipe. Immutable. */
+/** How to derive the rows of one projection from those of a part. What they mean is known only to the recipe's provider. Immutable. */
 public interface ProjectionRecipe {
 
     /** Reasons to write a part, for which a table may leave its projections out. */

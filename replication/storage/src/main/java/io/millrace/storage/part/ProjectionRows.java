@@ -44,7 +44,7 @@ public final class ProjectionRows {
         return manifest;
     }
 
-    /** Of all its chunks, before compression. */
+    /** The size of all its chunks, before compression. */
     public long encodedBytes() {
         return rows.sizeBytes();
     }
@@ -69,7 +69,7 @@ public final class ProjectionRows {
                 manifest.pieceRows().get(piece) - (granule - starts[piece]) * ProjectionManifest.GRANULE_ROWS);
     }
 
-    /** Of all its values in memory, roughly. */
+    /** The size of the column's values in memory, roughly. */
     public long sizeBytes(Field column) {
         return manifest.columns().get(positionOf(column)).sizeBytes();
     }
@@ -78,7 +78,7 @@ public final class ProjectionRows {
         return decoder.decode(column.type(), chunks.read(rows, chunkNumber(column, granule)), rowCount(granule));
     }
 
-    /** In the keys of its chunks. */
+    /** The column id in the keys of its chunks. */
     public int columnId() {
         return rows.columnId();
     }

@@ -21,7 +21,7 @@ final class StringDictionary {
         if (codes.length < rowCount) {
             codes = new int[Math.max(rowCount, PartLayout.GRANULE_ROWS)];
         }
-        // Rows spread over the chunk first: most columns are plainly one or the other.
+        // Sample rows across the chunk first: most columns clearly have either few or many distinct values.
         if (rowCount > 4 * SAMPLE_ROWS && assign(column, rowCount / SAMPLE_ROWS, SAMPLE_ROWS / 4) == 0) {
             return 0;
         }

@@ -2,11 +2,11 @@
  * The part: an immutable, sorted set of rows, and the bytes it is made of.
  *
  * <h2>Terms</h2>
- * A <i>granule</i> is {@value PartLayout#GRANULE_ROWS} rows, the last one fewer. A <i>chunk</i> is one column of one granule,
- * encoded. <i>Marks</i> are the sorting key's values at granule starts. The <i>manifest</i> is what a part says of itself.
- * The <i>content checksum</i> hashes decoded values, so it is the same wherever the same rows make a part.
- * A <i>projection</i> is rows that a {@link ProjectionRecipe} derives from the part's. They come in <i>pieces</i>, each sorted by itself
- * and cut into granules of {@value ProjectionManifest#GRANULE_ROWS} rows. The content checksum covers neither indexes nor projections.
+ * A <i>granule</i> is {@value PartLayout#GRANULE_ROWS} rows, the last one fewer. A <i>chunk</i> is one column of one granule, encoded.
+ * <i>Marks</i> are the sorting key's values at granule starts. The <i>manifest</i> is the part's own metadata. The <i>content checksum</i>
+ * hashes decoded values, so it is the same wherever the same rows make a part. A <i>projection</i> is rows that a {@link ProjectionRecipe}
+ * derives from the part's. It is stored as separately sorted runs (projection pieces), each cut into granules of
+ * {@value ProjectionManifest#GRANULE_ROWS} rows. The content checksum covers neither indexes nor projections.
  *
  * <h2>Layout</h2>
  * A part is the pairs of one SST file, in this order of keys, numbers in keys big-endian:
@@ -70,15 +70,14 @@
  * Packed objects and the codes of types are described in {@link io.millrace.values.type.dynamic}; {@code packedBytes} is what the
  * entries of a path take in the objects. Only a column of the type JSON itself is split, and each granule has its own paths.
  * <p>
- * Packed values stand one after another from the lowest bit of the first byte up.
+ * Packed values are stored one after another from the lowest bit of the first byte up.
  *
  * <h2>Guarantees</h2>
- * Rows are in the order of the sorting key, rows with equal keys in the order they came in. NULL and NaN sort last. The content
- * checksum covers the order and the text of types, the values and the row count; not names, encodings, dictionaries, or what
- * stands under a NULL.
+ * Rows are in the order of the sorting key, rows with equal keys in the order they came in. NULL and NaN sort last. The content checksum
+ * covers the order and the text of types, the values and the row count; not names, encodings, dictionaries, or the values under a NULL.
  *
  * <h2>After a crash</h2>
- * A part is whole or it is no part: the manifest is its last pair, and the file is synced before anybody is told of it.
+ * An incomplete file is never taken for a part: the manifest is its last pair, and the file is synced before it is announced.
  */
 @NullMarked
 package io.millrace.storage.part;

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 /**
  * What the steps of one command share.
  *
- * @param patience for ZooKeeper, missing parts and mutations, each time
+ * @param patience timeout for ZooKeeper, missing parts and mutations, each time
  */
 record CommandContext(ReplicaContext node, LooseFiles files, Allowance allowance, Duration patience) {
     Deadline deadline() {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Steps 2 to 4 of one handover. Used once, by the thread that has the turn of the home table. */
+/** Steps 2 to 4 of one handover. Used once, by the thread that holds the command lock of the home table. */
 final class Handover {
     private final CommandContext command;
     private final PartitionTable home;

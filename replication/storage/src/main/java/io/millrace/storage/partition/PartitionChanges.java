@@ -95,7 +95,7 @@ public final class PartitionChanges {
     }
 
     public void attach(PartChoice choice) {
-        var _ = ClusterTask.upTo(command.sync(table)); // an order may go on after any handover, which uses up its folders
+        var _ = ClusterTask.upTo(command.sync(table)); // an ON CLUSTER statement may resume after any handover, which uses up its folders
         for (List<CheckedFolder> batch : batches(CheckedFolder.check(folders(choice), table, origin()))) {
             Handover handover = new Handover(command, table);
             try (HandoverCopies copies = handover.copiesFor(table)) {

@@ -18,7 +18,7 @@ public final class Partitions {
         this.context = context;
     }
 
-    /** Waits for the table's turn, settles what an earlier command left, and runs the command. */
+    /** Waits for the table's command lock, resolves what an earlier command left, and runs the command. */
     public void run(PartitionTable table, Allowance allowance, Duration patience, Consumer<PartitionChanges> work) {
         CommandContext command = new CommandContext(context, context.store().looseFiles().orElseThrow(), allowance,
                 patience);
@@ -29,7 +29,7 @@ public final class Partitions {
             }
         });
         try {
-            if (!table.replica().standing().isOnItsOwn()) { // else only FREEZE and UNFREEZE can succeed, which need no settling
+            if (!table.replica().standing().isOnItsOwn()) { // else only FREEZE and UNFREEZE can succeed, which need nothing resolved
                 command.detachedOf(table)
                         .settle(token -> command.jointCommit(table, token).settle(command.deadline()));
             }

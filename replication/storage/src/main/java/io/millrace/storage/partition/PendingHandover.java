@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
 
 /**
  * A handover of all rows of one table into another, which somebody else commits: with those of other shards, and with a check of this
- * node's pledge. Closing leaves the copies to the log. Owned by one thread.
+ * node's fence token. Closing leaves the copies to the log. Owned by one thread.
  */
 public final class PendingHandover implements AutoCloseable {
-    /** Neighbours on one disk become one copy of at least this size, so that few entries do for many parts. */
+    /** Neighbours on one disk become one copy of at least this size, so that few entries suffice for many parts. */
     public static final long COPY_BYTES = 4L << 30;
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -35,7 +35,7 @@ public final class PendingHandover implements AutoCloseable {
     private final Handover handover;
     private final HandoverCopies copies;
     private final Map<String, List<PartFact>> written = new TreeMap<>();
-    /** Of the last {@link #entries}, by table partition. */
+    /** The parts that leave by the last {@link #entries}, by table partition. */
     private final Map<String, List<PartFact>> leaving = new HashMap<>();
     private long leavingUpTo;
 
@@ -76,7 +76,7 @@ public final class PendingHandover implements AutoCloseable {
     }
 
     /**
-     * Step 2, for one try to commit. Take the pledge first.
+     * Step 2, for one try to commit. Take the fence token first.
      *
      * @throws RetriableException not now
      */

@@ -1,5 +1,5 @@
 /**
- * Moves parts between tables, and between a table and its detached parts. Makes backups.
+ * Moves parts between tables, and between a table and its detached parts. Also runs FREEZE.
  *
  * <h2>Terms</h2>
  * A <i>handover</i> takes parts out of a table, puts parts into one, or both. A part that enters a table is a <i>copy</i>: a new part
@@ -15,7 +15,7 @@
  * <li>Read the structure versions, apply the log to its end, and choose the parts that leave. If one has no copy, go back to step 1.
  * Put the parts to attach or detach into a folder that is named after the token.</li>
  * <li>Commit the entries of both tables and the receipt in one transaction. If a version has moved, go back to step 2.</li>
- * <li>Settle that folder, apply the entries, and forget the block hashes of the rows that left.</li>
+ * <li>Resolve that folder by the outcome, apply the entries, and forget the block hashes of the rows that left.</li>
  * </ol>
  *
  * <h2>Guarantees</h2>
@@ -24,8 +24,8 @@
  * overwrite: the old parts stand in until a replica has the copy. They never cover it wholly, so no repair brings them back.
  *
  * <h2>After a crash</h2>
- * The log decides about prepared copies, as for an insert. The next command on the table raises the fence, reads the receipt and
- * settles the folder. The same happens if the outcome of step 3 is unknown. Block hashes stay if step 4 was not finished.
+ * The log decides about prepared copies, as for an insert. The next command on the table raises the fence, reads the receipt and resolves
+ * the folder. The same happens if the outcome of step 3 is unknown. Block hashes stay if step 4 was not finished.
  */
 @NullMarked
 package io.millrace.storage.partition;

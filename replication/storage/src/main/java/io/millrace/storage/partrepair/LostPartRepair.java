@@ -29,7 +29,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides when to recover which part, on the thread {@code recovery}. Close it before the merges. */
+/** Decides when to repair which part, on the thread {@code recovery}. Close it before the merges. */
 public final class LostPartRepair implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LostPartRepair.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -43,7 +43,7 @@ public final class LostPartRepair implements AutoCloseable {
     private final Map<Fetch, Deadline> pauses = new HashMap<>();
     private final Loop loop;
 
-    /** @param patience how long a merged part is left to a repair, and a loss is doubted; other waits are fractions of it */
+    /** @param patience how long a merged part is left to a repair, and a loss stays unconfirmed; other waits are fractions of it */
     public LostPartRepair(ReplicaContext node, Replicas replicas, Merges merges, BlockReplay replay, Duration patience,
             Meters meters) {
         this.context = new RepairContext(node, replay, patience,

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The tries to recover one part. Owned by the thread {@code recovery}. */
+/** The attempts to repair one part. Owned by the thread {@code recovery}. */
 final class PartRepair {
     private static final Logger LOG = LoggerFactory.getLogger(PartRepair.class);
     private static final int OTHERS_PATIENCES = 10;
@@ -43,7 +43,7 @@ final class PartRepair {
     private PartHistory history;
     /** Why gaps could not be rebuilt at the last try. */
     private final Map<PartId, String> refusals = new LinkedHashMap<>();
-    /** When the refusals are old enough to be believed. */
+    /** When the refusals are old enough to be trusted. */
     private Deadline confirmation;
     /** Whether some rows could be saved at the last try. */
     private boolean hasPieces;
@@ -97,7 +97,7 @@ final class PartRepair {
         }
     }
 
-    /** This replica has told that its disk has no rows from before a mutation. One that still has them recovers the part. */
+    /** This replica has reported that its disk has no rows from before a mutation. One that still has them repairs the part. */
     private void requireNoPurgedRows(RepairPlan plan) {
         for (Mutation mutation : replica.storage().index().mutations().unfinished()) {
             if (mutation.purgedBy().contains(replica.replica())
@@ -155,7 +155,7 @@ final class PartRepair {
             return;
         }
         Optional<String> obstacle = obstacle(plan, census);
-        // With pieces, another replica may be about to save most rows. With replicas away, more pieces may come.
+        // If ancestors exist, another replica may be about to save most rows. If replicas are unreachable, more ancestors may appear.
         if (census.silent().isEmpty()
                 && ((!hasPieces && plan.copies().isEmpty()) || (obstacle.isPresent() && othersTurn.isPassed()))) {
             fetch.markBeyondRecovery();

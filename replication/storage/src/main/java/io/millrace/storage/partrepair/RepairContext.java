@@ -6,7 +6,7 @@ import io.millrace.storage.replica.ReplicaContext;
 import java.time.Duration;
 
 /**
- * What the recoveries of a node share.
+ * What the repairs of a node share.
  *
  * @param patience how long Kafka must have been unable to give a part before it is declared lost
  */

@@ -12,7 +12,7 @@ public final class RepairFailpoints {
     public static final String BEFORE_LOSS = "recover.3.before";
     /** The loss is committed. */
     public static final String AFTER_LOSS = "recover.3.after";
-    /** All pieces of the part are here. */
+    /** All ancestors of the part are here. */
     public static final String BEFORE_REPLACE = "recover.4.before";
     /** The part is replaced. */
     public static final String AFTER_REPLACE = "recover.4.after";

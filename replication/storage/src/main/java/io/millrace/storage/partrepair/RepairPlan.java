@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The pieces of a missing part. Pure. */
+/** The ancestors of a missing part. Pure. */
 final class RepairPlan {
     /**
-     * A piece that no replica has.
+     * A part of the history that no replica has.
      *
      * @param fact     empty if the log no longer has its entry
      * @param isInsert whether it is known not to be made of other parts
@@ -67,7 +67,7 @@ final class RepairPlan {
         }
     }
 
-    /** Where the history ends, a part inside the block range may be a source, or may have been dropped. Only the sum can tell. */
+    /** Where the history ends, a part inside the block range may be a source, or may have been dropped. Only the lineage sum decides. */
     private void chooseByLineage() {
         for (PartRecord part : available.values()
                 .stream()
@@ -106,7 +106,7 @@ final class RepairPlan {
         return doubtful.stream().map(PartRecord::fact).toList();
     }
 
-    /** Whether the part has as many rows as all its pieces together, and the schema of the gaps. */
+    /** Whether the part has as many rows as all its ancestors together, and the schema of the gaps. */
     boolean hasKeptAllRows() {
         return gaps.stream()
                 .allMatch(gap -> gap.fact()

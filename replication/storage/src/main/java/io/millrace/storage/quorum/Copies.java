@@ -33,7 +33,7 @@ final class Copies {
         this.context = context;
     }
 
-    /** Asks at least once. Returns the holders of the last round: older answers may be about disks that are gone. */
+    /** Asks at least once. Returns the replicas that confirmed in the last round: older answers may be about disks that are gone. */
     List<String> await(BlockSpan blocks, int wanted, Deadline deadline) {
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(200));
         while (true) {

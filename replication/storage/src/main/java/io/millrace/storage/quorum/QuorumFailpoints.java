@@ -8,7 +8,7 @@ public final class QuorumFailpoints {
     public static final String AFTER_MARK = "quorum.1.after";
     /** After the commit, before the replicas are asked. */
     public static final String BEFORE_COPIES = "quorum.3.before";
-    /** Enough replicas hold the block, and nobody was told yet. */
+    /** Enough replicas hold the block, and the insert is not acknowledged yet. */
     public static final String AFTER_COPIES = "quorum.3.after";
 
     private QuorumFailpoints() {}

@@ -77,7 +77,7 @@ public final class QuorumInsert {
         isBegun = true;
     }
 
-    /** Takes note of step 2. */
+    /** Records the outcome of step 2. */
     public void committed(CommitOutcome outcome) {
         placed = parts.placed(outcome);
     }
@@ -85,7 +85,7 @@ public final class QuorumInsert {
     /**
      * Step 3, after a commit.
      *
-     * @param patience for each table
+     * @param patience timeout for each table
      * @throws RetriableException the copies are not there yet; call again
      * @throws UserException      UNKNOWN_STATUS_OF_INSERT (319) if waiting longer does not help
      */

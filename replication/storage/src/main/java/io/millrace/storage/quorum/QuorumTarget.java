@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One block's way to its quorum in one table. Owned by the inserting thread. */
+/** The quorum steps of one block in one table. Owned by the inserting thread. */
 final class QuorumTarget {
     private static final int LOG_BATCH = 200;
 
@@ -96,7 +96,7 @@ final class QuorumTarget {
             if (!(each.result() instanceof TargetResult.Logged(long logIndex)) || logIndex > lastMarked) {
                 return table.markWholeLog(copyCount);
             }
-            // After a lost reply the log index is only an upper bound. The part knows better, unless it is merged already.
+            // After a lost reply the log index is only an upper bound. The part has the exact block number, unless it is merged already.
             Optional<Long> exact = replica.storage()
                     .index()
                     .find(each.parts().getFirst())

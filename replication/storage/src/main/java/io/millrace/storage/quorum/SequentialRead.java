@@ -22,7 +22,7 @@ public final class SequentialRead {
     private SequentialRead() {}
 
     /**
-     * The parts with every quorum insert that was acknowledged before this call, and without the insert that has the turn and lacks copies.
+     * The parts with every quorum insert acknowledged before this call, without the insert that holds the lock and lacks copies.
      *
      * @throws UserException REPLICA_IS_NOT_IN_QUORUM (289)
      */

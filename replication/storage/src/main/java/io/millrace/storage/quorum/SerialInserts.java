@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Lets the inserts with {@code insert_quorum_parallel = 0} into one table one at a time. For any thread. */
 record SerialInserts(TableReplica replica, QuorumMarks marks, Copies copies, Ticker ticker) {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
-    /** A commit follows its turn at once, so it is among the next entries. */
+    /** A commit follows the taking of the lock at once, so it is among the next entries. */
     private static final int SEARCHED_ENTRIES = 200;
 
     /** Waits briefly for the previous insert. Returns false if that still lacks its copies. */
@@ -36,7 +36,7 @@ record SerialInserts(TableReplica replica, QuorumMarks marks, Copies copies, Tic
         return true;
     }
 
-    /** Takes the turn if it is free. Returns who has it. */
+    /** Takes the insert lock if it is free. Returns its owner. */
     private Turn offer(String token, int copyCount) {
         Turn mine = new Turn(token, copyCount, replica.changes().endOfLog());
         return marks.update(mark -> mark.withTurn(Optional.of(mark.turn().orElse(mine)))).turn().orElseThrow();
@@ -46,7 +46,7 @@ record SerialInserts(TableReplica replica, QuorumMarks marks, Copies copies, Tic
         marks.update(mark -> mark.withTurn(mark.turn().filter(turn -> !turn.token().equals(token))));
     }
 
-    /** Gives the turn back if its blocks have their copies. Returns the blocks if they are committed and lack copies. */
+    /** Releases the lock if its blocks have their copies. Returns the blocks if they are committed and lack copies. */
     Optional<BlockSpan> settle(Turn turn) {
         Optional<BlockSpan> blocks = find(turn);
         if (blocks.isEmpty()) {
@@ -72,7 +72,7 @@ record SerialInserts(TableReplica replica, QuorumMarks marks, Copies copies, Tic
             return indexes.isEmpty() ? Optional.empty()
                     : Optional.of(new BlockSpan(indexes.getFirst(), indexes.getLast()));
         } catch (LogTruncatedException e) {
-            giveBack(turn.token()); // a turn ends with its part of the log
+            giveBack(turn.token()); // a lock ends when its part of the log is truncated
             return Optional.empty();
         }
     }

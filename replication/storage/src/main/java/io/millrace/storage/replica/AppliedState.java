@@ -41,7 +41,7 @@ final class AppliedState {
     /** Progress and part set that belong together. */
     record Moment(Progress progress, List<PartRecord> parts) {}
 
-    /** @param changed rung after each change */
+    /** @param changed raised after each change */
     AppliedState(PartStore store, TableStorage storage, Signal changed) {
         this.storage = storage;
         this.space = store.space(SPACE);
@@ -80,12 +80,12 @@ final class AppliedState {
         changed.raise();
     }
 
-    /** A change after which the replica is as far as before: parts come or go here alone. */
+    /** A change that leaves the applied index as it is: parts come or go only on this replica. */
     void commit(PartSetChange change) {
         commit(change, progress);
     }
 
-    /** Adds to a change how it moves the applied index. */
+    /** Adds the journal record of the applied entries to a change. */
     void note(TailPiece piece, PartSetChange change) {
         journal.add(piece, change);
     }
@@ -97,7 +97,7 @@ final class AppliedState {
                 ByteBuffer.allocate(Long.BYTES + name.length).putLong(appliedIndex).put(name).array());
     }
 
-    /** The index of the last {@link #notePublished}, if that was under this name. */
+    /** The index of the last {@link #notePublished}, if that was under this replica name. */
     long publishedIndex(String replica) {
         return publishedIndex(published.get(key()), replica);
     }

@@ -6,15 +6,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * The file of one transfer. It measures the peer, and every few seconds it may break the transfer off, to be resumed later or from
+ * The target file of one transfer. It measures the peer, and every few seconds it may break the transfer off, to be resumed later or from
  * another peer. Owned by the fetching thread.
  */
 final class DownloadTurn implements IncomingFile {
     private static final long TURN_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Leaves the transfer. All bytes that came are in the file. */
+    /** Breaks the transfer off. All bytes that came are in the file. */
     static final class OverException extends RuntimeException {
-        /** Of the file. */
+        /** The size of the file. */
         final long sizeBytes;
 
         OverException(long sizeBytes) {
@@ -23,7 +23,7 @@ final class DownloadTurn implements IncomingFile {
         }
     }
 
-    /** Is told how many bytes came in which time. */
+    /** Receives how many bytes arrived in what time. */
     @FunctionalInterface
     interface Gauge {
         void measure(long receivedBytes, long elapsedNs);
@@ -67,7 +67,7 @@ final class DownloadTurn implements IncomingFile {
         }
     }
 
-    /** Tells the gauge of the time since it was told last. */
+    /** Reports to the gauge the time since the last report. */
     void measure() {
         long nowNs = ticker.nanoTime();
         gauge.measure(receivedBytes, nowNs - beganNs);

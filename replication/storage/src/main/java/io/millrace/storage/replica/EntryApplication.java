@@ -52,7 +52,7 @@ final class EntryApplication {
             case LogEntry.SwapMark e -> swap(e, indexed.index());
             case LogEntry.MutationChanged e -> changeMutations(e, indexed);
             case LogEntry.SchemaChanged e -> {
-                // The schema comes with DDL, which is ordered by its own log; here it only takes its place.
+                // The schema comes with DDL, which is ordered by its own log; here the entry only occupies an index.
             }
         }
         progress = progress.at(indexed.index());

@@ -7,7 +7,7 @@ import java.util.Comparator;
  * One part to be fetched. Changed by one fetcher thread at a time, which holds it; read by any thread for people.
  */
 public final class Fetch {
-    /** A node that has just started says that it has nothing, before it has opened its tables. */
+    /** A node that has just started reports that it has nothing, until it has opened its tables. */
     private static final int ABSENCES_OF_LOST = 3;
 
     /** The time of the next try changes only while a thread holds the fetch. */
@@ -34,7 +34,7 @@ public final class Fetch {
     private volatile long failedAtMs;
     private volatile Postponement postponement = new Postponement(0, "", 0);
 
-    /** How often recovery could not replace the part, the last reason, and its Unix time. */
+    /** How often the part repair could not replace the part, the last reason, and its Unix time. */
     public record Postponement(int count, String reason, long atMs) {}
 
     /** @param loggedAtMs when the part came into the log, by ZooKeeper's clock; negative if it was fetched or known before */
@@ -101,7 +101,7 @@ public final class Fetch {
         isBeyondRecovery = true;
     }
 
-    /** Only for the recovery thread. */
+    /** Only for the thread {@code recovery}. */
     public void postpone(String reason, long nowMs) {
         postponement = new Postponement(postponement().count() + 1, reason, nowMs);
     }
@@ -138,7 +138,7 @@ public final class Fetch {
         isUnavailable = isOnNoLiveReplica;
     }
 
-    /** The first time only: whether what is kept of a damaged file is still to be looked at. */
+    /** True only once: whether the quarantined file is still to be checked. */
     boolean takeFirstLook() {
         boolean isFirst = !isLookedAt;
         isLookedAt = true;
@@ -151,7 +151,7 @@ public final class Fetch {
         absences++;
     }
 
-    /** Somebody may have it who did not say. */
+    /** A replica that did not answer may have the part. */
     void mayBeSomewhere() {
         absences = 0;
     }
@@ -177,7 +177,7 @@ public final class Fetch {
         state = to;
     }
 
-    /** How many bytes this try had when it gave way; 0 if it has not. */
+    /** How many bytes this try had when it yielded; 0 if it has not. */
     long resumedAtBytes() {
         return resumedAtBytes;
     }

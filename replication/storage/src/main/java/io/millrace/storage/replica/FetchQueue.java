@@ -32,10 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Parts that are known but not here, of all tables, and the threads {@code fetch-<i>} that bring them. Tables take turns,
- * each with its oldest part; a long transfer gives way to another table, or to a faster peer. Cold parts wait apart, for the threads
- * {@code fetch-tail-<i>}, so that S3 holds up no other part. Any thread adds and removes; the monitor guards the map and is never held
- * across I/O.
+ * Parts that are known but not here, of all tables, and the threads {@code fetch-<i>} that bring them. Tables take turns, each with its
+ * oldest part; a long transfer yields to another table, or to a faster peer. Cold parts wait apart, for the threads {@code fetch-tail-<i>},
+ * so that S3 holds up no other part. Any thread adds and removes; the monitor guards the map and is never held across I/O.
  */
 final class FetchQueue implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FetchQueue.class);
@@ -50,7 +49,7 @@ final class FetchQueue implements AutoCloseable {
     private static final Duration ONLY_AT_ORIGIN = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    /** They mostly wait for S3's answers. */
+    /** These threads mostly wait for S3's answers. */
     private static final int TAIL_THREADS = 4;
 
     /** The fetches of one kind that no thread holds, and what wakes their threads. */
@@ -64,7 +63,7 @@ final class FetchQueue implements AutoCloseable {
     private final Lane tails;
     /** Most nodes never meet a cold part. */
     private final AtomicBoolean hasTailThreads = new AtomicBoolean();
-    /** Those that a thread holds, wanted or not. */
+    /** The fetches that a thread holds, wanted or not. */
     private final List<Fetch> underWay = new ArrayList<>();
     private long addedCount;
     private final List<Task> threads = new CopyOnWriteArrayList<>();
@@ -107,7 +106,7 @@ final class FetchQueue implements AutoCloseable {
         laneOf(part).work().raise();
     }
 
-    /** The part is not wanted any more; what has come of it goes. */
+    /** The part is not wanted any more; its received bytes are deleted. */
     void remove(TableReplica table, PartId part) {
         boolean isIdle;
         synchronized (this) {
@@ -132,7 +131,7 @@ final class FetchQueue implements AutoCloseable {
         }
     }
 
-    /** What has come of its parts stays for the next time, unless the table is dropped. */
+    /** The received bytes of its parts stay for the next time, unless the table is dropped. */
     void removeAll(TableReplica table, boolean isDropped) {
         List<Fetch> idle = new ArrayList<>();
         synchronized (this) {
@@ -183,7 +182,7 @@ final class FetchQueue implements AutoCloseable {
         }
     }
 
-    /** No replica is asked, so a cold part never counts as unavailable or lost, and nothing repairs or recovers it. */
+    /** No replica is asked, so a cold part never counts as unavailable or lost, and nothing repairs it. */
     private void fetchTail(Fetch fetch) {
         attempt(List.of(fetch), () -> {
             try {
@@ -323,7 +322,7 @@ final class FetchQueue implements AutoCloseable {
             }
         }
         if (!isWanted) {
-            // Dropped while it was under way: whoever took it out of the queue has left its file to us.
+            // Dropped during the fetch: the thread that dequeued it has left its file for this one to delete.
             discardReceived(fetch.part().partId());
         }
     }
@@ -368,7 +367,7 @@ final class FetchQueue implements AutoCloseable {
     }
 
     private Optional<PartImports.Verified> askPeers(Fetch fetch, PartDownload download) {
-        // The origin alone first: to look for all replicas is several reads in ZooKeeper for each of them.
+        // Ask only the origin first: listing all replicas takes several reads in ZooKeeper for each of them.
         boolean isNew = context.ticker().nanoTime() - fetch.queuedAtNs() < ONLY_AT_ORIGIN.toNanos();
         Optional<Peer> origin = peers.origin(fetch.table(), fetch.origin())
                 .filter(peer -> isNew || !speeds.isSlow(peer));

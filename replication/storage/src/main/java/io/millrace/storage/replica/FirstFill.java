@@ -35,7 +35,7 @@ public final class FirstFill {
     private final String key;
     private volatile Stage stage;
     private long joinedAtIndex;
-    /** The missing part that should arrive last. Until it has, the others need no look. */
+    /** The missing part that should arrive last. Until it has, the others need no check. */
     private Optional<PartId> awaited = Optional.empty();
 
     FirstFill(PartStore store, TableStorage storage, FetchQueue fetches, long appliedIndex) {
@@ -54,7 +54,7 @@ public final class FirstFill {
 
     /**
      * Whether queries may read this replica. A restart during a swap makes it wait for parts like a new one. So does a cold part without
-     * its tail: S3 may be away for hours, and its rows must not be left out meanwhile.
+     * its tail: S3 may be unreachable for hours, and its rows must not be left out meanwhile.
      */
     public boolean isReadable() {
         return isReadableButForAbsentParts() && storage.index().absentColdParts().isEmpty();

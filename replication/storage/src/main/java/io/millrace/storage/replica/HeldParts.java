@@ -10,7 +10,7 @@ import io.millrace.coordination.znode.ZnodeOp;
 import java.util.List;
 import java.util.Map;
 
-/** The parts of an insert that nodes of other shards have prepared. As a guard it checks their pledges. Owned by the inserting thread. */
+/** The parts of an insert that other shards have prepared. As a guard it checks their fence tokens. Owned by the inserting thread. */
 public interface HeldParts extends CommitGuard {
     HeldParts NONE = new HeldParts() {
         @Override
@@ -35,10 +35,10 @@ public interface HeldParts extends CommitGuard {
 
     List<TargetCommit> targets();
 
-    /** Tells the holders, and does not wait. The results are in the order of {@link #targets}. */
+    /** Notifies the participants, and does not wait. The results are in the order of {@link #targets}. */
     void committed(List<? extends TargetResult> results);
 
-    /** @throws UnknownOutcomeException a holder doubts that ZooKeeper has kept the commit; may be called again */
+    /** @throws UnknownOutcomeException a participant doubts that ZooKeeper has kept the commit; may be called again */
     void awaitApplied();
 
     /** @param isAbsent no log names the parts, and none ever will */

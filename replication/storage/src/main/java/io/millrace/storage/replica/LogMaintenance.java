@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What keeps the tables' trees in ZooKeeper small: truncates logs, forgets old block hashes, rolls logs. Owned by the thread
- * {@code chores}; one node does it at a time, by a lease that only saves work: doing it twice does no harm. Each node also looks
- * whether it is still the one that has its name.
+ * Keeps the tables' trees in ZooKeeper small: truncates logs, forgets old block hashes, rolls logs. Owned by the thread {@code chores}; one
+ * node does it at a time, by a lease that only saves work: doing it twice does no harm. Each node also checks that no other process has
+ * taken its name.
  */
 public final class LogMaintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogMaintenance.class);
@@ -38,7 +38,7 @@ public final class LogMaintenance implements AutoCloseable {
     private final Hold lease;
     private final Map<UUID, BlockWindow> windows = new HashMap<>();
     private final RoundRobin roundRobin = new RoundRobin(IDLE_TABLES_PER_ROUND);
-    /** The applied index at which each table was tidied last. */
+    /** The applied index at which each table was maintained last. */
     private final Map<UUID, Long> tidiedAt = new HashMap<>();
     private final Loop loop;
 
@@ -47,8 +47,8 @@ public final class LogMaintenance implements AutoCloseable {
     }
 
     /**
-     * @param shard of this node: whoever holds the lease tidies the tables that it has replicas of, so each shard has a lease of its own
-     * @param clusterChore maintenance that belongs to no table; may fail as the chores of a table do, and several nodes may do it at once
+     * @param shard of this node: the lease owner maintains the tables that it has replicas of, so each shard has a lease of its own
+     * @param clusterChore maintenance that belongs to no table; may fail as that of a table does, and several nodes may do it at once
      */
     public LogMaintenance(Replicas replicas, ReplicaContext context, Leases leases, String shard, MaintenanceLimits limits,
             Runnable clusterChore) {

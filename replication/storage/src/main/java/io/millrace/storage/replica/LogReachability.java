@@ -51,8 +51,8 @@ public final class LogReachability {
     }
 
     /**
-     * Compares the log with what was applied. If it is another, the replica stops following it for good. Whether ZooKeeper has lost
-     * data, or the table was dropped and created again, only the DDL log can tell.
+     * Compares the log with what was applied. If it is another, the replica stops following it for good. Whether ZooKeeper has lost data,
+     * or the table was dropped and created again, only the DDL log shows.
      *
      * @throws RetriableException not known now
      */
@@ -69,7 +69,7 @@ public final class LogReachability {
         return foreignLog;
     }
 
-    /** What to tell people if entries were applied here, but ZooKeeper no longer has the table. */
+    /** The message for the operator if entries were applied here, but ZooKeeper no longer has the table. */
     Optional<String> findMissingTable() {
         return ConfirmedRead
                 .of(context.znodes(), () -> Optional.of(spec.path()).filter(_ -> comparison.isTableMissing()))

@@ -3,7 +3,7 @@ package io.millrace.storage.replica;
 import io.millrace.coordination.log.IndexedEntry;
 import java.util.List;
 
-/** Has a replica stop at a place in its log for a moment. Called by the replica's owner thread. */
+/** Makes a replica pause at a place in its log for a moment. Called by the replica's owner thread. */
 public interface LogStop {
     /**
      * The log was read. The part set is that of the applied index, and stays so during this call.

@@ -4,7 +4,7 @@ import io.millrace.coordination.commit.BlockWindow;
 import java.time.Duration;
 
 /**
- * How often chores are done, and what they leave.
+ * How often log maintenance runs, and what it keeps.
  *
  * @param keptEntries of a log, behind the slowest live replica, so that a short absence needs no clone
  * @param maxHashes   of blocks, per table

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the copies of a table's parts on all replicas, for recovery. For any thread; each call blocks its own. */
+/** Finds the copies of a table's parts on all replicas, for part repair. For any thread; each call blocks its own. */
 public final class PartCopies {
     /**
      * What the registered replicas have, this one included.

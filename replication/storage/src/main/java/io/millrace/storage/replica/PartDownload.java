@@ -30,7 +30,7 @@ final class PartDownload {
     private boolean isSomeoneUncertain;
     private boolean canSomeoneRepair;
     private boolean hasBadCopy;
-    /** Of a transfer that gave way, which has brought at least one. */
+    /** The bytes received by a transfer that yielded; at least one. */
     private long receivedBytes;
 
     /** @param givesWay is asked after each {@link DownloadTurn} with a peer */
@@ -103,7 +103,7 @@ final class PartDownload {
         return isSomeoneUncertain;
     }
 
-    /** After a bad copy no transfer gives way: the rest of a good copy could come from the peer with the bad one, for ever. */
+    /** After a bad copy no transfer yields: the rest of a good copy could come from the peer with the bad one, for ever. */
     boolean hasBadCopy() {
         return hasBadCopy;
     }

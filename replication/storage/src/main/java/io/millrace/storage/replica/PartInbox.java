@@ -28,13 +28,13 @@ final class PartInbox {
     /** A part, and when it came into the log, by ZooKeeper's clock; negative if it has been fetched or known before. */
     private record Arrived(StoredPart part, long loggedAtMs) {}
 
-    /** @param onVisible told of each part from another node that queries see from now on: when it came into the log */
+    /** @param onVisible called for each part from another node that queries see from now on: when it came into the log */
     PartInbox(AppliedState state, LongConsumer onVisible) {
         this.state = state;
         this.onVisible = onVisible;
     }
 
-    /** A fetched and checked part; its reference passes over. */
+    /** A fetched and checked part; takes over its reference. */
     void arrived(StoredPart part, long loggedAtMs) {
         arrived.add(new Arrived(part, loggedAtMs));
     }
@@ -90,7 +90,7 @@ final class PartInbox {
         }
     }
 
-    /** No record says that what has arrived is here, so it must not stay. Any thread. */
+    /** No record names the parts that have arrived, so they must not stay. Any thread. */
     void releaseArrived() {
         for (Arrived each = arrived.poll(); each != null; each = arrived.poll()) {
             each.part().doom();

@@ -21,7 +21,7 @@ final class PeerSpeeds {
     private record Measurement(double slowness, long atNs) {}
 
     private final Ticker ticker;
-    /** Only the slow ones. */
+    /** Only the slow peers. */
     private final Map<PeerAddress, Measurement> measured = new HashMap<>();
 
     PeerSpeeds(Ticker ticker) {

@@ -11,13 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Who can be asked for parts of a table. What ZooKeeper says is good for a while: a node that comes back fetches thousands of
- * small parts, and each would cost several reads. Who fails all the same is found out by asking, and is then to be forgotten. Any
- * thread.
+ * The replicas that can be asked for parts of a table. ZooKeeper's answer is cached for a while: a node that comes back fetches thousands
+ * of small parts, and each would cost several reads. The caller must forget a peer that fails. Any thread.
  */
 final class Peers {
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
-    /** Longer: a table that grows by a part a second would be asked for anew with each of them. */
+    /** Origins are cached longer: a table that grows by a part a second would otherwise need a read for each. */
     private static final long ORIGIN_FRESH_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** A slow answer is kept so many times as long as it took, so that a slow ZooKeeper does not set the pace of fetches. */
@@ -32,7 +31,7 @@ final class Peers {
 
     private final ReplicaContext context;
     private final Map<UUID, Known> known = new ConcurrentHashMap<>();
-    /** The same of one replica: with many in a shard, to know all for each part would be reads by the square of them. */
+    /** The cache for single replicas: in a large shard, listing all for each part would cost a quadratic number of reads. */
     private final Map<Origin, Known> origins = new ConcurrentHashMap<>();
 
     Peers(ReplicaContext context) {
@@ -84,12 +83,12 @@ final class Peers {
         return here.peers();
     }
 
-    /** It did not give a part: it may be gone, or elsewhere. */
+    /** The origin did not serve a part: it may be gone, or have another address. */
     void forgetOrigin(TableReplica table, String replica) {
         origins.remove(new Origin(table.tableId(), replica));
     }
 
-    /** The next question is put to ZooKeeper. */
+    /** The next lookup reads ZooKeeper. */
     void forget(TableReplica table) {
         known.remove(table.tableId());
         origins.keySet().removeIf(origin -> origin.table().equals(table.tableId()));

@@ -4,17 +4,17 @@ import java.time.Duration;
 import java.util.function.IntSupplier;
 
 /**
- * When a replica looks for work without being told, since a notice may be lost. The more tables a node has, the less often each does.
- * Owned by the replica's thread, but for {@link #lookSoon}.
+ * When a replica polls for work, since a notification may be lost. The more tables a node has, the less often each does. Owned by the
+ * replica's thread, but for {@link #lookSoon}.
  */
 final class PollInterval {
-    /** What failed is tried again so often. */
+    /** The interval between retries after a failure. */
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final int WAITS_PER_LOOK = 5;
     private static final int TABLES_PER_SECOND_OF_WAIT = 80;
 
     private final IntSupplier tableCount;
-    /** Set by whoever knows or guesses of new entries; wakes for other reasons cost ZooKeeper nothing. */
+    /** Set when there may be new entries; wake-ups for other reasons cost ZooKeeper nothing. */
     private volatile boolean isLogDue = true;
     private long lookedAtNs;
     private boolean isIdle;
@@ -32,7 +32,7 @@ final class PollInterval {
         if (!isLogDue && nowNs - lookedAtNs < WAITS_PER_LOOK * idleWait().toNanos()) {
             return false;
         }
-        isLogDue = false; // before looking: what comes meanwhile is looked for again
+        isLogDue = false; // before the read: what arrives meanwhile causes another
         lookedAtNs = nowNs;
         return true;
     }

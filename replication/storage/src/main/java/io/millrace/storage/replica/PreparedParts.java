@@ -41,7 +41,7 @@ public final class PreparedParts implements AutoCloseable {
     private enum Fate {
         /** Certainly not in the log. */
         ABSENT,
-        /** In the log; or the table's state at an index that is known decides. */
+        /** In the log; or the table's state at a known index decides. */
         LEFT_TO_STATE,
         /** Perhaps in the log. */
         UNKNOWN
@@ -77,7 +77,7 @@ public final class PreparedParts implements AutoCloseable {
             target.table().judgeAt(logIndex, ids());
         }
 
-        /** Perhaps in the log, perhaps still to come; nobody asks again. */
+        /** The commit may be in the log or still arrive, and is not retried. */
         void settleLater() {
             target.table().settleLater(ids());
         }
@@ -96,7 +96,7 @@ public final class PreparedParts implements AutoCloseable {
     private HeldParts held = HeldParts.NONE;
     private CommitGuard guard = CommitGuard.NONE;
     private Map<BlockHash, List<TablePath>> spread = Map.of();
-    /** A drop takes the log with it that would have told of a lost reply. */
+    /** A drop deletes the log that would have shown the outcome after a lost reply. */
     private boolean isTableGone;
     /** Once step 3 of the commit is done. */
     private CommitOutcome.@Nullable Committed committed;
@@ -131,7 +131,7 @@ public final class PreparedParts implements AutoCloseable {
         return targets.stream().filter(t -> !t.parts().isEmpty()).toList();
     }
 
-    /** Names the log entries for another node to commit. From now on only its word, or a raised fence, removes the parts. */
+    /** Names the log entries for another node to commit. From now on only that node's answer, or a raised fence, removes the parts. */
     public void handOver(BiConsumer<TableReplica, TargetCommit> taker) {
         fate = Fate.UNKNOWN;
         wanted().forEach(each -> taker.accept(each.target().table(), targetCommit(each)));
@@ -204,7 +204,7 @@ public final class PreparedParts implements AutoCloseable {
         BlockCommit commit = new BlockCommit(token, ledgers, allTargets(), others, guard.and(held), spread);
         CommitOutcome outcome;
         long startNs = context.ticker().nanoTime();
-        fate = Fate.UNKNOWN; // also when an error, or a failure that nobody foresaw, comes out of the middle of it
+        fate = Fate.UNKNOWN; // also if an error or an unforeseen failure interrupts the commit
         try {
             outcome = context.committer().commit(commit, () -> requireRegistered(wanted)); // step 3
         } catch (TruncatedOutcomeException e) {
@@ -212,7 +212,7 @@ public final class PreparedParts implements AutoCloseable {
             judgeLater(wanted, e.decidedBy());
             throw e;
         } catch (SupersededException e) {
-            // Unknown: the process that is the node now may have read an earlier try of this commit in the log.
+            // The outcome is unknown: the process that superseded this one may have read an earlier try of this commit in the log.
             context.faults().fault("committing insert " + token, e);
             throw e;
         } catch (RetriableException | RequestTooLargeException e) {
@@ -276,7 +276,7 @@ public final class PreparedParts implements AutoCloseable {
         return Stream.concat(wanted().stream().map(this::targetCommit), held.targets().stream()).toList();
     }
 
-    /** Of the own and the held targets; empty unless the rows are known to be in their tables. All shards agree on a duplicate. */
+    /** The results of all targets, also remote ones; empty unless the rows are known to be stored. All shards agree on a duplicate. */
     public Map<String, TargetResult> resultsByViewPath(CommitOutcome outcome) {
         List<? extends TargetResult> results = resultsOf(outcome);
         List<TargetCommit> all = allTargets();
@@ -365,8 +365,8 @@ public final class PreparedParts implements AutoCloseable {
     }
 
     /**
-     * A table that is not entered under its path yet, or no more, must not write to whatever log is there; and when it is
-     * attached again, what was prepared before is judged by what the log has then. One that is stranded would never show the rows.
+     * A table that is not registered under its path yet, or no longer, must not write to whatever log is there; and when it is attached
+     * again, what was prepared before is judged by what the log has then. One that is stranded would never show the rows.
      */
     private static void requireRegistered(List<OfTarget> wanted) {
         String why = whyNotRegistered(wanted);
@@ -375,7 +375,7 @@ public final class PreparedParts implements AutoCloseable {
         }
     }
 
-    /** Empty if all are. */
+    /** Empty if all are registered. */
     private static String whyNotRegistered(List<OfTarget> wanted) {
         for (OfTarget t : wanted) {
             ReplicaSummary view = t.target().table().view();
@@ -421,7 +421,7 @@ public final class PreparedParts implements AutoCloseable {
         }
     }
 
-    /** Only ZooKeeper knows of a commit that is not applied here. If it returns without it, the rows will never show. */
+    /** Only ZooKeeper knows of a commit that is not applied here. If ZooKeeper comes back without it, the rows will never show. */
     private void requireStillLogged(List<OfTarget> wanted) {
         try {
             context.fence()

@@ -6,7 +6,7 @@ import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.table.Tables;
 import java.time.Duration;
 
-/** Step 4 of following: tells the other replicas how far this one is. Owned by the replica's thread. */
+/** Step 4 of following: publishes how far this one is. Owned by the replica's thread. */
 final class ProgressPublisher {
     private static final long INTERVAL_NS = Duration.ofSeconds(1).toNanos();
 

@@ -105,7 +105,7 @@ public final class ReplicaChanges {
 
     /** Whether these blocks are applied, and all their rows are verified and synced here. Both bounds are included. Never blocks. */
     public boolean holds(long firstBlock, long lastBlock) {
-        // A replica that is behind reads the log at once: its watch may be lost, and every insert would wait for its next look.
+        // A replica that is behind reads the log at once: its watch may be lost, and every insert would wait for its next poll.
         boolean isApplied = replica.view().appliedIndex() >= lastBlock
                 || replica.awaitApplied(lastBlock, replica.deadline(Duration.ZERO));
         return isApplied && replica.storage().index().holds(firstBlock, lastBlock);

@@ -18,7 +18,7 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /**
- * What all replicas of a node share. Owned by whoever made the pieces.
+ * What all replicas of a node share. Owned by the creator of its components.
  *
  * @param clock   for people only
  * @param partIds new ones, never the same twice in a cluster
@@ -27,7 +27,7 @@ public record ReplicaContext(PartStore store, Znodes znodes, WriterFence fence, 
         Ephemerals ephemerals, Members members, PartTransfers transfers, Ticker ticker, Threads threads,
         InstantSource clock, Supplier<PartId> partIds, Failpoints failpoints, FaultHandler faults,
         ReplicaMeters meters, Loops loops) {
-    /** Nobody watches. */
+    /** Without metrics. */
     public ReplicaContext(PartStore store, Znodes znodes, WriterFence fence, Committer committer,
             Ephemerals ephemerals, Members members, PartTransfers transfers, Ticker ticker, Threads threads,
             InstantSource clock, Supplier<PartId> partIds, Failpoints failpoints, FaultHandler faults) {

@@ -14,7 +14,7 @@ public final class ReplicaFailpoints {
     public static final String BEFORE_READ = "follow.1.before";
     /** Before a batch of entries becomes durable. */
     public static final String BEFORE_APPLY = "follow.2.before";
-    /** After it, before anybody is told. */
+    /** After it, before anybody is notified. */
     public static final String AFTER_APPLY = "follow.2.after";
     /** Before a part is asked for. */
     public static final String BEFORE_FETCH = "follow.3.before";

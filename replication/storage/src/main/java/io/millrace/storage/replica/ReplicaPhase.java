@@ -5,7 +5,7 @@ import java.util.Set;
 
 /** What a replica is doing. */
 public enum ReplicaPhase {
-    /** Entering itself in ZooKeeper. */
+    /** Registering itself in ZooKeeper. */
     REGISTERING,
     /** Following the log. */
     FOLLOWING,

@@ -11,7 +11,7 @@ import io.millrace.coordination.znode.Watch;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a running replica holds in ZooKeeper: its sign of life and its watch on the log. Owned by the replica's thread. */
+/** What a running replica holds in ZooKeeper: its liveness znode and its watch on the log. Owned by the replica's thread. */
 final class ReplicaPresence {
     private final ReplicaSpec spec;
     private final ReplicaContext context;

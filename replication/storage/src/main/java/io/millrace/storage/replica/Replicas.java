@@ -113,7 +113,7 @@ public final class Replicas implements AutoCloseable {
             Task running = thread;
             try {
                 if (running != null && !running.join(STOP_TIMEOUT)) {
-                    // It waits for ZooKeeper at most its operation time-out, then sees the flag.
+                    // The thread waits for ZooKeeper at most for its operation timeout, then sees the flag.
                     LOG.warn("Replica of {} is still busy after {}; it will stop in the background", replica.path(),
                             STOP_TIMEOUT);
                 }
@@ -232,7 +232,7 @@ public final class Replicas implements AutoCloseable {
         return context.store().room();
     }
 
-    /** What other nodes may take. */
+    /** What this node serves to other nodes. */
     public TransferSource source() {
         return new TransferSource() {
             @Override

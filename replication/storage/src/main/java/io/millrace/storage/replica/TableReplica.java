@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One table's replica on this node. Its owner thread {@code replica-<table>} runs {@link #doWork}; everything public but that
- * is for any thread. This is the order in which things are done; what is durable stands in {@link AppliedState}.
+ * One table's replica on this node. Its owner thread {@code replica-<table>} runs {@link #doWork}; everything public but that is for any
+ * thread. This class orders the steps; the durable state is in {@link AppliedState}.
  */
 public final class TableReplica {
     private static final Logger LOG = LoggerFactory.getLogger(TableReplica.class);
@@ -49,7 +49,7 @@ public final class TableReplica {
     private final LogReader reader;
     private final ReplicaRegistry registry;
     private final Signal wakes;
-    /** How often it had rung when the owner last began to look. */
+    /** How often the signal had been raised when the owner began its last round. */
     private long wakesSeen;
     private final Signal applied;
     private final AppliedState state;
@@ -200,7 +200,7 @@ public final class TableReplica {
         }
     }
 
-    /** Makes the owner look at once. */
+    /** Makes the owner thread run a round at once. */
     void wake() {
         wakes.raise();
     }
@@ -220,7 +220,7 @@ public final class TableReplica {
         wake();
     }
 
-    /** A fetched and checked part; its reference passes over. */
+    /** A fetched and checked part; takes over its reference. */
     void arrived(StoredPart part, long loggedAtMs) {
         inbox.arrived(part, loggedAtMs);
         if (phase == ReplicaPhase.CLOSED) {
@@ -249,7 +249,7 @@ public final class TableReplica {
         lastError = error;
     }
 
-    /** Waits until it was woken since {@link #doWork} began to look, or it is time to look anyway. */
+    /** Waits for a wake-up since {@link #doWork} last began, or until the next poll is due. */
     void await() throws InterruptedException {
         wakes.awaitBeyond(wakesSeen, pace.nextWait());
     }
@@ -298,7 +298,7 @@ public final class TableReplica {
             pace.setIdle(true);
             return 0;
         } catch (CorruptionException e) {
-            // This table stands still and says so; the others go on, and a later look may find it mended.
+            // This table stalls and reports it; the others go on, and a later round may find it repaired.
             if (!lastError.equals(e.getMessage())) {
                 LOG.error("Replica of {} cannot go on: {}", spec.path(), e.getMessage(), e);
             }
@@ -312,7 +312,7 @@ public final class TableReplica {
     }
 
     private int register() {
-        // Before anything is created: an empty log in its place would have every index again that was applied here.
+        // Before anything is created: an empty log in its place would reuse every index that was applied here.
         Optional<String> missing = standing.findMissingTable();
         if (missing.isPresent()) {
             giveUp(missing.get());
@@ -343,7 +343,7 @@ public final class TableReplica {
         become(ReplicaPhase.GONE, why);
     }
 
-    /** An index is published only after it is durable, so a disk that is behind its own is not the one that was here before. */
+    /** An index is published only after it is durable, so a disk that is behind its published index is not the one that was here before. */
     private void noteOlderDisk(long publishedIndex) {
         long appliedIndex = state.progress().appliedIndex();
         if (appliedIndex == TableLog.START || appliedIndex >= publishedIndex) {
@@ -352,7 +352,7 @@ public final class TableReplica {
         LOG.warn("The data directory is an older copy: replica {} of {} had applied its log up to {}, and is at {} now."
                 + " The parts in between must come from other replicas or from Kafka", spec.replica(), spec.path(),
                 publishedIndex, appliedIndex);
-        // Without the entries in between it may have nobody to clone, and must stay readable.
+        // Without the entries in between it may have no replica to clone, and must stay readable.
         if (!standing.awaitsPeer()) {
             firstFill.refill(publishedIndex);
         }

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepared parts of one table about which its state is to decide: they go as soon as it is of a log index that decides, and
- * does not name them. Any thread adds; the replica's owner judges.
+ * Prepared parts of one table whose outcome is open. They are deleted once the replica has applied the deciding log index and its part set
+ * does not name them. Any thread adds; the replica's owner thread decides.
  */
 final class UndecidedParts {
     private static final Logger LOG = LoggerFactory.getLogger(UndecidedParts.class);
@@ -32,7 +32,7 @@ final class UndecidedParts {
     private final TableLog log;
     private final Queue<Decided> decided = new ConcurrentLinkedQueue<>();
     private final Queue<List<PartId>> unknown = new ConcurrentLinkedQueue<>();
-    /** Prepared by an earlier run, the log not yet read to its end; null once it was. Of the owner's thread. */
+    /** Prepared by an earlier run, the log not yet read to its end; null once it was. Owner thread only. */
     private @Nullable Set<PartId> leftovers;
 
     /** The log names the parts at an index or below, or never will. */
@@ -56,7 +56,7 @@ final class UndecidedParts {
     }
 
     /**
-     * What an earlier run, or this one before the table was detached, has prepared and the log does not name so far. On the owner's
+     * Judges what an earlier run, or this one before the table was detached, has prepared and the log does not name so far. On the owner's
      * thread, at the log's end.
      */
     void judgeLeftovers() {
@@ -98,10 +98,10 @@ final class UndecidedParts {
     }
 
     /**
-     * Removes what is prepared still although the state is of a later time: it was not committed, or was dropped before it was
-     * ever applied here, so that a clone's state does not name it, and no entry that is still to come will. On the owner's thread.
+     * Removes a part that is still prepared although the applied index is past its deciding index: it was not committed, or was dropped
+     * before it was ever applied here, so neither a clone's state nor a later entry names it. On the owner's thread.
      *
-     * @param deadline asked for only when ZooKeeper has to be
+     * @param deadline asked for only when ZooKeeper has to be read
      */
     void judge(long appliedIndex, Supplier<Deadline> deadline) {
         settle(deadline);
@@ -113,7 +113,7 @@ final class UndecidedParts {
         }
     }
 
-    /** A raised fence ends what is on its way; then the log's end, as it is now, decides. */
+    /** Raising the fence stops commits in flight; then the log up to its present end decides. */
     private void settle(Supplier<Deadline> deadline) {
         if (unknown.isEmpty()) {
             return;

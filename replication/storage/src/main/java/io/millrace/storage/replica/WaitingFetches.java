@@ -10,11 +10,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The fetches that no thread holds, in one line for each table. Tables share the threads, so that the backlog of one does not
- * hold up the others. Guarded by the monitor of the {@link FetchQueue}.
+ * The fetches that no thread holds, in one queue for each table. Tables share the threads, so that the backlog of one does not hold up the
+ * others. Guarded by the monitor of the {@link FetchQueue}.
  */
 final class WaitingFetches {
-    /** No line is empty. The table that was served last is last. */
+    /** No queue is empty. The table that was served last is last. */
     private final SequencedMap<TableReplica, NavigableSet<Fetch>> lines = new LinkedHashMap<>();
 
     void add(Fetch fetch) {

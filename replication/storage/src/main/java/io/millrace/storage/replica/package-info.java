@@ -31,8 +31,8 @@
  * <pre>
  * 1. Read the entries above the applied index.
  * 2. Apply them in order: one synced batch of part set, applied index and state hash; then the new snapshot is visible.
- * 3. Queue what is known but not here. The tables take turns at the fetchers. These take a part from its origin, unless that is
- *    slow or away, else from another live replica; they check it, and hand it to the owner thread, which makes it local.
+ * 3. Queue what is known but not here. The tables share the fetchers in turn. These take a part from its origin, unless that is
+ *    slow or unreachable, else from another live replica; they check it, and hand it to the owner thread, which makes it local.
  * 4. Publish applied index and state hash.
  * </pre>
  *
@@ -46,28 +46,28 @@
  * <h2>Failpoints</h2> {@link io.millrace.storage.replica.ReplicaFailpoints}, and commit.3 for the multi. Those named
  * insert.3 follow the multi: they enclose the wait for step 4.
  *
- * <h2>Guarantees</h2> Entries are applied strictly in order, each once. A part is visible only after its bytes were checked. A
- * part that the log names is on disk here, or known and being fetched, whatever crashed when. A part that is prepared goes when the
- * log certainly does not name it, or names it no more; where whoever committed it has given up without knowing the outcome, the
- * owner thread raises the fence, so that nothing of it is still to come, and waits until the state is of the log's end of then.
+ * <h2>Guarantees</h2> Entries are applied strictly in order, each once. A part is visible only after its bytes were checked. A part that
+ * the log names is on disk here, or known and being fetched, after any crash. A prepared part is deleted when the log certainly does not
+ * name it, or no longer does. If its committer gave up without knowing the outcome, the owner thread raises the fence, so that the commit
+ * cannot arrive later, and waits until it has applied the log up to where it ended then.
  *
  * <p>A replica follows only the log that it has applied so far; see {@code LogComparison} and {@link io.millrace.coordination.zkrecovery}.
  *
- * <h2>Cold parts</h2> Of a cold part, step 3 fetches the tail, from its disk and on threads of its own. No replica is asked for such a
- * part or gives it, so it is never unavailable or lost. While neither its tail nor a whole cover is here, the replica is not {@linkplain
- * io.millrace.storage.replica.FirstFill#isReadable readable}; it takes inserts all the same.
+ * <h2>Cold parts</h2> For a cold part, step 3 fetches the file tail, from its disk and on threads of its own. No replica is asked for such
+ * a part or serves it, so it is never unavailable or lost. While neither its tail nor a whole cover is here, the replica is not
+ * {@linkplain io.millrace.storage.replica.FirstFill#isReadable readable}; it takes inserts all the same.
  *
- * <h2>Damaged parts</h2> Whoever meets a damage, reading, serving or scrubbing (see {@link
- * io.millrace.storage.replica.Scrub}), makes the owner thread record the part as known, which takes it out of what queries
- * see, and queue it to be fetched. While no replica gives a good copy the table's last error names the part, and the queue has
- * it; it is asked for until one comes, or {@code storage.partrepair} replaces it. When all replicas say, several times in a row,
- * that they have no good copy, and it cannot be made again, it is reported as lost.
+ * <h2>Damaged parts</h2> A thread that finds damage while reading, serving or scrubbing (see {@link io.millrace.storage.replica.Scrub})
+ * makes the owner thread record the part as known, which takes it out of what queries see, and queue it to be fetched. While no replica
+ * serves a good copy the table's last error names the part, and the queue has it; it is asked for until one comes, or
+ * {@code storage.partrepair} replaces it. When all replicas say, several times in a row, that they have no good copy, and it cannot be made
+ * again, it is reported as lost.
  *
  * <h2>After a crash</h2>
  *
  * <ul>
- * <li>In step 1 of the commit: files without a record go at the next start; prepared parts that the log does not name go once the
- * log has been read to its end by a fenced reader, for then it never will name them.
+ * <li>In step 1 of the commit: files without a record are deleted at the next start; prepared parts that the log does not name are deleted
+ * once the log has been read to its end by a fenced reader, for then it never will name them.
  * <li>In step 3: the outcome is in the log, and the same reading finds it.
  * <li>Between steps 3 and 4: the next start applies the entry, and the parts it names are prepared here.
  * <li>In following: the batch is whole or absent; publishing is repeated. A half-received file is resumed or fetched anew.

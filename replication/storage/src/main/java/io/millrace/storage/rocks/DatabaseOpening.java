@@ -42,7 +42,7 @@ public final class DatabaseOpening {
         }
     }
 
-    /** Without that file RocksDB would start a new database, and the parts of the old one would go as nobody's. */
+    /** Without that file RocksDB would start a new database, and the parts of the old one would be deleted as orphans. */
     private static void requireCurrent(Path path) throws IOException {
         if (!Files.isDirectory(path) || Files.exists(path.resolve("CURRENT"))) {
             return;

@@ -45,7 +45,7 @@ final class DirectoryLock implements AutoCloseable {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            return null; // this very process
+            return null; // locked by this same process
         }
     }
 

@@ -25,7 +25,7 @@ public final class DiskException extends RetriableException {
         return Optional.empty();
     }
 
-    /** False if the process lacks a permission, which takes a person. */
+    /** False if the process lacks a permission, which an operator must fix. */
     public boolean mayPass() {
         return !(getCause() instanceof AccessDeniedException);
     }

@@ -98,7 +98,7 @@ final class IngestedFiles {
             return false;
         } catch (RuntimeException e) {
             if (e instanceof RetriableException && Files.exists(file)) {
-                return false; // not for good
+                return false; // the failure is not permanent
             }
             LOG.error("part {}: the database cannot read its file, removing it: {}", part, e.getMessage());
             delete(List.of(part));

@@ -44,7 +44,7 @@ public final class NativeLibrary {
                         e.toString());
             }
         }
-        RocksDB.loadLibrary(); // nothing, if it is there
+        RocksDB.loadLibrary(); // does nothing if it is loaded
         isLoaded = true;
     }
 
@@ -54,7 +54,7 @@ public final class NativeLibrary {
                 .anyMatch(each -> !each.isEmpty() && Files.exists(Path.of(each, name)));
     }
 
-    /** Writes the one for this machine into {@code directory}, which is created if need be; a file of before is replaced at once. */
+    /** Writes the library for this machine into {@code directory}, which is created if need be; an existing file is replaced at once. */
     public static Path unpack(Path directory) throws IOException {
         Files.createDirectories(directory);
         Path file = directory.resolve(System.mapLibraryName(Environment.getSharedLibraryName("rocksdb")));

@@ -7,11 +7,11 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What RocksDB tells of itself without being made to count. Any thread, inside the store's gate. */
+/** The metrics that RocksDB provides without statistics enabled. Any thread, inside the store's gate. */
 record RocksGauges(Database database) {
     private static final Logger LOG = LoggerFactory.getLogger(RocksGauges.class);
 
-    /** @param gate lets a question in, or answers {@link Double#NaN} when the store is closed */
+    /** @param gate admits a reading, or answers {@link Double#NaN} when the store is closed */
     static void register(Database database, Meters meters, UnaryOperator<DoubleSupplier> gate) {
         RocksGauges gauges = new RocksGauges(database);
         register(meters, gate, "millrace_rocksdb_memtable_bytes", "Memory of RocksDB's write buffers.",

@@ -23,8 +23,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blocks of one column in a file of {@link SstTable}, read past RocksDB, which can only decompress a block as a whole. It holds no open
- * file. Immutable.
+ * The blocks of one column in a file of {@link SstTable}, read without RocksDB, which can only decompress a block as a whole. It holds no
+ * open file. Immutable.
  */
 final class SstColumn implements ChunkStarts {
     /** Larger ones are left to RocksDB, which keeps them in its cache. */

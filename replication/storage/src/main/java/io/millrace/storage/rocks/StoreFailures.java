@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** What went wrong below, as what the caller may do about it. For media. */
+/** Translates a medium's low-level failures into exceptions that say what the caller may do. */
 public final class StoreFailures {
-    /** With less than a written stretch, writing fails. */
+    /** With less free space than one buffered write, writing fails. */
     private static final long FULL_BELOW_BYTES = 1 << 20;
 
     private final String place;
@@ -52,7 +52,7 @@ public final class StoreFailures {
         };
     }
 
-    /** Whether the database only had no time for a write. */
+    /** Whether the database was only too busy for a write. */
     static boolean isPassing(RocksDBException e) {
         return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
     }
@@ -81,7 +81,7 @@ public final class StoreFailures {
                 noSpace, e);
     }
 
-    /** The JDK does not tell a full disk from a broken one. */
+    /** The JDK does not distinguish a full disk from a broken one. */
     private boolean isFull() {
         try {
             return free.get() < FULL_BELOW_BYTES;

@@ -39,7 +39,7 @@ final class StoreQuota {
     }
 
     /**
-     * Asks for room.
+     * Reserves space.
      *
      * @throws IOException when there is too little
      */

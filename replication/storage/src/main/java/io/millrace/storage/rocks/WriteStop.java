@@ -28,7 +28,7 @@ final class WriteStop {
         return Optional.ofNullable(torn != null ? torn : ofRocksDb);
     }
 
-    /** Asks with a write of nothing, which touches no file. RocksDB's Java listener does not know all reasons of a stop. */
+    /** Probes with an empty write, which touches no file. RocksDB's Java listener does not know all reasons of a stop. */
     Optional<RuntimeException> check() {
         try (WriteBatch nothing = new WriteBatch()) {
             database.db().write(database.probing(), nothing);

@@ -1,5 +1,5 @@
 /**
- * The medium of production: a directory with one RocksDB. This is the only user of RocksDB. The package {@code storage.store}
+ * The medium used in production: a directory with one RocksDB. This is the only user of RocksDB. The package {@code storage.store}
  * describes the layout.
  */
 @NullMarked

@@ -45,7 +45,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
-/** The client of one bucket, and its failures in our words. For any thread. */
+/** The client of one bucket, which translates the SDK's failures. For any thread. */
 final class Bucket implements AutoCloseable {
     private static final String CONFLICT = "ConditionalRequestConflict";
     private static final String DAMAGED = "BadDigest";
@@ -73,7 +73,7 @@ final class Bucket implements AutoCloseable {
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .addPlugin(LegacyMd5Plugin.create())
                 .httpClientBuilder(http(address, options.egress()).socketTimeout(limits.silence()))
-                // A socket's timeout does not end a write that nobody takes.
+                // A socket's timeout does not end a write that the peer does not read.
                 .overrideConfiguration(all -> all.retryStrategy(retries(limits, Set.of(CONFLICT, DAMAGED)))
                         .headers(options.isRequesterPays() ? Map.of("x-amz-request-payer", List.of("requester"))
                                 : Map.of())

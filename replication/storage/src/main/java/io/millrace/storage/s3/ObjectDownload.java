@@ -39,7 +39,7 @@ final class ObjectDownload extends InputStream {
         this.endExclusive = range.wantedEndExclusive();
     }
 
-    /** Of a body that has just come. */
+    /** The range of a body that has just arrived. */
     private AnsweredRange answered(long askedEndExclusive) {
         try {
             return AnsweredRange.of(position, askedEndExclusive, body.response().contentRange(),

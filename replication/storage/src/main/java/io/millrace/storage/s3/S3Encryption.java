@@ -13,7 +13,7 @@ public record S3Encryption(Map<String, String> headers, Optional<String> refusal
     public static final String HEADER = "x-amz-server-side-encryption";
     public static final String KMS_KEY_HEADER = HEADER + "-aws-kms-key-id";
     public static final String KMS = "aws:kms";
-    /** As the bucket has it. */
+    /** The bucket's default encryption. */
     public static final S3Encryption DEFAULT = of(Map.of());
 
     public S3Encryption {

@@ -5,7 +5,7 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 
 /**
- * How patient a store is, and how it divides its work.
+ * A store's retries and timeouts, and how it divides its work.
  *
  * @param tries      of each request, and of a download that brings no further byte
  * @param firstPause before the second try, at most. It doubles from try to try, up to a hundred times this
@@ -19,7 +19,7 @@ public record S3Limits(int tries, Duration firstPause, Duration silence, int pie
     /** The pauses add up to about half a minute. */
     public static final S3Limits USUAL = new S3Limits(10, Duration.ofMillis(200), Duration.ofSeconds(30), 8 << 20,
             1000);
-    /** For cold parts. The pauses add up to 13 seconds at most, so that a query learns the cause before its own patience ends. */
+    /** For cold parts. The pauses add up to 13 seconds at most, so that a query learns the cause before its own timeout. */
     public static final S3Limits OF_A_DISK = new S3Limits(8, Duration.ofMillis(100), Duration.ofSeconds(30), 8 << 20,
             1000);
 

@@ -1,6 +1,6 @@
 package io.millrace.storage.s3;
 
-/** Who a client of S3 is. */
+/** The credentials of an S3 client. */
 public sealed interface S3Login {
     /** @param sessionToken empty unless the keys are temporary */
     record Keys(String accessKeyId, String secretKey, String sessionToken) implements S3Login {

@@ -216,7 +216,7 @@ public final class S3Store implements ObjectStore {
     }
 
     private List<MultipartUpload> uploads(String asked, String start) {
-        // Keys that may not list uploads leave them to the bucket's lifecycle rule.
+        // Credentials that may not list uploads leave them to the bucket's lifecycle rule.
         return bucket.callUnless(403, "list the uploads of", start,
                 s3 -> s3.listMultipartUploadsPaginator(of -> of.bucket(bucket.name()).prefix(asked))
                         .uploads()

@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 /** An object on its way: one request if it fits into one piece, else a multipart upload. For one thread. */
 final class Upload implements ObjectWriter {
     private static final Logger LOG = LoggerFactory.getLogger(Upload.class);
-    /** The store is likely to be away when an upload is given up. */
+    /** The store is likely to be unreachable when an upload is given up. */
     private static final Duration ABORT_WITHIN = Duration.ofSeconds(5);
     private static final String TAKEN = "somebody else has written it meanwhile";
 
@@ -30,7 +30,7 @@ final class Upload implements ObjectWriter {
     private final S3Limits limits;
     private final long expectedBytes;
     private final boolean mustBeNew;
-    /** Tells its own object from another's, and from an earlier one. */
+    /** Distinguishes this upload's object from another writer's, and from an earlier one. */
     private final Map<String, String> mark = Map.of("millrace-writer", UUID.randomUUID().toString());
     private final List<CompletedPart> pieces = new ArrayList<>();
     private byte[] piece;

@@ -13,8 +13,8 @@
  * without the condition, which cannot tell apart two writers of the same moment.</li>
  * <li>A 200 may have an error in its body, or an empty body. A completion counts only with its ETag, or if the object is then found
  * with the writer's mark in its metadata. A page of a listing must say that it is the last, or name the next.</li>
- * <li>503 (SlowDown), 500, timeouts and broken connections may pass. The client repeats them with growing pauses, so a request may be
- * applied twice: a repeated completion finds no upload, and a repeated conditional write finds its own object.</li>
+ * <li>503 (SlowDown), 500, timeouts and broken connections may be transient. The client retries them with growing pauses, so a request may
+ * be applied twice: a repeated completion finds no upload, and a repeated conditional write finds its own object.</li>
  * <li>A range that begins at or after the end gives 416. Any other answer says in {@code Content-Range} which bytes it has, or is the
  * whole object. Both are checked.</li>
  * <li>A missing key gives 404, but 403 to a caller that may not list the bucket.</li>

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 public interface Intake {
     /**
      * @param quorums of the targets' tables, each once
-     * @param check   runs after each pledge is taken and before it is given; throws a RetriableException if this shard no longer takes
+     * @param check   runs after each fence token is taken and before it is given; throws a RetriableException if this shard no longer takes
      *                the rows. It must not keep them in memory
      */
     record Taken(List<InsertTarget> targets, List<TableQuorum> quorums, Runnable check) {}

@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
 /** The writer's side of the call to one shard. Owned by the inserting thread. */
 final class Participant {
     private static final Logger LOG = LoggerFactory.getLogger(Participant.class);
-    /** For connecting, and for the holder to catch up with the DDL log. */
+    /** For connecting, and for the participant to catch up with the DDL log. */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
-    /** For a holder that lives, but whose disk or ZooKeeper does not answer. */
+    /** For a participant that lives, but whose disk or ZooKeeper does not answer. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration CANCEL_CHECK = Duration.ofMillis(200);
 
@@ -43,13 +43,13 @@ final class Participant {
     private final List<String> refusals = new ArrayList<>();
     private final List<ShardCommitMessage.Held> held = new ArrayList<>();
     private @Nullable PeerCall call;
-    /** Of the present call; set by a thread of the network. */
+    /** Whether the present call is broken; set by a network thread. */
     private AtomicBoolean isBroken = new AtomicBoolean();
     /** Sent, and not prepared yet. */
     private @Nullable ShardRows pending;
     private @Nullable FenceToken pledge;
     private boolean isPledgeStale;
-    /** The outcome, until the holder has applied it. */
+    /** The outcome, until the participant has applied it. */
     private ShardCommitMessage.@Nullable Apply unapplied;
     /** Whether an answer is still to come. */
     private boolean isAsked;
@@ -113,7 +113,7 @@ final class Participant {
         refusals.add(String.valueOf(why.getMessage()));
         release(true);
         if (pledge != null) {
-            untried.clear(); // the earlier rows are not here any more
+            untried.clear(); // the rows that were sent earlier are no longer in memory
         }
     }
 
@@ -142,9 +142,9 @@ final class Participant {
     }
 
     /**
-     * For the next try of the commit. The pledge of a holder that has died stays good, but nobody could read its rows.
+     * For the next try of the commit. The fence token of a participant that has died stays valid, but nobody could read its rows.
      *
-     * @throws StaleBlockException the holder is lost, or cannot answer for its parts any more
+     * @throws StaleBlockException the participant is lost, or cannot answer for its parts any more
      */
     ZnodeOp check() {
         if (isBroken.get()) {
@@ -161,12 +161,12 @@ final class Participant {
         return Objects.requireNonNull(pledge).check();
     }
 
-    /** If that is the znode of its pledge, the next try has a new one. */
+    /** If the failed znode is that of its fence token, the next try gets a new token. */
     void failed(String path) {
         isPledgeStale |= Objects.requireNonNull(pledge).check().path().equals(path);
     }
 
-    /** The next try asks whether the pledge is still good. */
+    /** The next try asks whether the fence token is still valid. */
     void doubt() {
         isPledgeStale = true;
     }
@@ -207,7 +207,7 @@ final class Participant {
                 why.getMessage());
     }
 
-    /** Throws what the holder met, or a {@link PeerLostException}. */
+    /** Throws the participant's failure, or a {@link PeerLostException}. */
     ShardCommitMessage ask(ShardCommitMessage question) {
         tell(question);
         return answer();
@@ -237,12 +237,12 @@ final class Participant {
             }
             meanwhile.run();
         }
-        from.close(); // a late answer must not be taken for that to the next question
+        from.close(); // a late answer must not be taken for the answer to the next request
         throw new PeerLostException(
                 "node " + from.peer() + " has not answered within " + ANSWER_TIMEOUT.toSeconds() + " s");
     }
 
-    /** See {@link HeldParts#release}. A holder that is not told raises its fence, which is safe but delays other commits. */
+    /** See {@link HeldParts#release}. A participant that is not notified raises its fence, which is safe but delays other commits. */
     void release(boolean isAbsent) {
         PeerCall ended = call;
         call = null;
@@ -250,7 +250,7 @@ final class Participant {
             return;
         }
         try (ended) {
-            // While rows are under way the holder would take the word for one of them.
+            // While rows are being sent, the participant would take this message for rows.
             if (isAbsent && !isCommitted && !isSending) {
                 ended.send(ShardCommitCodec.encode(new ShardCommitMessage.Discard()));
             }

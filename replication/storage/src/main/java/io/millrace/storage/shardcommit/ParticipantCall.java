@@ -22,11 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The holder's side of one call: steps 2, 4 and 6. Owned by the call's thread. */
+/** The participant's side of one call: steps 2, 4 and 6. Owned by the call's thread. */
 public final class ParticipantCall {
     public static final String SERVICE = "hold";
 
-    /** A writer that is gone is found by the call itself. One that lives may wait for ZooKeeper, or be a long refresh. */
+    /** A writer that is gone is detected by the call itself. A live one may wait for ZooKeeper, or be a long refresh. */
     private static final Duration SILENCE = Duration.ofDays(1);
     /** A table that was just created is not registered at once. */
     private static final Duration REGISTRATION = Duration.ofSeconds(3);
@@ -49,7 +49,7 @@ public final class ParticipantCall {
         this.intake = intake;
     }
 
-    /** Makes this node hold parts for the writers of other shards. */
+    /** Makes this node prepare parts for the writers of other shards. */
     public static void serve(PeerCalls calls, BlockInserter inserter, Intake intake) {
         calls.serve(SERVICE, call -> new ParticipantCall(call, inserter, intake).run());
     }
@@ -101,7 +101,7 @@ public final class ParticipantCall {
     private ShardCommitMessage act(ShardCommitMessage asked) {
         switch (asked) {
             case ShardCommitMessage.Renew() -> {
-                // In this order: whoever judges the parts of a table that closes later raises the fence above the pledge.
+                // In this order: if a table closes later, the fence is raised above this token before its parts are judged.
                 FenceToken pledge = context.fence().renewedPledge();
                 batches.forEach(batch -> batch.parts().requireRegistered());
                 batches.forEach(batch -> batch.check().run());
@@ -124,7 +124,7 @@ public final class ParticipantCall {
 
     // step 2
     private ShardCommitMessage prepare(String token) {
-        FenceToken pledge = context.fence().pledge(); // before the tables are looked at, as for a new one
+        FenceToken pledge = context.fence().pledge(); // before the tables are checked, as for a renewed token
         Intake.Taken taken = intake.take(this::receive);
         taken.check().run();
         context.failpoints().reach(ShardCommitFailpoints.BEFORE_PREPARE);

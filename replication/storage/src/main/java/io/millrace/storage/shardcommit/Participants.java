@@ -32,18 +32,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writer's side of one commit: its calls to all holders. {@link #send} each shard's rows, prepare the own, {@link #awaitPrepared}, and
- * give it to {@link PreparedParts#alsoCommit(HeldParts)}, which does the rest. Until then, end it with {@link #release}. Owned by the
- * inserting thread.
+ * The writer's side of one commit: its calls to all participants. {@link #send} each shard's rows, prepare the local ones,
+ * {@link #awaitPrepared}, and give it to {@link PreparedParts#alsoCommit(HeldParts)}, which does the rest. Until then, end it with
+ * {@link #release}. Owned by the inserting thread.
  */
 public final class Participants implements HeldParts {
     private final ReplicaContext context;
     private final PeerCalls calls;
     private final String token;
     private final SortedMap<String, Participant> holders = new TreeMap<>();
-    /** Null until the quorum is begun, and then those that have not confirmed it. */
+    /** Null until the quorum is begun, and then the participants that have not confirmed it. */
     private @Nullable Deque<Participant> withoutCopies;
-    /** The checks of tables that ZooKeeper seems to have in another life than their holders. */
+    /** The checks of tables that ZooKeeper seems to have in another incarnation than their participants. */
     private final Map<String, Participant> lives = new HashMap<>();
     private @Nullable StaleBlockException stale;
 
@@ -58,7 +58,7 @@ public final class Participants implements HeldParts {
      * Step 1. More rows for the same shard may follow after {@link #awaitPrepared}.
      *
      * @throws ShardAwayException no replica takes them
-     * @throws UserException      the holder refuses them, as it would refuse an insert of its own
+     * @throws UserException      the participant refuses them, as it would refuse an insert of its own
      */
     public void send(ShardRows rows) {
         context.failpoints().reach(ShardCommitFailpoints.BEFORE_SEND);
@@ -66,7 +66,7 @@ public final class Participants implements HeldParts {
         context.failpoints().reach(ShardCommitFailpoints.AFTER_SEND);
     }
 
-    /** Waits for step 2 of all holders. Throws as {@link #send}. Afterwards no row is kept here. */
+    /** Waits for step 2 of all participants. Throws as {@link #send}. Afterwards no row is kept here. */
     public void awaitPrepared() {
         holders.values().forEach(Participant::awaitPrepared);
         reach(ShardCommitFailpoints.BEFORE_COMMIT);
@@ -115,8 +115,8 @@ public final class Participants implements HeldParts {
     }
 
     /**
-     * Step 3 for a transaction that the caller sends: the entries and new pledges. Ask before each try. The holders are not told the
-     * outcome, and end with step 6.
+     * Step 3 for a transaction that the caller sends: the entries and new fence tokens. Ask before each try. The participants are not sent
+     * the outcome, and end with step 6.
      */
     public List<ZnodeOp> plan() {
         List<ZnodeOp> ops = new ArrayList<>();
@@ -133,7 +133,7 @@ public final class Participants implements HeldParts {
         return ops;
     }
 
-    /** Does {@link QuorumInsert#begin} on all holders, unless that is done already. Throws as that does. */
+    /** Does {@link QuorumInsert#begin} on all participants, unless that is done already. Throws as that does. */
     public void beginQuorum(Supplier<Quorum> setting, List<LedgerAdvance> ledgers) {
         if (withoutCopies != null || holders.isEmpty()) {
             return;
@@ -168,7 +168,7 @@ public final class Participants implements HeldParts {
         reach(ShardCommitFailpoints.AFTER_ANSWERS);
     }
 
-    /** Does {@link QuorumInsert#awaitCopies} on all holders. Throws as that does. */
+    /** Does {@link QuorumInsert#awaitCopies} on all participants. Throws as that does. */
     public void awaitCopies(Supplier<Quorum> setting, Duration patience) {
         while (withoutCopies != null && !withoutCopies.isEmpty()) {
             Participant holder = withoutCopies.getFirst();

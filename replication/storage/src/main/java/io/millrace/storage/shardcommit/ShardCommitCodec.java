@@ -94,7 +94,7 @@ final class ShardCommitCodec {
         out.u8(quorum.isParallel() ? 1 : 0);
     }
 
-    /** The holder has no use for the table partitions that were dropped. */
+    /** The participant has no use for the table partitions that were dropped. */
     private static void write(TargetResult result, ByteWriter out) {
         switch (result) {
             case TargetResult.Logged(long logIndex) -> {

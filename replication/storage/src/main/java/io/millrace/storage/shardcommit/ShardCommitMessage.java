@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
 
-/** What writer and holder say. The holder answers each message of the writer with one of its own, except {@link Discard}. */
+/** The messages of writer and participant. The participant answers each message of the writer with one, except {@link Discard}. */
 sealed interface ShardCommitMessage {
     /** Step 1. The rows follow. It may come again with more rows for the same commit. */
     record Prepare(String token) implements ShardCommitMessage {}
@@ -28,13 +28,13 @@ sealed interface ShardCommitMessage {
      */
     record Held(TargetCommit target, UUID tableId, long appliedIndex) {}
 
-    /** Asks for a new pledge. The answer is a {@link Prepared} without targets. */
+    /** Asks for a new fence token. The answer is a {@link Prepared} without targets. */
     record Renew() implements ShardCommitMessage {}
 
     /** @param epochs of the commit's ledgers, by path */
     record BeginQuorum(Quorum quorum, SortedMap<String, Long> epochs) implements ShardCommitMessage {}
 
-    /** Step 4, for all targets that the holder has named, in that order. */
+    /** Step 4, for all targets that the participant has named, in that order. */
     record Apply(List<TargetResult> results) implements ShardCommitMessage {}
 
     record AwaitCopies(Quorum quorum, Duration patience) implements ShardCommitMessage {}

@@ -33,7 +33,7 @@ final class SstBlock {
         return restartCount == 0;
     }
 
-    /** Without the end. */
+    /** Without the list of restart points at the end. */
     int sizeBytes() {
         return bytes.length();
     }
@@ -74,7 +74,7 @@ final class SstBlock {
             bytes.i32(restarts[i]);
         }
         if (restartCount == 0) {
-            bytes.i32(0); // a block without pairs has one beginning as well
+            bytes.i32(0); // a block without pairs still has one restart point
         }
         bytes.i32(Math.max(1, restartCount));
         return bytes;

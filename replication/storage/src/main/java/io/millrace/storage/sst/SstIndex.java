@@ -13,7 +13,7 @@ public final class SstIndex {
 
     private final PartId part;
     private final long[] lastRanks;
-    /** Of each block, and then where the last one ends. */
+    /** The offset of each block, and then where the last one ends. */
     private final long[] offsets;
     private final int firstTailBlock;
 

@@ -41,7 +41,7 @@ public final class SstTable {
     private static final int BLOCK_BYTES = 16 << 10;
     private static final int DATA_RESTART_INTERVAL = 16;
     private static final int SINK_BYTES = 1 << 18;
-    /** What a giant block has taken is not kept from file to file, see {@link #trim}. */
+    /** Larger buffers are not kept from file to file; see {@link #trim}. */
     private static final int MAX_KEPT_BYTES = 8 << 20;
     public static final int TRAILER_BYTES = 5;
     public static final int NO_COMPRESSION = 0;
@@ -64,7 +64,7 @@ public final class SstTable {
     /** Bytes that the sink does not have yet. */
     private byte[] pending = new byte[2 * SINK_BYTES];
     private int pendingLength;
-    /** Of {@link #pending} in the file. */
+    /** The offset of {@link #pending} in the file. */
     private long pendingOffset;
 
     /** Blocks of this column that did not become smaller, since one did. */
@@ -72,7 +72,7 @@ public final class SstTable {
     private int leftToSkip;
 
     private Map<Integer, ColumnCodec> codecs = Map.of();
-    /** Of the block that is being filled. */
+    /** The codec of the block that is being filled. */
     private ColumnCodec codec = ColumnCodec.LZ4;
     private long entryCount;
     private long blockCount;
@@ -162,7 +162,7 @@ public final class SstTable {
         if (isSmaller) {
             failures = 0;
         } else if (length >= MIN_SKIPPED_BYTES) {
-            leftToSkip = Math.min(1 << failures >> 1, MAX_SKIPPED); // one may be an exception
+            leftToSkip = Math.min(1 << failures >> 1, MAX_SKIPPED); // one such block may be an exception
             failures = Math.min(failures + 1, MAX_SKIPPED);
         }
     }
@@ -267,7 +267,7 @@ public final class SstTable {
         drain(sink);
     }
 
-    /** Gives up what giant blocks have taken, finished or not; {@link #reset} comes next. */
+    /** Frees the buffers that giant blocks have enlarged, finished or not; {@link #reset} comes next. */
     public void trim() {
         if (data.capacityBytes() > MAX_KEPT_BYTES) {
             data = new SstBlock(DATA_RESTART_INTERVAL);

@@ -24,7 +24,7 @@ final class ChunkSpool implements GranuleWriter.ChunksAndStreams, AutoCloseable 
     /** The JDK keeps a direct buffer as large as a thread's largest read or write. */
     private static final int IO_BYTES = 1 << 18;
 
-    /** Where a chunk or one of its streams is. Offsets past the end of the file are in the tail. */
+    /** Where a chunk or one of its streams is. Offsets past the end of the file are still in memory. */
     private record Place(int stream, long offset, int length, int checksum) {}
 
     private final PartStore store;
@@ -72,7 +72,7 @@ final class ChunkSpool implements GranuleWriter.ChunksAndStreams, AutoCloseable 
         fileBytes += length;
     }
 
-    /** Of all chunks so far. */
+    /** The size of all chunks so far. */
     long sizeBytes() {
         return fileBytes + tail.length();
     }

@@ -50,12 +50,12 @@ public final class ColdParts {
         disks.all().forEach(ColdDisk::dropCache);
     }
 
-    /** Those that are configured. */
+    /** The configured disks. */
     public List<ColdDisk> disks() {
         return disks.all();
     }
 
-    /** One that is not configured is always away, and says why. */
+    /** One that is not configured is always unreachable, and says why. */
     public ColdDisk disk(String name) {
         return disks.named(name);
     }
@@ -86,7 +86,7 @@ public final class ColdParts {
     /**
      * Reads a part's tail from its object, checks it and keeps it. The caller gets one reference and has to record the part.
      *
-     * @throws UserException      the disk is away or not configured, or the object is missing or is not this part
+     * @throws UserException      the disk is unreachable or not configured, or the object is missing or is not this part
      * @throws RetriableException the part is here already, or the local disk is full or fails
      */
     public StoredPart takeIn(UUID tableId, PartFact fact) {
@@ -137,7 +137,7 @@ public final class ColdParts {
         return ReceivedFile.checked(ManifestCodec.decode(bytes), tableId, fact);
     }
 
-    /** A tail is the only thing of a cold part that can be had anew, so only its damage takes the part out of its table. */
+    /** Only the tail of a cold part can be fetched again, so only damage to the tail takes the part out of its table. */
     private byte[] keptTail(PartId part) {
         try {
             return tails.read(part);

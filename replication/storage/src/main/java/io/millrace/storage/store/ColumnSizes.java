@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the columns of a part take in its file. The file tells whole blocks; columns that share one divide it by their encoded sizes. */
+/** What the columns of a part take in its file. Only block sizes are known; columns that share a block divide it by encoded size. */
 final class ColumnSizes {
     private ColumnSizes() {}
 

@@ -23,7 +23,7 @@ import java.util.function.LongConsumer;
  * A part's file, written again under another part id, for another table or another disk. No chunk is decoded. Like a
  * {@link StreamedPart}, it enters the store for one chunk at a time. Used once, by one thread.
  *
- * @param checkpoint is told about how many bytes of the original's file are copied
+ * @param checkpoint receives roughly how many bytes of the original's file are copied
  */
 record CopiedPart(PartStore store, PartDestination destination, PartSpec spec, PartFact original,
         LongConsumer checkpoint) {

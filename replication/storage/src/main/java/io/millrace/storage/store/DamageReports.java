@@ -10,11 +10,11 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts damaged parts and tells the tables of them. For any thread. */
+/** Counts damaged parts and reports them to their tables. For any thread. */
 public final class DamageReports {
     private static final Logger LOG = LoggerFactory.getLogger(DamageReports.class);
 
-    /** Is told of damaged parts of a table, on the thread that met the damage: it must not do more than note it. */
+    /** Is notified of damaged parts of a table, on the thread that found the damage. It must only record them. */
     @FunctionalInterface
     public interface Listener {
         void damaged(StoredPart part);
@@ -24,7 +24,7 @@ public final class DamageReports {
     private final AtomicLong partCount = new AtomicLong();
     private volatile Function<UUID, Optional<String>> tableNames = _ -> Optional.empty();
 
-    /** From now on messages name tables so. It may not wait. */
+    /** Sets how messages name tables. The function must not block. */
     public void nameTablesBy(Function<UUID, Optional<String>> names) {
         tableNames = names;
     }

@@ -7,7 +7,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small durable map of its own inside the store, for whoever owns its name: replica state, catalog, queues. Keys are ordered
+ * A small durable map of its own inside the store, for the component that owns its name: replica state, catalog, queues. Keys are ordered
  * as UTF-8 bytes. Writes are synced. Safe for use by many threads.
  */
 public final class MetaSpace {

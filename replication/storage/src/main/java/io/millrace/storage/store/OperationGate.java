@@ -3,7 +3,7 @@ package io.millrace.storage.store;
 import io.millrace.coordination.failure.RetriableException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Lets operations in until it is closed, then waits for those inside: native handles must not go away under them. */
+/** Admits operations until it is closed, then waits for the running ones: native handles must not be freed under them. */
 final class OperationGate {
     private static final long CLOSED = Long.MIN_VALUE;
 
@@ -25,7 +25,7 @@ final class OperationGate {
         }
     }
 
-    /** False when it was closed before. Returns when nobody is inside; operations are short. */
+    /** False when it was closed before. Returns when no operation is running; operations are short. */
     boolean close() {
         long before = inside.getAndUpdate(n -> n < 0 ? n : n + CLOSED);
         if (before < 0) {

@@ -76,7 +76,7 @@ public final class PartDeletion {
         return true;
     }
 
-    /** Of a cold part only the tail is this node's to delete. */
+    /** For a cold part, this node deletes only the tail. */
     void deleteBytes(List<StoredPart> parts) {
         parts.stream().filter(part -> part.fact().isCold()).forEach(store.coldParts()::delete);
         List<PartId> files = parts.stream().filter(part -> !part.fact().isCold()).map(StoredPart::partId).toList();

@@ -35,7 +35,7 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
     /** Adds the place. Written only for a cold part. */
     private static final int VERSION = 4;
 
-    /** Of a part that was not made of others. */
+    /** For a part that was not made of others. */
     public PartRecord(UUID tableId, PartFact fact, PartState state, String token, String origin, long changedAtMs) {
         this(tableId, fact, state, token, origin, changedAtMs, lineageOf(fact.partId()));
     }

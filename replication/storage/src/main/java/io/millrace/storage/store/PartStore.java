@@ -55,7 +55,7 @@ public final class PartStore implements AutoCloseable {
     private final DamageReports damage = new DamageReports();
     private final PartDeletion deletion = new PartDeletion(this);
     private final ManifestCache manifests = new ManifestCache();
-    /** Of the projections that are being built. One budget for all writers, as neither their number nor their rows bound the pieces. */
+    /** Memory for building projections. One budget for all writers, as neither their number nor their rows bound the pieces. */
     private final MemoryBudget pieceMemory = new MemoryBudget(Runtime.getRuntime().maxMemory() / 16);
     private final PartEvents events = new PartEvents();
     private final ColdParts coldParts = new ColdParts(this);
@@ -111,7 +111,7 @@ public final class PartStore implements AutoCloseable {
         return medium.freeBytes();
     }
 
-    /** Lets others see how the store is, as long as it is open. Once for each list of meters. */
+    /** Registers the store's metrics, which work as long as it is open. Once for each list of meters. */
     public void showIn(Meters meters) {
         medium.showIn(meters, question -> () -> {
             try {
@@ -134,7 +134,7 @@ public final class PartStore implements AutoCloseable {
         return new Allowance(pieceMemory, 0, 0, false);
     }
 
-    /** Starts to take in the parts of one block; {@code token} is how the inserter knows its own log entry again. */
+    /** Starts to take in the parts of one block; {@code token} is how the inserter recognizes its own log entry. */
     public Preparation begin(String token) {
         return begin(token, Optional.empty());
     }
@@ -209,7 +209,7 @@ public final class PartStore implements AutoCloseable {
 
     // ---- damage
 
-    /** Who learns of damaged parts. */
+    /** The registry of listeners for damaged parts. */
     public DamageReports damageReports() {
         return damage;
     }
@@ -234,8 +234,8 @@ public final class PartStore implements AutoCloseable {
     }
 
     /**
-     * Looks whether what was put aside is good after all, as when only a link or an entry was lost; then takes it in. The
-     * caller gets one reference and has to record the part as local.
+     * Checks whether a quarantined file is good after all, as when only a link or an entry was lost; then takes it in. The caller gets one
+     * reference and has to record the part as local.
      */
     public Optional<StoredPart> salvage(UUID tableId, PartFact expected) {
         return inside(() -> isHeld(expected.partId()) ? Optional.empty()
@@ -261,8 +261,8 @@ public final class PartStore implements AutoCloseable {
     }
 
     /**
-     * Opens a recorded part, once, after a start; the caller gets one reference. Empty when the bytes are not here or damaged,
-     * although the record says otherwise: they are put aside, and the part is to be fetched again.
+     * Opens a recorded part, once, after a start; the caller gets one reference. Empty when the bytes are not here or damaged, although the
+     * record says otherwise: they are quarantined, and the part is to be fetched again.
      */
     public Optional<StoredPart> openPart(PartRecord record) {
         if (record.fact().isCold()) {
@@ -315,7 +315,7 @@ public final class PartStore implements AutoCloseable {
         }
     }
 
-    /** As {@link #commit}, but a power failure may take the batch until the next one is committed. */
+    /** As {@link #commit}, but a power failure may lose the batch until the next one is committed. */
     public void commitUnsynced(StoreBatch batch) {
         enter();
         try {

@@ -118,8 +118,8 @@ public final class Preparation implements AutoCloseable {
      *
      * @param original the source's fact in the part set
      * @param source   the caller holds a reference
-     * @param onCopied is told often, outside of the store, about how many bytes of the source's file are copied; may throw
-     * @throws CorruptionException when a local source is damaged; it is put aside then
+     * @param onCopied is called often, outside of the store, with roughly how many bytes of the source's file are copied; may throw
+     * @throws CorruptionException when a local source is damaged; it is quarantined then
      */
     public void copy(PartSpec spec, PartFact original, StoredPart source, LongConsumer onCopied) {
         new CopiedPart(store, destination, spec, original, onCopied).write(source, this::note);

@@ -46,14 +46,14 @@ public final class Quarantine {
         }
     }
 
-    /** The manifest of a recorded part; null when the part is not what the record says, which puts it aside. */
+    /** The manifest of a recorded part; null when the part is not what the record says, which quarantines it. */
     @Nullable
     PartManifest openOrPutAside(PartFact fact) {
         PartId part = fact.partId();
         try {
             byte[] bytes = medium.chunk(part, PartLayout.MANIFEST_COLUMN_ID, 0);
             if (bytes == null) {
-                return null; // the cleanup has put aside what there was
+                return null; // the cleanup has quarantined whatever there was
             }
             PartManifest manifest = ManifestCodec.decode(bytes);
             try (PartFile file = medium.open(PartDirectory.PARTS, part)) {
@@ -73,7 +73,7 @@ public final class Quarantine {
         }
     }
 
-    /** Takes in what was put aside when it is what it should be. Until it is in, the file keeps its name here: it may be the last copy. */
+    /** Takes in a quarantined file if it passes the checks. Until it is in, the file keeps its name here: it may be the last copy. */
     Optional<PartManifest> salvage(UUID tableId, PartFact expected) {
         PartId part = expected.partId();
         if (!medium.exists(PartDirectory.QUARANTINE, part)) {
@@ -113,7 +113,7 @@ public final class Quarantine {
         return has(part) ? medium.path(PartDirectory.QUARANTINE, part) : Optional.empty();
     }
 
-    /** Deletes what was put aside of a part that nobody wants any more. */
+    /** Deletes the quarantined file of a part that nobody wants any more. */
     public void delete(PartId part) {
         store.enter();
         try {
@@ -123,7 +123,7 @@ public final class Quarantine {
         }
     }
 
-    /** Once a good copy is here. */
+    /** Deletes the quarantined file once a good copy is here. */
     void discardQuietly(PartId part) {
         try {
             discard(part);

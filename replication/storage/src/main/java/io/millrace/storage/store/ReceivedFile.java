@@ -13,9 +13,9 @@ import io.millrace.storage.part.PartReader;
 import java.util.UUID;
 
 /**
- * A part's file that came from elsewhere: nothing of it is believed before its bytes and blocks are checked. That its content is
- * what its checksum says follows from the bytes: they are those that the writer wrote, hashed and named in the log together
- * with the content's checksum. To decode them all once more would cost a replica more than everything else it does.
+ * A part's file that came from elsewhere: nothing of it is trusted before its bytes and blocks are checked. That its content is what its
+ * checksum says follows from the bytes: they are those that the writer wrote, hashed and named in the log together with the content's
+ * checksum. To decode them all once more would cost a replica more than everything else it does.
  *
  * @param directory where the file is
  */
@@ -28,7 +28,7 @@ record ReceivedFile(NamedPartFiles medium, PartDirectory directory) {
         }
     }
 
-    /** Likewise of one that was here and looked damaged: its content is decoded and compared as well. */
+    /** As {@link #verify}, for a file that was here and looked damaged: its content is decoded and compared as well. */
     PartManifest verifyWithContent(UUID tableId, PartFact expected) {
         verifyBytes(expected);
         try (PartInput pairs = medium.openPairs(directory, expected.partId())) {

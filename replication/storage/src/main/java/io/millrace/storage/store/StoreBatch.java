@@ -16,7 +16,7 @@ public final class StoreBatch {
         return this;
     }
 
-    /** Forgets a part. Its bytes stay until its last lease is gone. */
+    /** Forgets a part. Its bytes stay until its last reference is gone. */
     public StoreBatch removePart(UUID tableId, PartId part) {
         changes.add(new RecordChange(MetaKeys.part(tableId, part), null));
         return this;

@@ -56,7 +56,7 @@ record StoreCleanup(PartStore store, Medium medium, Quarantine quarantine) {
         store.reach(OpenFailpoints.MATCH_AFTER);
     }
 
-    /** A name may be all that is left of a part. */
+    /** A link may be all that is left of a part. */
     private void keepLost(Map<PartId, PartState> recorded, Set<PartId> ingested) {
         Set<PartId> names = medium.list(PartDirectory.PARTS);
         recorded.forEach((part, state) -> {

@@ -18,7 +18,7 @@ public final class StoreFailpoints {
     public static final String DELETE_INGESTED_AFTER = "delete.1.after";
     /** After their name in {@code parts} is gone. */
     public static final String DELETE_AFTER = "delete.2.after";
-    /** Before a damaged part is put aside. */
+    /** Before a damaged part is quarantined. */
     public static final String ASIDE_BEFORE = "aside.1.before";
     /** After its file is in {@code quarantine}. */
     public static final String ASIDE_MOVED = "aside.1.after";

@@ -29,9 +29,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part whose bytes are here. Counted: it starts with one reference, its owner's; readers and senders hold others for as long
- * as they need the bytes. After {@link #doom} the bytes go with the last reference. The first who meets a damage puts the part
- * aside: from then on nobody gets anything of it. Safe for use by many threads.
+ * A part whose bytes are here. Counted: it starts with one reference, its owner's; readers and senders hold others for as long as they need
+ * the bytes. After {@link #doom} the bytes go with the last reference. The first reader that finds damage quarantines the part: from then
+ * on it cannot be read. Safe for use by many threads.
  */
 public final class StoredPart {
     private final PartStore store;
@@ -43,7 +43,7 @@ public final class StoredPart {
     private final MergeNotes mergeNotes = new MergeNotes();
     /** Null after the {@link ManifestCache} took it away. */
     private volatile @Nullable PartManifest kept;
-    /** Finds it even then while a reader has it, so that a full cache does not cause a load for each granule. */
+    /** Finds an evicted manifest while a reader has it, so that a full cache does not cause a load for each granule. */
     private volatile WeakReference<PartManifest> latest;
     private final AtomicInteger references = new AtomicInteger(1);
     private final AtomicInteger backups = new AtomicInteger();
@@ -109,7 +109,7 @@ public final class StoredPart {
     /**
      * Read from the disk unless it is cached; ask only while holding a reference.
      *
-     * @throws CorruptionException when it is damaged; the part is put aside then
+     * @throws CorruptionException when it is damaged; the part is quarantined then
      */
     public PartManifest manifest() {
         PartManifest manifest = kept;
@@ -183,7 +183,7 @@ public final class StoredPart {
     /**
      * {@link PartReader#mayContain} by granule, for any thread; use it only while holding a reference.
      *
-     * @param beforeRead is told of each granule whose answer is not remembered
+     * @param beforeRead is called for each granule whose answer is not remembered
      */
     public IntPredicate search(int columnId, long value, IntConsumer beforeRead) {
         IntPredicate mayContain = granule -> {
@@ -253,7 +253,7 @@ public final class StoredPart {
     /**
      * Reads the whole file and compares it with what the log says.
      *
-     * @throws CorruptionException when it is damaged; it is put aside then
+     * @throws CorruptionException when it is damaged; it is quarantined then
      */
     public void verifyFile() {
         if (isDamaged.get()) {
@@ -271,7 +271,7 @@ public final class StoredPart {
         }
     }
 
-    /** The database had to give it up. */
+    /** The database had to drop the part. */
     void lost() {
         report(new CorruptionException("part=" + partId() + " was taken out of the database"));
     }
@@ -310,7 +310,7 @@ public final class StoredPart {
         return false;
     }
 
-    /** Gives a reference back. The last one of a doomed part has the bytes deleted, or puts damaged ones aside. */
+    /** Gives a reference back. The last one of a doomed part has the bytes deleted, or quarantines damaged ones. */
     public void release() {
         int left = references.decrementAndGet();
         if (left < 0) {

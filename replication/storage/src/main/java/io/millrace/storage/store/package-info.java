@@ -1,14 +1,14 @@
 /**
- * Where parts and small records are kept on a node. What the disk does is behind {@link
- * io.millrace.storage.medium.Medium}, the order in which it is asked for is here; below is the medium of production.
+ * Where parts and small records are kept on a node. Disk operations are behind {@link io.millrace.storage.medium.Medium}; this package
+ * decides their order. The layout below is that of production.
  *
  * <h2>Terms</h2>
  * A part is <i>prepared</i> when its bytes are here and its insert is not known to be committed, <i>known</i> when the log
  * names it and its bytes are elsewhere, <i>local</i> when the log names it and its bytes are here. A <i>stand-in</i> was
  * replaced in the log, and is kept until its replacement is local.
  *
- * <p>The bytes of a <i>cold</i> part are an object on an S3 disk. Here is only its <i>tail</i>, the end of its file with the manifest and the
- * index of blocks; for its state, the tail counts as its bytes.
+ * <p>The bytes of a <i>cold</i> part are an object on an S3 disk. The node keeps only the file tail, with the manifest and the index of
+ * blocks; for its state, the tail counts as its bytes.
  *
  * <h2>Layout</h2>
  * <pre>
@@ -16,7 +16,7 @@
  * &lt;directory&gt;/db/                one RocksDB
  * &lt;directory&gt;/parts/&lt;partId&gt;.sst  second name (hard link) of a part's file in the database, served byte for byte
  * &lt;directory&gt;/tmp/&lt;partId&gt;.sst    being written or received
- * &lt;directory&gt;/quarantine/&lt;partId&gt;.sst  damaged, or not believed; kept until a good copy is here
+ * &lt;directory&gt;/quarantine/&lt;partId&gt;.sst  damaged, or suspect; kept until a good copy is here
  * &lt;directory&gt;/tails/&lt;partId&gt;.sst  of a cold part: "MRTL"(4) version(2) tail CRC32C(4)
  *
  * column family parts   the pairs of all parts; only ever filled by ingesting files, never compacted
@@ -49,7 +49,7 @@
  *
  * <h2>Steps of taking in a tail</h2> 1. Read it from the object, and compare its checksums, the object's size and the manifest with the
  * fact. 2. Write it to {@code tmp}, sync, and move it to {@code tails}. The caller records the part. A damaged tail is deleted instead of
- * put aside. A damaged object changes nothing here: no replica has a better one.
+ * quarantined. A damaged object changes nothing here: no replica has a better one.
  *
  * <h2>Steps of recording</h2>
  * 1. Write one batch, synced.
@@ -61,30 +61,28 @@
  * 1. Move its file from {@code parts} to {@code quarantine}, sync. 2. Take it out of the database.
  *
  * <h2>Steps of opening</h2>
- * 1. Empty {@code tmp}. 2. Delete the bytes of parts that no record names, and the tails of known
- * parts; put those of known parts aside, and what is left of
- * parts that the database has lost. 3. Make the names in {@code parts} those of the database; delete from {@code quarantine}
- * what no record names, and what is here again.
+ * 1. Empty {@code tmp}. 2. Delete the bytes of parts that no record names, and the tails of known parts; quarantine the bytes of known
+ * parts, and what is left of parts that the database has lost. 3. Make the names in {@code parts} those of the database; delete from
+ * {@code quarantine} what no record names, and what is here again.
  *
  * <h2>Damage</h2>
- * Every byte is under a checksum: RocksDB's of each block when it is read, the file's when it is sent, received or scrubbed.
- * The first who meets a damage of a local part gets a {@link io.millrace.coordination.failure.CorruptionException} that names
- * it, and from then on nobody gets anything of it. Its table makes it known instead of local; with the last reference its file
- * moves to {@code quarantine} and leaves the database. Before it is fetched, the file is looked at once more: it is taken in
- * again when it is good after all, as when only the database's name of it was lost, and keeps its name in {@code quarantine}
- * until it is in. A good copy from another replica deletes it. RocksDB reads the neighbours of a file that it takes in, so damaged neighbours are taken out at once and taking in is
- * tried again.
+ * Every byte is under a checksum: RocksDB's of each block when it is read, the file's when it is sent, received or scrubbed. The first
+ * reader that finds damage in a local part gets a {@link io.millrace.coordination.failure.CorruptionException} that names it, and from then
+ * on the part cannot be read. Its table makes it known instead of local; with the last reference its file moves to {@code quarantine} and
+ * leaves the database. Before it is fetched, the file is checked once more: it is taken in again when it is good after all, as when only
+ * the database's name of it was lost, and keeps its name in {@code quarantine} until it is in. A good copy from another replica deletes it.
+ * RocksDB reads the neighbours of a file that it takes in, so damaged neighbours are taken out at once and taking in is tried again.
  *
  * <h2>Guarantees</h2>
  * One {@link StoreBatch} is durable whole or not at all. A part's bytes are deleted after its record and its last reference.
  * A damaged part is never read, served or deleted before there is a good copy, or the part itself is dropped.
  *
  * <h2>After a crash</h2>
- * At start {@code tmp} is emptied; files in {@code parts} and in the database that no record names are deleted (crash in 2 to
- * 4, or between a record's removal and its bytes'), those of known parts put aside. Prepared parts stay: the log decides about
- * them. A missing name in {@code parts} is linked again. A local part without bytes, or with damaged ones, is reported, to be
- * fetched again. The write-ahead log may end in the middle of a record, which then was not acknowledged; damage before that,
- * of the records' own files, of MANIFEST or CURRENT, keeps the store from opening, with a sentence that says so.
+ * At start {@code tmp} is emptied; files in {@code parts} and in the database that no record names are deleted (crash in 2 to 4, or between
+ * a record's removal and its bytes'), those of known parts are quarantined. Prepared parts stay: the log decides about them. A missing name
+ * in {@code parts} is linked again. A local part without bytes, or with damaged ones, is reported, to be fetched again. The write-ahead log
+ * may end in the middle of a record, which then was not acknowledged; damage before that, of the records' own files, of MANIFEST or
+ * CURRENT, keeps the store from opening, with a message that says so.
  */
 @NullMarked
 package io.millrace.storage.store;

@@ -67,7 +67,7 @@ final class DiskSweep {
         return state;
     }
 
-    /** Another node has the lease. */
+    /** Called while another node has the lease. */
     void rest() {
         pause = Optional.empty();
         unneededAtNs = Map.of();

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 /** This node's answers to sweepers. For any thread. */
 record NodeNeeds(ReplicaContext context, Replicas replicas, SweptTables tables) {
     static final String SERVICE = "sweep-2";
-    /** For all logs together. A replica that takes longer is asked again in the next round. */
+    /** The timeout for all logs together. A replica that takes longer is asked again in the next round. */
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
     private static final Duration QUESTION_TIMEOUT = Duration.ofMinutes(1);
 

@@ -18,13 +18,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** A node's part in the deletion: it answers sweepers, and sweeps the disks whose leases it gets. For any thread. */
+/** A node's role in the deletion: it answers sweepers, and sweeps the disks whose leases it gets. For any thread. */
 public final class Sweeps implements AutoCloseable {
     public static final Duration USUAL_GRACE = Duration.ofHours(1);
     private static final int ROUNDS_IN_GRACE = 4;
     private static final long SHORTEST_INTERVAL_MS = 100;
     private static final long LONGEST_INTERVAL_MS = Duration.ofMinutes(15).toMillis();
-    /** Between two looks at the lease. */
+    /** The longest time between two checks of the lease. */
     private static final long LONGEST_LOOK_MS = 5000;
     /** A round may wait for S3 much longer, and does no harm if it ends late. */
     private static final Duration STOP_TIMEOUT = Duration.ofMillis(200);
@@ -52,7 +52,7 @@ public final class Sweeps implements AutoCloseable {
                         .forEach((name, disk) -> to.value((double) disk.state().heldFor().toSeconds(), "disk", name)));
     }
 
-    /** Starts a thread for each disk, so that one that is away holds up no other. Call it again if ZooKeeper makes it fail. */
+    /** Starts a thread for each disk, so that one that is unreachable holds up no other. Call it again if ZooKeeper makes it fail. */
     public Sweeps start() {
         Duration interval = Duration
                 .ofMillis(Math.clamp(grace.toMillis() / ROUNDS_IN_GRACE, SHORTEST_INTERVAL_MS, LONGEST_INTERVAL_MS));

@@ -75,7 +75,7 @@ public final class GranuleList {
                 partOf(number).fact().rowCount() - (long) placeInPart(number) * PartLayout.GRANULE_ROWS);
     }
 
-    /** Of the requested columns in memory, by the average of the part. */
+    /** The size of the requested columns in memory, by the average of the part. */
     public long estimatedBytes(int number) {
         return estimatedBytes(number, _ -> false);
     }
@@ -174,7 +174,7 @@ public final class GranuleList {
         return values;
     }
 
-    /** Tells by its number whether a granule may have an integer. It may if its part lacks the column, or has it in an older type. */
+    /** Tests by its number whether a granule may have an integer. It may if its part lacks the column, or has it in an older type. */
     public IntPredicate search(int column, long value) {
         List<IntPredicate> byTask = IntStream.range(0, tasks.size())
                 .mapToObj(task -> search(task, request.columns().get(column), value))

@@ -31,7 +31,7 @@ public final class PartIndex {
         }
     }
 
-    /** Of the parts of the set, local or known. */
+    /** The totals of the parts of the set, local or known. */
     public record Totals(int partCount, long rowCount, long sizeBytes) {}
 
     private final Map<PartId, Member> members = new HashMap<>();
@@ -43,7 +43,7 @@ public final class PartIndex {
     private final Map<PartId, PartFact> holes = new HashMap<>();
     private final Map<String, Integer> partsByPartition = new TreeMap<>();
     private final Map<String, Integer> hotPartsByPartition = new HashMap<>();
-    /** With stand-ins. */
+    /** Counts stand-ins too. */
     private final Map<String, Integer> coldPartsByPartition = new HashMap<>();
     /** For each number of parts that are not cold, how many table partitions have it. */
     private final NavigableMap<Integer, Integer> partitionsByParts = new TreeMap<>();
@@ -285,7 +285,7 @@ public final class PartIndex {
         return List.copyOf(holes.values());
     }
 
-    /** Those whose rows are here again, or have left the set. */
+    /** The holes whose rows are here again, or have left the set. */
     synchronized List<PartFact> filledHoles() {
         return holes.values()
                 .stream()
@@ -304,7 +304,7 @@ public final class PartIndex {
         return partitionsByParts.isEmpty() ? 0 : partitionsByParts.lastKey();
     }
 
-    /** They change in one step with the parts. A snapshot has those of its moment. */
+    /** The mutations change in one step with the parts. A snapshot has those of its moment. */
     public synchronized MutationList mutations() {
         return mutations;
     }

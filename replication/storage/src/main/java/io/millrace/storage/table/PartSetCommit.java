@@ -90,7 +90,7 @@ final class PartSetCommit {
             cover.accept();
             return differences;
         } finally {
-            cover.rollBack(); // nothing, once accepted
+            cover.rollBack(); // does nothing once the change is accepted
         }
     }
 

@@ -27,7 +27,7 @@ public final class PartSnapshot implements AutoCloseable {
         this.mutations = mutations;
     }
 
-    /** Of the same moment. With a later list, a query could miss rows that have just gone to another shard. */
+    /** The mutations of the same moment. With a later list, a query could miss rows that have just gone to another shard. */
     public MutationList mutations() {
         return mutations;
     }
@@ -63,7 +63,7 @@ public final class PartSnapshot implements AutoCloseable {
         return absent.isEmpty() ? Optional.of(rowCount()) : Optional.empty();
     }
 
-    /** All in one. */
+    /** One scan of all parts. */
     public TableScan scan(ReadRequest request) {
         return scans(request, 1).getFirst();
     }
@@ -109,7 +109,7 @@ public final class PartSnapshot implements AutoCloseable {
         return new TableScan(request, tasks, new ColdGranules(this, tasks, 1));
     }
 
-    /** Closes it with this snapshot. */
+    /** Makes this snapshot close the read-ahead when it is closed. */
     public ReadAhead closing(ReadAhead ahead) {
         readAheads.add(ahead);
         return ahead;

@@ -45,8 +45,8 @@ public final class TableScan {
     }
 
     /**
-     * One granule, whatever the request's pruner says. The caller holds a snapshot with the part. A cold one is read past the cache, unless
-     * the caller has told {@link ColdGranules}.
+     * One granule, whatever the request's pruner says. The caller holds a snapshot with the part. A cold one is read without the cache,
+     * unless the caller has announced it to {@link ColdGranules}.
      */
     public static Block readGranule(ReadRequest request, VisiblePart part, int granule) {
         return Objects.requireNonNull(

@@ -102,7 +102,7 @@ public final class TableStorage implements AutoCloseable {
             damaged.load();
             swap.settle();
         } catch (RuntimeException e) {
-            close(); // whoever tries again must not find parts that seem to be in use
+            close(); // a retry must not find parts that seem to be in use
             throw e;
         }
     }
@@ -172,7 +172,7 @@ public final class TableStorage implements AutoCloseable {
      * Splits, sorts and writes the rows of one block for all its tables, moves all files in with one call and records them as
      * prepared. Nothing is visible. Runs on the caller's thread.
      *
-     * @param token how the inserter knows its own log entry again
+     * @param token how the inserter recognizes its own log entry
      * @return the parts of each table, for its log entry
      * @throws io.millrace.coordination.failure.RetriableException when the disk is full or fails; nothing is left then
      */
@@ -209,7 +209,7 @@ public final class TableStorage implements AutoCloseable {
             int[] selected = rows.partitions().rowsOf(i);
             int rowCount = selected == null ? rows.block().rowCount() : selected.length;
             if (rowCount > 0) {
-                // Many parts take long, and whoever inserts may have gone.
+                // Many parts take long, and the insert may have been cancelled.
                 Allowance.checkCurrent();
                 PartSpec spec = new PartSpec(partIds.get(), tableId, rows.partitions().ids().get(i), current, 0, rows
                         .sourceRanges());
@@ -224,7 +224,7 @@ public final class TableStorage implements AutoCloseable {
         prepared.put(part.partId(),
                 new Prepared(part, new PartRecord(tableId, part.fact(), PartState.PREPARED, token, "", clock
                         .millis())));
-        if (isDropped) { // meanwhile; its record would keep the file, or the object, for good
+        if (isDropped) { // dropped meanwhile; the part's record would keep the file, or the object, for good
             discard(List.of(part.partId()));
         }
     }
@@ -259,7 +259,7 @@ public final class TableStorage implements AutoCloseable {
         if (!gone.isEmpty()) {
             store.commit(batch);
             gone.forEach((part, each) -> {
-                if (prepared.remove(part, each)) { // and nobody else has meanwhile
+                if (prepared.remove(part, each)) { // unless another thread has removed it meanwhile
                     each.stored().doom();
                     each.stored().release();
                 }
@@ -302,7 +302,7 @@ public final class TableStorage implements AutoCloseable {
 
     // ---- anybody ----
 
-    /** Sets the one listener that is told each table partition whose parts have changed, or {@link #MUTATIONS}. It must not block. */
+    /** Sets the one listener that receives each table partition whose parts have changed, or {@link #MUTATIONS}. It must not block. */
     public void onChange(Consumer<String> partitionListener) {
         listener = partitionListener;
     }

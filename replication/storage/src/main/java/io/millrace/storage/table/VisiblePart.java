@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * @param fact        as the log has it, with block numbers
  * @param origin      the replica that had the file first
- * @param changedAtMs since when it is so
+ * @param changedAtMs when its state last changed
  */
 public record VisiblePart(StoredPart stored, PartFact fact, String origin, long changedAtMs) {
     public PartId partId() {

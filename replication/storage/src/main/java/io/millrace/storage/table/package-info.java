@@ -2,13 +2,13 @@
  * Tables of the MergeTree family on one node.
  *
  * <h2>Terms</h2>
- * The <i>part set</i> is what the table's log says there is; a part of it is <i>local</i> or <i>known</i>. <i>Visible</i> are
- * the local ones and the stand-ins. A <i>stand-in</i> is a part that the log has replaced, kept while the part of the set that covers
- * its blocks is only known. Stand-ins cover that part <i>wholly</i> if their lineages add up to its lineage ({@link PartCover}).
- * A <i>hole</i> is the block range of a visible part whose bytes were damaged or lost. It lasts while a known part overlaps it, so it outlives
- * merges and mutations of other replicas. That part is <i>absent</i>, unless stand-ins cover it wholly; so is a cold part without its tail.
- * A <i>snapshot</i> is the list of visible parts at one moment. A <i>table partition</i> is a value of
- * PARTITION BY, named by its id ({@link PartitionIds}).
+ * The <i>part set</i> is what the table's log says there is; a part of it is <i>local</i> or <i>known</i>. <i>Visible</i> are the local
+ * ones and the stand-ins. A <i>stand-in</i> is a part that the log has replaced, kept while the part of the set that covers its blocks is
+ * only known. Stand-ins cover that part <i>wholly</i> if their lineages add up to its lineage ({@link PartCover}). A <i>hole</i> is the
+ * block range of a visible part whose bytes were damaged or lost. It lasts while a known part overlaps it, so it outlives merges and
+ * mutations of other replicas. That part is <i>absent</i>, unless stand-ins cover it wholly; so is a cold part without its file tail. A
+ * <i>snapshot</i> is the list of visible parts at one moment. A <i>table partition</i> is a value of PARTITION BY, named by its id
+ * ({@link PartitionIds}).
  *
  * <h2>Steps of an insert</h2>
  * The numbers are those of the {@linkplain io.millrace.coordination.commit commit}.

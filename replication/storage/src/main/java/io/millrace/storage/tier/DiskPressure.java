@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * first, with its oldest part: queries mostly read the new ones. Pure.
  */
 record DiskPressure(long freeBytes, long totalBytes) {
-    /** The parts of one table that could go. */
+    /** The parts of one table that could be moved. */
     record Offer(double moveFactor, List<PartFact> parts) {}
 
     private record Rest(double moveFactor, Deque<PartFact> oldestFirst, long bytes) {}

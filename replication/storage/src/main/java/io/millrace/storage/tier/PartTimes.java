@@ -3,7 +3,7 @@ package io.millrace.storage.tier;
 import java.util.List;
 
 /**
- * When the TTL of a table wants something of one part, in seconds since 1970; {@link #NEVER} if it does not.
+ * When a table's TTL rules apply to one part, in seconds since 1970; {@link #NEVER} if they do not.
  *
  * @param dueSeconds     for each rule that moves: from when all rows are due
  * @param deletedSeconds from when all rows are to be deleted

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * @param moveFactor the share of the local disk that is to stay free
  */
 public record StoragePolicy(String name, List<PolicyVolume> volumes, double moveFactor) {
-    /** Unless the configuration has a policy of this name. */
+    /** Used unless the configuration has a policy of this name. */
     public static final StoragePolicy DEFAULT = new StoragePolicy("default",
             List.of(PolicyVolume.of(PolicyDisk.DEFAULT)), 0);
 
@@ -24,7 +24,7 @@ public record StoragePolicy(String name, List<PolicyVolume> volumes, double move
         }
     }
 
-    /** That of a table with the setting {@code disk}, under ClickHouse's name for it. */
+    /** The policy of a table with the setting {@code disk}, under ClickHouse's name for it. */
     public static StoragePolicy of(PolicyDisk disk) {
         return new StoragePolicy("__" + disk.name(), List.of(PolicyVolume.of(disk)), 0);
     }

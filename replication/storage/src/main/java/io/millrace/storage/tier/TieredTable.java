@@ -41,7 +41,7 @@ final class TieredTable {
     private static final Retry BACK_OFF = Retry.doubling(Duration.ofSeconds(1), Duration.ofMinutes(1));
     /** After this long, no further move is started before the other tables have had their turn. */
     private static final Duration SLICE = Duration.ofSeconds(10);
-    /** How often a table is looked at whose parts keep changing. */
+    /** How often, within the quiet time, a table is checked whose parts keep changing. */
     private static final int LOOKS_IN_QUIET_TIME = 6;
 
     private final Tiers node;
@@ -52,7 +52,7 @@ final class TieredTable {
     private final Map<PartId, PartTimes> times = new HashMap<>();
     /** By table partition. */
     private final Map<String, TierChoice.Waiting> waiting = new HashMap<>();
-    /** They are tried last, so that one damaged part does not block the others. */
+    /** Parts whose move failed are tried last, so that one damaged part does not block the others. */
     private final Map<PartId, Long> failedAtNs = new HashMap<>();
     private @Nullable ExecutorTurn turn;
     private Set<PartId> crowdedOut = Set.of();
@@ -84,7 +84,7 @@ final class TieredTable {
         return rules.policy().moveFactor();
     }
 
-    /** Of local parts that have been replaced, and will leave the disk by themselves. */
+    /** The size of local parts that have been replaced, and will leave the disk by themselves. */
     long leavingBytes(PartEvents events) {
         return Stream.concat(index.standIns().stream(), events.outdated(id()).stream().map(PartEvents.Outdated::record))
                 .map(PartRecord::fact)
@@ -93,7 +93,7 @@ final class TieredTable {
                 .sum();
     }
 
-    /** From what the last look has learned, so it reads nothing. */
+    /** Uses what the last visit has found, so it reads nothing. */
     DiskPressure.Offer offer(long nowSeconds) {
         return new DiskPressure.Offer(moveFactor(),
                 index.partitions()

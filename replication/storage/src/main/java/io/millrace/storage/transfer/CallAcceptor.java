@@ -5,10 +5,10 @@ import java.security.MessageDigest;
 import java.util.Optional;
 
 /**
- * Lets calls in at a port for parts.
+ * Accepts calls at a transfer port.
  *
- * @param instanceId of this process. A caller must name it, so a call never reaches another node that has got the address since. The
- *                   port does not tell it, so to reach the port is not enough even where there is no secret
+ * @param instanceId of this process. A caller must name it, so a call never reaches another node that has got the address since. The port
+ *                   does not reveal it, so reaching the port is not enough even where there is no secret
  * @param rescue     for callers that cannot know it
  */
 public record CallAcceptor(String instanceId, NodeCalls calls, Optional<RescueAcceptor> rescue) {

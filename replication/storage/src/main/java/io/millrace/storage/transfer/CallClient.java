@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Carries calls to the port for parts of other nodes. Each call has a connection to itself, which the next one reuses. For any thread. */
+/** Carries calls to the transfer port of other nodes. Each call has a connection to itself, which the next one reuses. For any thread. */
 public final class CallClient implements CallNetwork, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 

@@ -59,7 +59,7 @@ abstract class CallLink {
     /** The call is over, and the connection is free for the next. */
     abstract void freed();
 
-    /** The way to the other side. */
+    /** The wire to the other side. */
     final class Call implements CallWire {
         private final int number;
         private volatile @Nullable CallWire inbox;

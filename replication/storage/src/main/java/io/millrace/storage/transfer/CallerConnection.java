@@ -121,7 +121,7 @@ final class CallerConnection extends CallLink {
 
     private boolean lock(byte type) {
         if (type == Frames.BEAT) {
-            return writing.tryLock(); // another's write is as good as a heartbeat
+            return writing.tryLock(); // another thread's write serves as a heartbeat
         }
         if (type != Frames.END) {
             writing.lock();
@@ -155,7 +155,7 @@ final class CallerConnection extends CallLink {
         lost(first);
         try (socket) {
             if (!socket.isClosed() && writing.isLocked()) {
-                socket.setSoLinger(true, 0); // or TLS would wait for the write to say goodbye
+                socket.setSoLinger(true, 0); // or TLS would wait for the write before it sends its close message
             }
         } catch (IOException e) {
             LOG.debug("Closing the connection to node {} failed", node, e);

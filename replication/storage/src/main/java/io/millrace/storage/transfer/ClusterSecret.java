@@ -16,13 +16,13 @@ import javax.crypto.spec.SecretKeySpec;
  * What only the nodes of one cluster know. It is never sent: each side shows a code that can be made only with it, over
  * random numbers of both.
  *
- * @param credentials the current ones, then older ones that are still believed; none for nodes that know no secret
- * @param allowsNone  whether nodes that know no secret are believed as well
+ * @param credentials the current ones, then older ones that are still accepted; none for nodes that know no secret
+ * @param allowsNone  whether nodes that know no secret are accepted as well
  */
 public record ClusterSecret(List<Credentials> credentials, boolean allowsNone) {
-    /** Everybody is believed. */
+    /** Accepts every peer. */
     public static final ClusterSecret NONE = new ClusterSecret(List.of(), true);
-    /** Current and older ones together. */
+    /** The limit for current and older credentials together. */
     public static final int MAX_CREDENTIALS = 16;
     static final int NONCE_BYTES = 32;
     static final int CODE_BYTES = 32;
@@ -45,7 +45,7 @@ public record ClusterSecret(List<Credentials> credentials, boolean allowsNone) {
         }
     }
 
-    /** Who shows a code: one side's is of no use to the other, who could else send it back. */
+    /** The side that shows a code. One side's code is of no use to the other, which could otherwise replay it. */
     enum Side {
         CLIENT, SERVER
     }

@@ -4,9 +4,9 @@ import io.netty.channel.Channel;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Bounds the connections of one port. Calls have places of their own, so that they keep no fetch out. Used by all event loops. */
+/** Bounds the connections of one port. Calls have a limit of their own, so that they cannot block fetches. Used by all event loops. */
 final class ConnectionPlaces {
-    /** Also for those who have not said yet what they want. */
+    /** Also counts connections that have not sent a request yet. */
     static final int FOR_PARTS = 512;
     static final int FOR_CALLS = 4096;
 
@@ -14,7 +14,7 @@ final class ConnectionPlaces {
     private final Set<Channel> forParts = new HashSet<>();
     private final Set<Channel> forCalls = new HashSet<>();
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a listener hears of the end in any case
+    @SuppressWarnings("FutureReturnValueIgnored") // the close listener runs in any case
     synchronized boolean admit(Channel channel) {
         if (forParts.size() >= FOR_PARTS) {
             return false;

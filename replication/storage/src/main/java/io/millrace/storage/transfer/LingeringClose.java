@@ -10,9 +10,9 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets a client whose certificate is refused hear why. It sends the rest of its handshake meanwhile, and a socket that is closed
- * under that resets the connection, by which the client loses what it has not read yet. So our direction alone ends at first.
- * Stands before the TLS of one connection; owned by its event loop.
+ * Lets a client whose certificate is refused read the reason. It sends the rest of its handshake meanwhile, and a socket that is closed
+ * under that resets the connection, by which the client loses what it has not read yet. So only the output is shut down at first. Sits
+ * before the TLS handler of one connection; owned by its event loop.
  */
 final class LingeringClose extends ChannelDuplexHandler {
     private static final long PATIENCE_MS = 1000;

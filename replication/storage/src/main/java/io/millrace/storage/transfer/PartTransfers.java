@@ -22,7 +22,7 @@ public interface PartTransfers {
         void accept(PartHeader header) throws IOException;
     }
 
-    /** Where a node that tells of these addresses is asked; empty when it cannot be asked. */
+    /** The address at which a node with these published addresses is asked; empty when it cannot be asked. */
     default Optional<PeerAddress> address(Map<String, String> advertised) {
         return PeerAddress.of(advertised, false);
     }
@@ -32,8 +32,8 @@ public interface PartTransfers {
      *
      * @return the part as the peer described it; the file then has all its bytes
      * @throws RefusedException the peer does not have it
-     * @throws PeerAuthenticationException the two do not believe each other to be of one cluster
-     * @throws IOException the connection broke or stalled, or the peer sent nonsense; what came is in the file
+     * @throws PeerAuthenticationException the two fail to authenticate each other
+     * @throws IOException the connection broke or stalled, or the peer broke the protocol; what came is in the file
      * @throws io.millrace.coordination.failure.RetriableException the file cannot be written now
      */
     PartHeader fetchPart(PeerAddress peer, PartId part, IncomingFile file, HeaderCheck check)

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param isSecure whether that port speaks TLS
  */
 public record PeerAddress(String host, int port, boolean isSecure) {
-    /** What a node calls its port for parts among its addresses. */
+    /** What a node calls its transfer port among its addresses. */
     public static final String PLAIN = "transfer";
     /** The same of the port with TLS; earlier releases have none. */
     public static final String SECURE = "transfer_tls";

@@ -4,8 +4,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node and a peer do not believe each other to be of one cluster: a certificate or the secret is wrong or missing. The
- * configuration has to be corrected; the client has said so in the log.
+ * This node and a peer fail to authenticate each other: a certificate or the secret is wrong or missing. The configuration has to be
+ * corrected; the client has logged that.
  */
 public final class PeerAuthenticationException extends IOException {
     private static final long serialVersionUID = 1L;

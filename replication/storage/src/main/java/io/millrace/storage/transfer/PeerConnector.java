@@ -16,7 +16,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** Opens connections on which both sides believe each other, as far as the configuration asks for it. For any thread. */
+/** Opens connections on which both sides authenticate each other, as far as the configuration asks for it. For any thread. */
 final class PeerConnector {
     private final String clusterId;
     private final Duration connectTimeout;
@@ -38,7 +38,7 @@ final class PeerConnector {
         return (int) stallTimeout.toMillis();
     }
 
-    /** @throws PeerAuthenticationException when one does not believe the other */
+    /** @throws PeerAuthenticationException when one does not accept the other */
     Socket connect(PeerAddress peer) throws IOException, RefusedException {
         if (!peer.isSecure() && !guard.allowsPlain()) {
             throw new PeerAuthenticationException(
@@ -68,7 +68,7 @@ final class PeerConnector {
     }
 
     private Socket open(PeerAddress peer) throws IOException, RefusedException {
-        // For no proxy: a node is reached directly, and to look for a proxy costs more than to connect.
+        // No proxy: a node is reached directly, and to look for a proxy costs more than to connect.
         Socket socket = new Socket(Proxy.NO_PROXY);
         try {
             socket.setTcpNoDelay(true);

@@ -10,7 +10,7 @@ public interface ServedFile extends AutoCloseable {
     Optional<Path> file();
 
     /**
-     * Opens its bytes, for whoever sends them otherwise; close them first.
+     * Opens its bytes, for sending without sendfile; close them first.
      *
      * @throws io.millrace.coordination.failure.CorruptionException when the file is gone
      */
@@ -19,7 +19,7 @@ public interface ServedFile extends AutoCloseable {
     /**
      * Reads all of it and compares it with the checksum, which takes its time. To be called before any byte is sent.
      *
-     * @throws io.millrace.coordination.failure.CorruptionException when it is damaged: it must not be sent, and is put aside
+     * @throws io.millrace.coordination.failure.CorruptionException when it is damaged: it must not be sent, and is quarantined
      */
     void verify();
 

@@ -33,7 +33,7 @@ public final class TransferClient implements PartTransfers {
     private final KeptConnections kept = new KeptConnections();
     private final PeerWarnings complaints = new PeerWarnings();
 
-    /** As of a cluster without certificates and secret. */
+    /** For a cluster without certificates and secret. */
     public TransferClient(String clusterId, Duration connectTimeout, Duration stallTimeout) {
         this(clusterId, connectTimeout, stallTimeout, ClientGuard.NONE);
     }
@@ -60,7 +60,7 @@ public final class TransferClient implements PartTransfers {
 
     private record Begun(KeptConnections.Connection connection, ByteBuffer firstPayload) {}
 
-    /** Distrust is logged here, because it is asked again and again. */
+    /** An authentication failure is logged here, because the peer is asked again and again. */
     private <T> T ask(PeerConnector by, Question question, Rest<T> rest) throws IOException, RefusedException {
         PeerAddress peer = question.peer();
         try {

@@ -103,7 +103,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    /** Without a secret the proof is as unknown as to earlier releases, which tells the client the same. */
+    /** Without a secret, HELLO and PROOF are refused as not understood, so the client sees the same as from an earlier release. */
     private boolean isRequest(byte type, int argumentBytes) {
         return switch (type) {
             case Frames.GET_PART -> argumentBytes == 24;
@@ -234,7 +234,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    /** A copy that is damaged here must not go out; reading it all is nothing for an event loop. */
+    /** A copy that is damaged here must not go out; reading it all is too slow for an event loop. */
     private void verifyAndSend(ChannelHandlerContext ctx, PartId part, ServedFile served, Path file, long offset) {
         try {
             served.verify();
@@ -278,7 +278,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
                 });
     }
 
-    /** From the kernel to the plain port, opened by its path when its turn comes; through this process where TLS changes it. */
+    /** On the plain port the kernel sends the file, opened by its path when it is due; with TLS the bytes pass through this process. */
     private Object bytes(Path file, long offset, long length) throws IOException {
         if (guard.tls().isEmpty()) {
             return new DefaultFileRegion(file.toFile(), offset, length);
@@ -346,7 +346,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    /** A certificate that is not accepted is told once for each host; the client tries again and again. */
+    /** A certificate that is not accepted is logged once for each host; the client tries again and again. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof DecoderException && cause.getCause() instanceof SSLException refused) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What a node wants of those who come to one of its ports for parts.
+ * What a node requires of the clients of one of its transfer ports.
  *
  * @param secretNow that they have to know; asked for each connection, since it may change
  * @param tls       with which they have to come, showing a certificate; empty on a plain port

@@ -12,9 +12,9 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Furnishes new connections, as many as there may be. Used by all event loops. */
+/** Sets up new connections, up to the limit. Used by all event loops. */
 final class TransferPipeline extends ChannelInitializer<SocketChannel> {
-    /** For the handshake, the proof and the first request together: who is silent gives its place to others. */
+    /** The timeout for the handshake, the proof and the first request together, so that a silent client frees its slot. */
     private static final Duration INTRODUCTION_TIMEOUT = Duration.ofSeconds(10);
 
     private final String clusterId;
@@ -37,7 +37,7 @@ final class TransferPipeline extends ChannelInitializer<SocketChannel> {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // a listener hears of the end in any case
+    @SuppressWarnings("FutureReturnValueIgnored") // the close listener runs in any case
     protected void initChannel(SocketChannel channel) {
         if (!places.admit(channel)) {
             complaints.tell("",

@@ -4,7 +4,7 @@ import io.millrace.coordination.log.PartId;
 import java.util.Optional;
 import java.util.UUID;
 
-/** What a node gives to others. Called on the server's event loops: answers from memory, at once. */
+/** What a node serves to other nodes. Called on the server's event loops: answers from memory, at once. */
 public interface TransferSource {
     /** The part's file, held; empty when it is not here. The server closes it. */
     Optional<ServedFile> part(PartId part);

@@ -32,7 +32,7 @@
  * 31 CALLS_OPEN nothing. From now on the connection carries one call after the other, in these frames alone. Each begins with
  *               call number u32 | value u32; a frame of an earlier call is dropped. Within the bodies numbers are little-endian,
  *               and a text is i32 + UTF-8
- * 32 CALL       caller | service | DDL index i64 | patience in ms i64
+ * 32 CALL       caller | service | DDL index i64 | timeout in ms i64
  * 33 PIECE      value: the length of the message; at most 128 KiB of it
  * 34 TAKEN      value: the bytes of the messages that were taken, and 64 for each
  * 35 END        error code i32 (-1 lost, -2 retriable) | text
@@ -54,17 +54,16 @@
  * Knowing none, it refuses as not proven.
  * </ol>
  *
- * <h2>Guarantees</h2> On the plain port the kernel sends the part's own file (sendfile); a copy is the same bytes. The
- * server reads and compares the whole file first: a copy that is damaged there is refused (failed) and put aside. Nothing
- * received is trusted: the reader compares length and file checksum, and the store the bytes, before a part is taken in. A
- * transfer that broke goes on at the byte where it stopped. No frame is longer than {@link
- * io.millrace.storage.transfer.Frames#MAX_PAYLOAD_BYTES}; a peer that sends nonsense is cut off. A peer that sends nothing
- * for the stall time is given up; a client that has not asked for anything within 10 s is cut off, and connections are bounded.
- * The secret itself is never sent, and a code is of no use on another connection; without TLS, whoever can change what is
- * sent can still change it after the proof.
+ * <h2>Guarantees</h2> On the plain port the kernel sends the part's own file (sendfile); a copy is the same bytes. The server reads and
+ * compares the whole file first: a copy that is damaged there is refused (failed) and quarantined. Nothing received is trusted: the reader
+ * compares length and file checksum, and the store the bytes, before a part is taken in. A transfer that broke goes on at the byte where it
+ * stopped. No frame is longer than {@link io.millrace.storage.transfer.Frames#MAX_PAYLOAD_BYTES}; a peer that sends malformed frames is cut
+ * off. A peer that sends nothing for the stall timeout is abandoned; a client that has not asked for anything within 10 s is cut off, and
+ * connections are bounded. The secret itself is never sent, and a code is of no use on another connection; without TLS, an attacker who can
+ * alter the traffic can still do so after the proof.
  *
- * <h2>After a crash</h2> Of the server: the client's connection breaks and it asks another replica. Of the client: received
- * bytes lie where the store removes them at its next start.
+ * <h2>After a crash</h2> If the server crashes, the client's connection breaks and it asks another replica. If the client does, the store
+ * removes the received bytes at its next start.
  */
 @NullMarked
 package io.millrace.storage.transfer;

@@ -14,22 +14,22 @@ import java.util.Optional;
  *
  * @param ddlIndex of the catalog that was taken from the disks
  * @param nodes    those that took part
- * @param forkedNodes those of them whose history did not go on
+ * @param forkedNodes those of them whose history was not continued
  */
 public record ClusterSuccessor(String formerId, String nextId, Kind kind, long ddlIndex, List<String> nodes,
         List<String> forkedNodes) {
     private static final String ROOT = "/cluster/rebuilds";
     private static final ValueFormat FORMAT = new ValueFormat("succession", 1);
 
-    /** The names are durable. */
+    /** The names are stored in ZooKeeper. */
     public enum Kind {
         /** The tree is a copy of the former one. */
         MOVED,
-        /** It was made of the disks, and ZooKeeper had nothing. So all disks have a piece of one history. */
+        /** The tree was built from the disks, and ZooKeeper was empty. So all disks belong to one history. */
         EMPTIED,
-        /** It was made of the disks in the place of an older copy, with which some nodes may have gone on. */
+        /** The tree was built from the disks and replaced an older copy, which some nodes may have continued from. */
         OUTDATED,
-        /** What the tree was made of went with a later loss of ZooKeeper. */
+        /** The record of how the tree was built was lost in a later loss of ZooKeeper. */
         FORGOTTEN
     }
 
@@ -42,7 +42,7 @@ public record ClusterSuccessor(String formerId, String nextId, Kind kind, long d
         return ROOT + "/" + ZnodeName.escape(formerId);
     }
 
-    /** The steps from one id to another; empty if they are the same, or the tree does not come of that cluster. */
+    /** The steps from one id to another; empty if they are the same, or the tree does not descend from that cluster. */
     public static List<ClusterSuccessor> between(Znodes znodes, String formerId, String presentId) {
         List<ClusterSuccessor> steps = new ArrayList<>();
         String id = formerId;

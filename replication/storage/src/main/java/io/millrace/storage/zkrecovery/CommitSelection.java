@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Step 3: which commits the new logs keep. A kept commit gets its missing entries. One that is <i>taken back</i> loses those that it has,
- * and Kafka supplies its messages again. Of the others no log has a trace. Used once, by the planner's thread.
+ * and Kafka supplies its messages again. The others leave no trace in any log. Used once, by the planner's thread.
  */
 final class CommitSelection {
 
@@ -68,7 +68,7 @@ final class CommitSelection {
                 keep(commit);
             }
         }
-        // Of two that overlap, the later owner has not seen the other's commit.
+        // Of two commits that overlap, the later ledger owner has not seen the other's commit.
         Comparator<KnownCommit> laterFirst = Comparator.comparingLong(CommitSelection::lastEpoch)
                 .reversed()
                 .thenComparingLong(CommitSelection::progress);
@@ -97,7 +97,7 @@ final class CommitSelection {
                 .map(token -> token.substring(TAKEN_BACK.length()));
     }
 
-    /** The entry that takes one of a commit back. */
+    /** The entry that reverts one entry of a commit. */
     static LogEntry takingBack(KnownCommit.Entry entry) {
         return new LogEntry.PartsDropped(TAKEN_BACK + entry.entry().token(), entry.log().replica().replica(),
                 entry.newParts().stream().map(PartFact::partId).toList(),
@@ -125,7 +125,7 @@ final class CommitSelection {
         commit.steps().forEach(step -> steps.computeIfAbsent(step.ledger(), _ -> new ArrayList<>()).add(step));
     }
 
-    /** Whether an earlier rebuild has put a ledger before it. ZooKeeper was then lost again before any replica had dropped the parts. */
+    /** Whether an earlier recovery reset a ledger to before it, and ZooKeeper was lost again before any replica dropped the parts. */
     private boolean wasToBeTakenBack(KnownCommit commit) {
         return commit.steps()
                 .stream()
@@ -145,13 +145,13 @@ final class CommitSelection {
                                 || !sides.isRestartedBetween(other, step))));
     }
 
-    /** Whether its messages were, or will be, read again. That follows a rollback, or a rebuild that did not know of it. */
+    /** Whether its messages were, or will be, read again. That follows a rollback, or a recovery that did not know of it. */
     private boolean isSuperseded(KnownCommit commit) {
         if (commit.missing().isEmpty()) {
-            return false; // it adds no rows, and tells only where its ledgers were
+            return false; // the commit adds no rows, and only shows where its ledgers were
         }
         if (commit.isDisplaced()) {
-            // Later rows would meet it, which it was not meant for.
+            // It would affect later rows, which it was not meant for.
             lines.warn("A drop, move or mutation of " + lines.tables(commit.missing())
                     + " was rolled back with ZooKeeper, and is not made again");
             return true;
@@ -170,7 +170,7 @@ final class CommitSelection {
                                         && state.counters().consumed() < step.consumed()));
     }
 
-    /** Whether a later owner has started before its end, or it continues a block that is given up. */
+    /** Whether a later owner has started before its end, or it continues a block that is abandoned. */
     private boolean isOfOtherHistory(KnownCommit commit) {
         return commit.steps()
                 .stream()
@@ -200,7 +200,7 @@ final class CommitSelection {
                 mirrored.getOrDefault(ledger, List.of()).stream());
     }
 
-    /** They are in logs that only the other side has. Blocks that the kept side has read too must go, and all that follow them. */
+    /** These commits are in logs that only the forked side has. Blocks that the kept side has read too must go, as must all later ones. */
     private void judgeForked(List<KnownCommit> commits) {
         Set<KnownCommit> doomed = commits.stream()
                 .filter(commit -> isOverlapped(commit)
@@ -312,7 +312,7 @@ final class CommitSelection {
         }
     }
 
-    /** Forgets the ledger's blocks without rows that come after rows of which nothing is known, so that it does not stay past those. */
+    /** Drops the ledger's rowless blocks that follow rows of which nothing is known, so that the ledger does not stay past those rows. */
     void forgetStepsAfterLostRows(String ledger) {
         long stored = Optional.ofNullable(floor.get(ledger)).map(LedgerStep::stored).orElse(0L);
         List<LedgerStep> left = new ArrayList<>();
@@ -340,7 +340,7 @@ final class CommitSelection {
         return givenUp;
     }
 
-    /** Of the kept commits. */
+    /** The ledger's steps in the kept commits. */
     List<LedgerStep> stepsOf(String ledger) {
         return steps.getOrDefault(ledger, List.of());
     }

@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * What one disk says, or the outdated ZooKeeper, which has no replicas and no intents.
+ * The report of one disk, or of the outdated ZooKeeper, which has no replicas and no intents.
  *
  * @param steps by the ledger's path: the blocks in its logs, and those that it has committed to its present cluster
  */
@@ -117,7 +117,7 @@ record DiskEvidence(DiskReport report, SortedMap<LogId, ReplicaReport> replicas,
                         .filter(each -> each.getValue().isRestored()));
     }
 
-    /** It has all intents that it wrote after this time. */
+    /** The disk still has all intents that it wrote after this time. */
     long mayBeTrimmedUntilMs() {
         long mirroredAtMs = report.mirror().map(Mirror::takenAtMs).orElse(0L);
         // A part is prepared a moment before its intent, so a recent one must not count as older than the journal.

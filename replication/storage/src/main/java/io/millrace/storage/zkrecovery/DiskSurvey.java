@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 /** Reads a node's {@link DiskReport} from its store. It needs neither ZooKeeper nor open tables. For any thread. */
 public final class DiskSurvey {
 
-    /** Where the node's replica of a table or an outbox belongs. Only the catalog and the macros tell. */
+    /** Where the node's replica of a table or an outbox belongs. Only the catalog and the macros determine that. */
     public record Seat(TablePath path, String replica) {}
 
     private DiskSurvey() {}

@@ -21,17 +21,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Step 1: which history goes on. There are two if a node has not noticed that ZooKeeper was rolled back, and has written to it.
+ * Step 1: which history is continued. There are two if a node has not noticed that ZooKeeper was rolled back, and has written to it.
  *
  * @param kept             they do not contradict each other
  * @param forked           each contradicts one of them
- * @param formerClusterIds those that an earlier rebuild has replaced
+ * @param formerClusterIds those that an earlier recovery has replaced
  * @param beginnings       by the ledger's path: the states from which it started anew
  */
 record HistorySides(List<DiskEvidence> kept, List<DiskEvidence> forked, Set<String> formerClusterIds,
         Map<String, List<LedgerState>> beginnings) {
 
-    /** The side of a later rebuild goes on; else the one with more nodes; else the one that has applied more. */
+    /** The side of a later recovery wins; else the one with more nodes; else the one that has applied more. */
     static HistorySides of(List<DiskEvidence> disks, DiskEvidence outdated, SortedMap<String, Znode> tree) {
         List<DiskEvidence> all = Stream.concat(disks.stream(), Stream.of(outdated)).toList();
         Set<String> formerIds = disks.stream()
@@ -79,7 +79,7 @@ record HistorySides(List<DiskEvidence> kept, List<DiskEvidence> forked, Set<Stri
         return kept.stream().anyMatch(each -> each.node().equals(node));
     }
 
-    /** Whether it has missed a rebuild. */
+    /** Whether the disk has missed a recovery. */
     boolean isFormer(DiskEvidence testimony) {
         return testimony.report().mirror().filter(mirror -> formerClusterIds.contains(mirror.clusterId())).isPresent();
     }
@@ -99,7 +99,7 @@ record HistorySides(List<DiskEvidence> kept, List<DiskEvidence> forked, Set<Stri
             if (Objects.requireNonNull(a.logs().get(log)).firstDifference(ofB).isPresent()) {
                 return true;
             }
-            // The other has gone on for so long that its tail no longer tells. Then ZooKeeper does, which knows only that one.
+            // The other replica is so far ahead that its log tail no longer overlaps. Then ZooKeeper decides: it matches only that replica.
             ReplicaReport own = a.replicas().get(log);
             ReplicaReport other = b.replicas().get(log);
             return hasTree && own != null && other != null && rolledBack.contains(a.node())
@@ -152,7 +152,7 @@ record HistorySides(List<DiskEvidence> kept, List<DiskEvidence> forked, Set<Stri
         }
     }
 
-    /** By the logs that both have; without a difference there, by which was at work later. */
+    /** Compares the logs that both have; if these are equal, the disk that was active later wins. */
     private static boolean hasMore(DiskEvidence a, DiskEvidence b) {
         long lead = 0;
         for (Map.Entry<LogId, ReplicaReport> own : a.replicas().entrySet()) {

@@ -41,7 +41,7 @@ final class KnownCommit {
     private final String token;
     /** The entries that their bases have applied. */
     private final List<Entry> applied = new ArrayList<>();
-    /** Those that their bases certainly have not. Old entries may be in neither list. */
+    /** The entries that their bases have certainly not applied. Old entries may be in neither list. */
     private final List<Entry> missing = new ArrayList<>();
     private final List<Intent> intents = new ArrayList<>();
     private final SortedMap<String, LedgerStep> steps = new TreeMap<>();
@@ -139,7 +139,7 @@ final class KnownCommit {
         }
     }
 
-    /** Tells the entries of one commit in one log apart, whether their parts have block numbers yet or not. */
+    /** Distinguishes the entries of one commit in one log, whether their parts have block numbers yet or not. */
     private static Object identityOf(LogEntry entry) {
         return entry instanceof LogEntry.PartsAdded added ? added.parts().stream().map(PartFact::partId).toList()
                 : entry;
@@ -164,7 +164,7 @@ final class KnownCommit {
                 || (isAbove(floor) && log.isAccountedFor());
     }
 
-    /** Where no intent tells the entries of a commit, the parts that are prepared with its token do. */
+    /** Where no intent lists the entries of a commit, they are derived from the parts that are prepared with its token. */
     private static void addPrepared(LogBase log, Map<String, KnownCommit> all) {
         log.preparedEntries().forEach((token, entries) -> {
             KnownCommit commit = all.computeIfAbsent(token, KnownCommit::new);
@@ -180,12 +180,12 @@ final class KnownCommit {
         return token.startsWith(ReplicaChanges.MOVE_TOKEN_PREFIX);
     }
 
-    /** Whether nothing tells of it but prepared parts. Most such blocks were never sent. */
+    /** Whether prepared parts are the only evidence of the commit. Most such blocks were never sent. */
     boolean isOnlyPrepared() {
         return !isLogged && intents.isEmpty();
     }
 
-    /** Those of the parts that it adds. */
+    /** The source ranges of the parts that it adds. */
     Stream<SourceRange> sourceRanges() {
         return entries().flatMap(each -> each.newParts().stream()).flatMap(part -> part.sourceRanges().stream());
     }
@@ -195,7 +195,7 @@ final class KnownCommit {
         made.forEach(step -> steps.put(step.ledger(), step));
     }
 
-    /** The one of its entries that tells most. */
+    /** The most informative scope among its entries. */
     private CommitScope scope() {
         return entries().flatMap(
                 each -> each.entry() instanceof LogEntry.PartsAdded added ? Stream.of(added.scope()) : Stream.empty())
@@ -203,7 +203,7 @@ final class KnownCommit {
                 .orElse(CommitScope.UNTOLD);
     }
 
-    /** Whether no intent tells its entries, and it has written more logs than are known to have it. */
+    /** Whether no intent lists its entries, and it has written more logs than are known to have it. */
     boolean lacksLogs() {
         return intents.isEmpty() && entries().map(each -> each.log().id()).distinct().count() < logCount;
     }
@@ -243,7 +243,7 @@ final class KnownCommit {
         return steps.values();
     }
 
-    /** Whether a tail, a part set or ZooKeeper has it, or its writer was told that it is applied. */
+    /** Whether a log tail, a part set or ZooKeeper has it, or its writer got a confirmation. */
     boolean isCertain() {
         return isLogged || intents.stream().anyMatch(Intent::isApplied);
     }
@@ -256,7 +256,7 @@ final class KnownCommit {
                         && each.log().indexesOf(token).isEmpty());
     }
 
-    /** Whether only logs of the history that does not go on have it. */
+    /** Whether only logs of the abandoned history have it. */
     boolean isForked() {
         return isForked;
     }

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The messages that a ledger went past, and of which no known block tells. Their writer has lost its disk, or its last intent by a power
+ * The messages that a ledger went past, and that no known block accounts for. Their writer has lost its disk, or its last intent by a power
  * failure. Read by one thread.
  */
 final class LedgerHoles {
@@ -27,7 +27,7 @@ final class LedgerHoles {
     /** @param next the step after the hole */
     record Hole(LedgerState before, LedgerStep next, OptionalLong endOffsetExclusive) {
 
-        /** Without those that a gap has passed over. */
+        /** Not counting the messages that a gap has skipped. */
         long messageCount() {
             return next.consumedBefore() - before.counters().consumed()
                     - (next.after().counters().gap() - before.counters().gap());
@@ -41,7 +41,7 @@ final class LedgerHoles {
                     && endOffsetExclusive.equals(OptionalLong.of(range.endOffsetExclusive()));
         }
 
-        /** As the commit of that token must have made it. The counters are as near as they can be told. */
+        /** The step that the commit with this token must have made. The counters are estimates. */
         LedgerStep stepOf(String token) {
             long count = next.consumedBefore() - before.counters().consumed();
             return new LedgerStep(next.ledger(), before.counters().consumed(),
@@ -53,7 +53,7 @@ final class LedgerHoles {
     private LedgerHoles() {}
 
     /**
-     * Those above the floor, between the steps of these commits.
+     * The holes above the floor, between the steps of these commits.
      *
      * @param starts by path: states before which no hole is looked for
      */
@@ -90,7 +90,7 @@ final class LedgerHoles {
         return holes;
     }
 
-    /** If its topic has no gaps between offsets. */
+    /** The ledger's initial state, assuming that its topic has no gaps between offsets. */
     private static LedgerState atStart(LedgerState later) {
         return new LedgerState(later.topicId(), Math.max(0, later.nextOffset() - later.counters().consumed()), -1, "",
                 1, Counters.ZERO, List.of(), later.token());

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 record LedgerStep(String ledger, long consumedBefore, LedgerState after) {
 
-    /** Those that the entry tells of. */
+    /** The steps that the entry records. */
     static Stream<LedgerStep> of(LogEntry entry) {
         return entry instanceof LogEntry.PartsAdded added
                 ? added.scope()
@@ -32,7 +32,7 @@ record LedgerStep(String ledger, long consumedBefore, LedgerState after) {
         return after.counters().consumed();
     }
 
-    /** Whether a log entry tells where it began. */
+    /** Whether a log entry records where the step began. */
     boolean isTold() {
         return consumedBefore < consumed();
     }

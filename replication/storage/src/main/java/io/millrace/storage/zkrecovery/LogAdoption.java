@@ -25,7 +25,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Makes the closed replicas of one node fit a rebuilt tree. A replica that has a beginning of the base's history stays as it is. Any other
+ * Makes the closed replicas of one node fit a recovered tree. A replica that has a prefix of the base's history stays as it is. Any other
  * is set back, so that it clones; what only it has is detached first. Harmless to repeat. Owned by one thread.
  */
 public record LogAdoption(Znodes znodes, PartStore store, String node, ClusterSuccessor succession) {
@@ -42,7 +42,7 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, ClusterSu
         return znodes.exists(ClusterSuccessor.path(succession.formerId()) + "/" + tableId);
     }
 
-    /** Returns what people must be told. */
+    /** Returns the warnings for the operator. */
     public List<String> adopt(Table table) {
         ClosedReplica replica = new ClosedReplica(store, table.id());
         Optional<LogOrigin> origin = table.path()
@@ -111,7 +111,7 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, ClusterSu
         return notes;
     }
 
-    /** After the tables. The journal of a node that has forked, or was left out, tells of a history that did not go on. */
+    /** Call it after the tables are adopted. The journal of a node that has forked, or was left out, describes an abandoned history. */
     public void forgetOtherHistory(long nowMs) {
         Journal journal = new Journal(store);
         if (!succession.nodes().contains(node)) {
@@ -122,7 +122,7 @@ public record LogAdoption(Znodes znodes, PartStore store, String node, ClusterSu
         }
     }
 
-    /** They are not downloaded: they may be larger than the disk, and a node must start while S3 is away. */
+    /** Cold parts are not downloaded: they may be larger than the disk, and a node must start while S3 is unreachable. */
     private Optional<String> keepCold(Table table, List<PartRecord> parts) {
         if (parts.isEmpty()) {
             return Optional.empty();

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Step 2: the replica that one log goes on from, and all that its side knows of that log. Read by one thread. */
+/** Step 2: the replica that one log continues from, and all that its side knows of that log. Read by one thread. */
 final class LogBase {
 
     private final LogId id;
@@ -90,7 +90,7 @@ final class LogBase {
         this.isAccountedFor = findAccountedFor();
     }
 
-    /** Not if they have nothing, as when they have just come, or if their own side's log no longer reaches back to them. */
+    /** False if the replicas are empty, as new ones are, or if their own side's log no longer reaches back to them. */
     private boolean canGoOn(List<DiskEvidence> kept, HistorySides sides) {
         long applied = kept.stream().mapToLong(each -> replicaOn(each).appliedIndex()).max().orElse(TableLog.START);
         return kept.stream().anyMatch(each -> applied != TableLog.START || !replicaOn(each).parts().isEmpty())
@@ -169,8 +169,8 @@ final class LogBase {
     }
 
     /**
-     * Whether the base has forgotten the journal of a fork, and nobody has the entries with which that rebuild began this log. They may have
-     * taken blocks back. The last of them has the cluster's id as its token.
+     * Whether the base has discarded the journal of a fork, and nobody has the entries with which that recovery began this log. They may
+     * have taken blocks back. The last of them has the cluster's id as its token.
      */
     boolean hasLostItsPlan() {
         return disk.report()
@@ -206,7 +206,7 @@ final class LogBase {
                     .sorted(Comparator.comparingLong(PartRecord::changedAtMs))
                     .collect(Collectors.groupingBy(PartRecord::token,
                             Collectors.mapping(PartRecord::fact, Collectors.toList())))
-                    // A holder that was given up may have some of the same rows.
+                    // A participant that the writer abandoned may have some of the same rows.
                     .forEach((token, parts) -> found.merge(token,
                             adding(token, own.replica(), parts),
                             (a, b) -> rows(b) > rows(a) ? b : a));
@@ -263,7 +263,7 @@ final class LogBase {
         });
     }
 
-    /** A tail stays until the mirror is newer. So a later part without one was added after a downgrade, by a release without a journal. */
+    /** A log tail stays until the mirror is newer, so a later part without one came after a downgrade to a release without a journal. */
     private static boolean hasUnnotedBlocks(ReplicaReport own, Mirror mirror) {
         return own.tail().isEmpty() && own.parts()
                 .stream()

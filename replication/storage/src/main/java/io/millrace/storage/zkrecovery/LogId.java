@@ -3,7 +3,7 @@ package io.millrace.storage.zkrecovery;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.storage.journal.ReplicaReport;
 
-/** One life of one log: a table that is dropped and created again may have the same path. */
+/** One incarnation of one log: a table that is dropped and created again may have the same path. */
 record LogId(TablePath path, String incarnation) implements Comparable<LogId> {
 
     static LogId of(ReplicaReport replica) {

@@ -15,8 +15,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The value of {@code /cluster/rebuilds/<former id>/<table>/<path>}: what a rebuilt log goes on from. By it a replica tells whether it has
- * something that the log has not.
+ * The value of {@code /cluster/rebuilds/<former id>/<table>/<path>}: what a recovered log continues from. A replica uses it to find out
+ * whether it has something that the log lacks.
  *
  * @param appliedIndex  of the replica that was taken as the base
  * @param rolledForward the parts that the entries after the base add

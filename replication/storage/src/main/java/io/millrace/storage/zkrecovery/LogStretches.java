@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The stretches of one log of which all entries are known. Filled first, then only read; by one thread. */
 final class LogStretches {
 
-    /** By the index before each: its last index. They do not touch. */
+    /** The last index of each stretch, by the index before it. Stretches are not adjacent. */
     private final NavigableMap<Long, Long> stretches = new TreeMap<>();
     private final NavigableMap<Long, LogEntry> entries = new TreeMap<>();
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** The znodes that are to be written below an empty root, with their versions and sequence numbers. A builder, owned by one thread. */
 public final class NewTree {
-    /** They are there while the tree is written. */
+    /** The znodes that must stay while the tree is written. */
     static final Set<String> KEPT = Set.of("/cluster", ClusterRoot.PATH);
     /** Well below the length from which readers of a log count its entries instead of listing them. */
     private static final int SHORT_LOG = 5_000;
@@ -36,8 +36,8 @@ public final class NewTree {
     private final Map<String, Integer> sequences = new HashMap<>();
 
     /**
-     * The same as a tree of another ZooKeeper. There is no way to set a sequence number but to count up to it, which for a table's log
-     * could take days. So each log goes on in a new generation.
+     * A copy of a tree of another ZooKeeper. There is no way to set a sequence number but to count up to it, which for a table's log could
+     * take days. So each log continues in a new generation.
      *
      * @param token random
      */
@@ -71,7 +71,7 @@ public final class NewTree {
         }
     }
 
-    /** One entry that changes nothing comes last. A replica is ready only when it has applied that, and so has the rest. */
+    /** One entry that changes nothing comes last. A replica is ready only when it has applied that, and thus all earlier entries. */
     void beginGeneration(TablePath table, LogHead head, List<LogEntry> entries, String token) {
         put(table.log(), head.encode());
         List<LogEntry> all = new ArrayList<>(entries);

@@ -48,7 +48,7 @@ final class PlanLines {
         return entries.stream().map(each -> table(each.log())).distinct().collect(Collectors.joining(", "));
     }
 
-    /** A plural subject. */
+    /** Names the block, as the plural subject of a sentence. */
     String block(KnownCommit commit) {
         if (commit.steps().isEmpty()) {
             return "The rows of insert " + commit.token();

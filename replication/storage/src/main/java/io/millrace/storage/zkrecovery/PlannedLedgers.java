@@ -21,10 +21,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Step 5: each ledger stands right after the last messages that the tables will have. Used once, by the planner's thread. */
+/** Step 5: each ledger is set right after the last messages that the tables will have. Used once, by the planner's thread. */
 final class PlannedLedgers {
 
-    /** Of the states that a rebuild writes. */
+    /** Begins the tokens of the ledger states that a recovery writes. */
     static final String TOKEN_PREFIX = "rebuilt-";
 
     private final CommitSelection fates;
@@ -36,7 +36,7 @@ final class PlannedLedgers {
     /** By the ledger's path: every step that is known, kept or not, with its commit. */
     private final Map<String, Map<LedgerStep, KnownCommit>> allSteps = new HashMap<>();
     private final StoredOffsets stored;
-    /** Of blocks that are only prepared. */
+    /** The source ranges of blocks that are only prepared. */
     private final Set<SourceRange> unsent;
 
     PlannedLedgers(List<KnownCommit> commits, CommitSelection fates, HistorySides sides, Map<String, LedgerState> floor,
@@ -57,7 +57,7 @@ final class PlannedLedgers {
                         step -> allSteps.computeIfAbsent(step.ledger(), _ -> new LinkedHashMap<>()).put(step, commit)));
     }
 
-    /** Of the step's messages, if the commit's parts tell. */
+    /** The first offset of the step's messages, if the commit's parts record it. */
     static OptionalLong firstOffset(KnownCommit commit, LedgerStep step) {
         LedgerKey key = LedgerKey.ofPath(step.ledger());
         return commit.sourceRanges()
@@ -100,7 +100,7 @@ final class PlannedLedgers {
                 last = Optional.of(anew);
             }
         }
-        // A block without rows cannot be told from one of another history, so it never takes the ledger back.
+        // A block without rows cannot be distinguished from one of another history, so it never moves the ledger back.
         for (LedgerState next : fates.stepsOf(path)
                 .stream()
                 .map(LedgerStep::after)
@@ -139,7 +139,7 @@ final class PlannedLedgers {
                 .orElse(known));
     }
 
-    /** Without a reason to think so, later rows came by a writer that told no positions, or by a node that was dropped since. */
+    /** Absent other evidence, later rows came from a writer that logged no positions, or from a node that was dropped since. */
     private boolean mayLackRowsAfter(String path, LedgerState known) {
         boolean hasReason = isNodeMissing
                 || unsentOf(path, known).anyMatch(range -> range.firstOffset() >= known.nextOffset())
@@ -180,7 +180,7 @@ final class PlannedLedgers {
                         || state.epoch() > each.getKey().after().epoch());
     }
 
-    /** For a ledger of which nothing else is known. The counters are as near as they can be told. */
+    /** For a ledger of which nothing else is known. The counters are estimates. */
     private Optional<LedgerState> beforeFirstStep(String path) {
         return allSteps.getOrDefault(path, Map.of())
                 .entrySet()
@@ -223,7 +223,7 @@ final class PlannedLedgers {
                 old.formerTopicIds(), old.shard());
     }
 
-    /** In an epoch above all that are known, and with what a position lacks. */
+    /** The state with an epoch above all known ones, and with the fields that a position lacks. */
     private LedgerState finished(String path, LedgerState state) {
         List<LedgerState> all = Stream
                 .of(allSteps.getOrDefault(path, Map.of()).keySet().stream().map(LedgerStep::after),
@@ -261,7 +261,7 @@ final class PlannedLedgers {
                 Stream.concat(mirrored.getOrDefault(path, List.of()).stream().min(LedgerStates.ORDER).stream(),
                         fates.stepsOf(path).stream().map(LedgerStep::after)).filter(_ -> !isNodeMissing));
         for (LedgerHoles.Hole hole : LedgerHoles.between(known, floor, starts)) {
-            // Blocks of a writer that told no positions look like a hole.
+            // Blocks of a writer that logged no positions look like a hole.
             if (isNodeMissing || !stored.unaccounted().contains(hole.next().ledger())) {
                 lines.warn("No disk tells of " + PlanLines.count(hole.messageCount(), "message") + " from offset "
                         + hole.before().nextOffset() + " of "

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Step 4: how one log goes on. Filled, then asked once, by the planner's thread. */
+/** Step 4: how one log continues. Filled, then asked once, by the planner's thread. */
 final class PlannedLog {
 
     private record Missing(KnownCommit commit, KnownCommit.Entry entry) {}
@@ -64,7 +64,7 @@ final class PlannedLog {
     }
 
     /**
-     * @param tree      the outdated ZooKeeper, if its history goes on
+     * @param tree      the outdated ZooKeeper, if its history is continued
      * @param isInDoubt whether a prepared part may have been acknowledged
      */
     ZkRecoveryPlan.Log plan(SortedMap<String, Znode> tree, BiPredicate<LogBase, PartRecord> isInDoubt) {
@@ -126,7 +126,7 @@ final class PlannedLog {
         }
     }
 
-    /** As in the old log. An entry whose index is not known goes where its time says, but never past a block of the same ledger. */
+    /** The order of the old log. An entry whose index is not known is placed by its time, but never past a block of the same ledger. */
     private List<KnownCommit.Entry> inOrder() {
         List<Missing> order = missing.stream()
                 .filter(each -> each.entry().index().isPresent())

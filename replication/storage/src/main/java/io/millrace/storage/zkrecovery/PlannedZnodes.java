@@ -45,7 +45,7 @@ final class PlannedZnodes {
         this.lines = lines;
         List<Mirror> mirrors = sides.kept().stream().flatMap(each -> each.report().mirror().stream()).toList();
         for (String root : JournalPaths.MIRRORED) {
-            // Transaction numbers start again with each rebuild, so they count only within one cluster id.
+            // Transaction numbers start again with each recovery, so they count only within one cluster id.
             mirrors.stream()
                     .max(Comparator
                             .<Mirror, Boolean> comparing(
@@ -132,7 +132,7 @@ final class PlannedZnodes {
         }
     }
 
-    /** Gives up the orders that a node which has not reported may have run, since running them again could change rows twice. */
+    /** Abandons the ON CLUSTER statements that a node without a report may have run, since rerunning them could change rows twice. */
     void settleOrders(Predicate<String> isShardInDoubt) {
         for (String path : List.copyOf(PlannedLog.below(znodes, QUEUES).keySet())) {
             String[] names = path.substring(QUEUES.length()).split("/", -1);
@@ -147,7 +147,7 @@ final class PlannedZnodes {
         }
     }
 
-    /** What belongs to single tables. Call it before {@link #replay}. */
+    /** Adds the znodes that belong to single tables. Call it before {@link #replay}. */
     void addOwn(Collection<LogBase> logs, SortedMap<String, Znode> tree) {
         for (LogBase log : logs) {
             TablePath table = log.id().path();
@@ -158,7 +158,7 @@ final class PlannedZnodes {
                     .forEach(copy -> znodes.put(table.schema(), copy));
             PlannedLog.below(tree, table.receipts() + "/")
                     .forEach((path, znode) -> znodes.put(path, Mirror.Copy.of(znode)));
-            // It makes a replica that clones show all rows of a swap or none.
+            // This znode makes a replica that clones show all rows of a swap or none.
             String swaps = table.structure(PendingSwap.STRUCTURE);
             if (tree.containsKey(swaps)
                     || log.known().entries().values().stream().anyMatch(LogEntry.SwapMark.class::isInstance)) {
@@ -172,7 +172,7 @@ final class PlannedZnodes {
         });
     }
 
-    /** Texts by path. Receipts of tables that do not go on are left out. */
+    /** Texts by path. Receipts of tables that are not recovered are left out. */
     SortedMap<String, String> texts(Collection<LogBase> logs) {
         Set<String> receipts = logs.stream().map(log -> log.id().path().receipts()).collect(Collectors.toSet());
         SortedMap<String, String> texts = new TreeMap<>();

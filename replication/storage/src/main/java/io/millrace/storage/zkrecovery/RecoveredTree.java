@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The tree that a plan stands for. Pure.
+ * The tree that a plan describes. Pure.
  *
  * @param seats    all nodes, also those that are left out
  * @param olderIds that the cluster had before the former one
@@ -83,7 +83,7 @@ public record RecoveredTree(ClusterSuccessor succession, List<String> olderIds, 
         if (table.isSwapped() || witness.znodes().containsKey(path.structure(PendingSwap.STRUCTURE))) {
             tree.put(path.structure(PendingSwap.STRUCTURE), "");
         }
-        // Registered replicas keep parts from being declared lost while their nodes are away.
+        // Registered replicas keep parts from being declared lost while their nodes are unreachable.
         table.replicas()
                 .forEach((replica, node) -> tree.put(path.replicas() + "/" + ZnodeName.escape(replica),
                         new ReplicaState(node, TableLog.START, "").encode()));

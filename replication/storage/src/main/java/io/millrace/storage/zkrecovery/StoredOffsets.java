@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** How far the source ranges of parts say that ledgers have come, where no known step of a ledger is later. Read by one thread. */
+/** The positions of ledgers according to the source ranges of parts, where no known step of a ledger is later. Read by one thread. */
 final class StoredOffsets {
 
     /** By the ledger's path: its last messages. */

@@ -31,7 +31,7 @@ public final class TreeWriter {
     /**
      * From now on no node begins to use the tree.
      *
-     * @param seen what the decision to replace the tree rests on
+     * @param seen what the decision to replace the tree is based on
      * @throws ConflictException that has changed
      */
     public static TreeWriter claim(Znodes znodes, Optional<Versioned<ClusterRoot>> seen, ClusterRoot mark) {

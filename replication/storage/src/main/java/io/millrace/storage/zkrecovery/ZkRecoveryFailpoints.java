@@ -18,9 +18,9 @@ public final class ZkRecoveryFailpoints {
     public static final String BEFORE_WRITE = "rebuild.6.before";
     /** It is written, but for the cluster's id. */
     public static final String AFTER_WRITE = "rebuild.6.after";
-    /** It is complete, and no node has been told. */
+    /** The tree is complete, and no node has been notified. */
     public static final String AFTER_ID = "rebuild.7.after";
-    /** On each node: it has found a tree to adopt. */
+    /** On each node: a tree to adopt was found. */
     public static final String BEFORE_ADOPTION = "rebuild.8.before";
     /** On each node: the disk fits the tree, but still has the former id. */
     public static final String AFTER_ADOPTION = "rebuild.8.after";

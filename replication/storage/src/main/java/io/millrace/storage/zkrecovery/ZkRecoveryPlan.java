@@ -14,20 +14,20 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * What a rebuilt ZooKeeper is to have, apart from the catalog, the DDL log, fences, replicas and the cluster's id.
+ * What a recovered ZooKeeper is to have, besides the catalog, the DDL log, fences, replicas and the cluster's id.
  *
- * @param logs        one for each log that a disk has of the tables that go on
- * @param znodes      texts by path: ledgers, Kafka names, topology, placements, orders, receipts and the like. Parents may be missing.
+ * @param logs        one for each log that a disk has of the tables that are recovered
+ * @param znodes      by path: ledgers, Kafka names, topology, placements, ON CLUSTER statements, receipts etc. Parents may be missing
  * @param versions    by path: znodes whose version has a meaning. Write each that many times after creating it
- * @param forkedNodes their history is not the one that goes on. They must {@linkplain io.millrace.storage.journal.Journal#forget forget}
- *                    their journal
+ * @param forkedNodes their history is not the one that is continued. They must {@linkplain io.millrace.storage.journal.Journal#forget
+ *                    forget} their journal
  * @param lines       for people
  */
 public record ZkRecoveryPlan(List<Log> logs, SortedMap<String, String> znodes, SortedMap<String, Integer> versions,
         SortedSet<String> forkedNodes, List<Line> lines) {
 
     /**
-     * How one log goes on: from the state of its base, in a new generation.
+     * How one log continues: from the state of its base, in a new generation.
      *
      * @param baseIndex   what the base has applied; -1 for nothing
      * @param entries     to append, in this order

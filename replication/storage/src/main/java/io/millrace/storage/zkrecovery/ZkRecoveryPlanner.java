@@ -28,11 +28,11 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes the plan of a rebuild. A pure function: the same reports give the same plan, in whatever order they come. */
+/** Makes the plan of a recovery. A pure function: the same reports give the same plan, in whatever order they come. */
 public final class ZkRecoveryPlanner {
 
     /**
-     * A table or an outbox that goes on.
+     * A table or an outbox that is recovered.
      *
      * @param name   for people
      * @param groups the consumer groups whose messages reach it. They count only where the journal is incomplete
@@ -48,7 +48,7 @@ public final class ZkRecoveryPlanner {
     private final PlanLines lines;
     private final HistorySides sides;
     private final SortedMap<LogId, LogBase> bases;
-    /** The outdated ZooKeeper, if its history goes on. */
+    /** The outdated ZooKeeper, if its history is continued. */
     private final SortedMap<String, Znode> tree;
     private final List<RememberedNode> missingNodes;
     private final Map<String, LedgerState> floor = new HashMap<>();
@@ -93,7 +93,7 @@ public final class ZkRecoveryPlanner {
                 .forEach(each -> mirrored.computeIfAbsent(each.getKey(), _ -> new ArrayList<>()).add(each.getValue()));
     }
 
-    /** Those of the newest mirror that have not reported with the same disk. */
+    /** The nodes in the newest mirror that have not reported with the same disk. */
     private List<RememberedNode> missingNodes(List<DiskReport> reports) {
         Set<String> disks = reports.stream().map(DiskReport::installationId).collect(Collectors.toSet());
         return sides.kept()
@@ -167,7 +167,7 @@ public final class ZkRecoveryPlanner {
                 .flatMap(commit -> commit.applied().stream())
                 .forEach(
                         each -> Optional.ofNullable(plans.get(each.log().id())).ifPresent(plan -> plan.takeBack(each)));
-        // A writer that has reported knows what became of its parts, until it trims its journal. Another may have been told that they are committed.
+        // A writer that has reported knows what became of its parts, until it trims its journal. Another may have seen them committed.
         Set<String> known = commits.stream()
                 .filter(commit -> !commit.isOnlyPrepared())
                 .map(KnownCommit::token)
