@@ -39,7 +39,7 @@ public record Adoption(Znodes znodes, PartStore store, ClusterMemory memory, Cat
         Failpoints failpoints) {
     private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
 
-    /** The steps from the cluster of this disk to the one in ZooKeeper; empty if there is nothing to adopt. */
+    /** The recoveries that lead from this disk's cluster id to the one in ZooKeeper; empty if there is nothing to adopt. */
     static List<ClusterSuccessor> due(Znodes znodes, ClusterMemory memory, String node, Supplier<Catalog> own) {
         return memory.clusterId()
                 .or(() -> ofEarlierRelease(znodes, node, own))
@@ -48,7 +48,7 @@ public record Adoption(Znodes znodes, PartStore store, ClusterMemory memory, Cat
                 .orElse(List.of());
     }
 
-    /** Such a release has stored no id. If its node was left out of a recovery, the tree knows its name and its tables. */
+    /** An earlier release stored no cluster id. If its node was left out of a recovery, the tree knows its name and its tables. */
     private static Optional<String> ofEarlierRelease(Znodes znodes, String node, Supplier<Catalog> own) {
         return ClusterSuccessor.firstId(znodes)
                 .filter(_ -> KnownWriter.read(znodes, List.of(node)).stream().anyMatch(KnownWriter::isUnclaimed))
@@ -62,8 +62,8 @@ public record Adoption(Znodes znodes, PartStore store, ClusterMemory memory, Cat
     /**
      * Harmless to repeat.
      *
-     * @return present if there was a tree to adopt: what people must be told of it
-     * @throws RetriableException ZooKeeper does not tell now, or the disk is full
+     * @return present if there was a tree to adopt: the warnings for the operator
+     * @throws RetriableException ZooKeeper cannot be read now, or the disk is full
      */
     public Optional<List<String>> run() {
         List<ClusterSuccessor> steps = due(znodes, memory, node, () -> catalogs.load().orElse(Catalog.EMPTY));
@@ -71,7 +71,7 @@ public record Adoption(Znodes znodes, PartStore store, ClusterMemory memory, Cat
             return Optional.empty();
         }
         failpoints.reach(ZkRecoveryFailpoints.BEFORE_ADOPTION);
-        // After the first rebuild the disk has a beginning of the new history, and is merely behind the later ones.
+        // After the first recovery the disk has a prefix of the new history, so for the later ones it merely lags.
         List<String> warnings = steps.stream()
                 .filter(step -> step.kind() != ClusterSuccessor.Kind.MOVED)
                 .findFirst()
@@ -94,7 +94,7 @@ public record Adoption(Znodes znodes, PartStore store, ClusterMemory memory, Cat
         List<String> warnings = new ArrayList<>();
         CatalogLogs.of(own).forEach((id, table) -> {
             Optional<TableEntry> kept = Optional.ofNullable(nextLogs.get(id));
-            if (kept.isEmpty() && (isNotAhead || logs.wasRebuilt(id))) { // so it was dropped
+            if (kept.isEmpty() && (isNotAhead || logs.wasRebuilt(id))) { // so the table was dropped
                 store.looseFiles().ifPresent(files -> new DetachedParts(files, id).deleteAll());
                 Replicas.deleteClosed(store, id);
                 return;

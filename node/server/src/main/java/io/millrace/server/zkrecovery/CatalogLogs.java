@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Which logs a catalog stands for. Pure. */
+/** The logs that a catalog's tables have. Pure. */
 final class CatalogLogs {
     private CatalogLogs() {}
 
@@ -43,7 +43,7 @@ final class CatalogLogs {
             MergeTreeDefinition meaning = MergeTreeDefinition.of(table, macros);
             return Optional.of(new Seat(meaning.path(), meaning.replica()));
         } catch (UserException e) {
-            // The table says so itself. It may have rows all the same.
+            // The table reports this error itself. It may still have rows.
             return MergeTreeDefinition.path(table, macros).map(path -> new Seat(path, macros.replica()));
         }
     }

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A plan of the whole recovery, be it from the disks or from another ZooKeeper.
+ * A plan of the whole recovery, whether from the disks or from another ZooKeeper.
  *
  * @param seats    all nodes of the cluster, by name
- * @param topology its text, if anybody remembers it
+ * @param topology its text, if any node has a copy
  * @param tree     for the cluster's next id
  */
 record ClusterRecoveryPlan(List<TopologyNode> seats, Optional<String> topology, List<String> lines, List<String> warnings,

@@ -46,7 +46,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes a {@link ClusterRecoveryPlan} of the reports that were gathered last. It asks nobody. */
+/** Makes a {@link ClusterRecoveryPlan} of the reports that were gathered last. It calls no node. */
 record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
     private static final int MAX_NAMED = 20;
 
@@ -163,7 +163,7 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
                 }));
     }
 
-    /** Those of which some disk has a trace. */
+    /** The logs of which some disk has a trace. */
     private Set<UUID> usedLogs() {
         return memberCalls.members()
                 .stream()
@@ -221,7 +221,7 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
                 .toList();
     }
 
-    /** Of the nodes that have applied any statement. */
+    /** The users and roles of the nodes that have applied any statement. */
     private List<Directory> directories() {
         return memberCalls.members()
                 .stream()
@@ -267,7 +267,7 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
         return byPath;
     }
 
-    /** That of an outbox is its sender id. The plan has the former one, if a disk remembers it. */
+    /** An outbox's schema text is its sender id. The plan has the former one, if a disk has recorded it. */
     private static TableSchema schema(TableEntry table) {
         return table.kind().has(TableKind.Feature.OUTBOX) ? new TableSchema(0, Outbox.newSenderId())
                 : new TableSchema(table.schemaVersion(), SqlText.format(table.create()));

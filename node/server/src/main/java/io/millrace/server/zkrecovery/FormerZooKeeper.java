@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The ZooKeeper that a cluster moves from. It is asked with the identity and the certificates of the new one. */
+/** The ZooKeeper that a cluster moves from. It is accessed with the identity and the certificates of the new one. */
 record FormerZooKeeper(Znodes znodes, String text, Optional<EmbeddedZooKeeper> server) implements AutoCloseable {
     private static final Pattern PLACE = Pattern.compile("([^/]+)?((?:/[^\\s/]+)+)?");
 
@@ -27,7 +27,7 @@ record FormerZooKeeper(Znodes znodes, String text, Optional<EmbeddedZooKeeper> s
         return new FormerZooKeeper(CuratorZnodes.connect(config, Ticker.SYSTEM), text(config), Optional.empty());
     }
 
-    /** What is not given is as in the new one. */
+    /** Settings that are not given are taken from the new ZooKeeper's configuration. */
     static ZooKeeperConfig parse(String given, ZooKeeperConfig next) {
         Matcher place = PLACE.matcher(given);
         if (!place.matches() || (place.group(1) != null

@@ -62,7 +62,7 @@ final class MemberCalls implements AutoCloseable {
     }
 
     /**
-     * Calls this node, the given addresses, and every node that one of those who answer remembers.
+     * Calls this node, the given addresses, and every node that an answering node knows of.
      *
      * @param live as ZooKeeper lists them
      */
@@ -186,7 +186,7 @@ final class MemberCalls implements AutoCloseable {
         return Optional.ofNullable(lastSeen.get(name));
     }
 
-    /** The nodes that were called in vain. */
+    /** The nodes that did not answer. */
     List<String> silent() {
         return failures.keySet().stream().filter(name -> !members.containsKey(name)).toList();
     }

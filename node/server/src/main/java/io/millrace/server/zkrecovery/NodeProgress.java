@@ -6,7 +6,7 @@ import java.util.List;
  * How far a node is after a recovery.
  *
  * @param waitsFor empty if it is ready
- * @param warnings what it has detached
+ * @param warnings about the parts that it has detached
  */
 public record NodeProgress(String node, String waitsFor, List<String> warnings) implements MemberAnswer {
     public NodeProgress {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a node tells the leader beside the report of its disk.
+ * What a node reports to the leader besides the report of its disk.
  *
  * @param clusterId empty if its data directory has none
  * @param formerIds that the cluster had before earlier recoveries
@@ -29,7 +29,7 @@ record NodeReport(String name, String installationId, Map<String, String> macros
         groups = Map.copyOf(groups);
     }
 
-    /** A disk of an earlier release has no id. That it has let the leader in shows that they have a table in common. */
+    /** A disk of an earlier release has no id. That its node accepted the leader's call shows that they have a table in common. */
     boolean belongsTo(String id) {
         return clusterId.equals(id) || (clusterId.isEmpty() && ddlIndex != DdlLog.START);
     }

@@ -1,6 +1,6 @@
 package io.millrace.server.zkrecovery;
 
-/** Makes the node start again within its process, to adopt a rebuilt tree. One for each start. For any thread. */
+/** Makes the node start again within its process, to adopt a recovered tree. One for each start. For any thread. */
 public final class NodeRestart {
     private final Runnable action;
     private volatile boolean isBegun;

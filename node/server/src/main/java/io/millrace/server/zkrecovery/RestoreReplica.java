@@ -29,7 +29,7 @@ public final class RestoreReplica implements StatementTask<Statement.SystemComma
     public static final Set<SystemAction> ACTIONS = Set.of(SystemAction.RESTORE_REPLICA,
             SystemAction.RESTORE_DATABASE_REPLICA);
     private static final ZkRecoveryRequest ALL_NODES = new ZkRecoveryRequest(true, List.of(), Set.of(), Optional.empty());
-    /** For a recovery that another statement has begun. */
+    /** How long to wait for a recovery that another statement has begun. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private final ZkRecoveryNode node;
@@ -87,7 +87,7 @@ public final class RestoreReplica implements StatementTask<Statement.SystemComma
 
             @Override
             public void step(String done) {
-                // The log has them.
+                // The steps are already in the server's log.
             }
         };
         Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);

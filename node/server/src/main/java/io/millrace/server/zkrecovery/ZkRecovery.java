@@ -26,7 +26,7 @@ public final class ZkRecovery {
         PLANNED,
         /** The tree is complete, and the nodes start again. */
         REBUILT,
-        /** The same, by an earlier command. */
+        /** As REBUILT, but by an earlier command. */
         REBUILT_BEFORE,
         /** There is nothing to recover. */
         SOUND
@@ -42,12 +42,12 @@ public final class ZkRecovery {
         this.calls = calls;
     }
 
-    /** @throws UserException it is refused or has failed, and says what to do; ABORTED if it is worth another try as it is */
+    /** @throws UserException the recovery is refused or has failed; the message says what to do. ABORTED if a plain retry may help */
     public Outcome run(ZkRecoveryRequest request, ZkRecoveryListener listener) {
         try {
             return node.restart().isBegun() ? Outcome.REBUILT_BEFORE : lead(request, listener);
         } catch (UserException e) {
-            if (node.restart().isBegun()) { // which has ended the calls
+            if (node.restart().isBegun()) { // the restart has ended the calls
                 return Outcome.REBUILT_BEFORE;
             }
             throw e;
@@ -106,9 +106,9 @@ public final class ZkRecovery {
     }
 
     /**
-     * Of the nodes that took part in the last recovery.
+     * The progress of the nodes that took part in the last recovery.
      *
-     * @throws RetriableException ZooKeeper does not tell now
+     * @throws RetriableException ZooKeeper cannot be read now
      */
     public List<NodeProgress> progress() {
         if (node.fence().rescue().isOn()) {

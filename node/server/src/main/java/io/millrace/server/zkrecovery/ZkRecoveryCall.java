@@ -9,13 +9,13 @@ record ZkRecoveryCall(Kind kind, String argument) {
     static final Service<ZkRecoveryCall, MemberAnswer> SERVICE = new Service<>("recovery-2",
             BinaryCodec.of(ZkRecoveryCall.class).withVersion(1), MemberAnswer.CODEC, Duration.ofSeconds(5));
 
-    /** The names go over the network. */
+    /** The names are part of the wire format. */
     enum Kind {
         /** Two messages: a {@link NodeReport}, and a {@link MemberAnswer.Disk}. */
         REPORT,
         /** Whether its ZooKeeper has this znode. The answer is empty if so. */
         PROBE,
-        /** Step 2, for the cluster of this id. The answer is empty, or the other leader that the node obeys. */
+        /** Step 2, for the cluster of this id. The answer is empty, or the other leader that the node follows. */
         STOP,
         /** The saved tree of this name; empty if there is none. */
         SAVED_TREE,

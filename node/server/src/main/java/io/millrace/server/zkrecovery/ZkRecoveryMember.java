@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's share of a recovery. It answers leaders, each on the thread of its call. In rescue mode the thread {@code rebuild-watch} looks
+ * A member's side of a recovery. It answers leaders, each on the thread of its call. In rescue mode the thread {@code rebuild-watch} looks
  * for a tree to adopt, so a node needs no leader to come back.
  */
 public final class ZkRecoveryMember implements AutoCloseable {
@@ -45,7 +45,7 @@ public final class ZkRecoveryMember implements AutoCloseable {
     private final ZkRecoveryNode node;
     private final AtomicReference<@Nullable PeerCall> leader = new AtomicReference<>();
     private final Loop watch;
-    /** The watch's, from its first step on. */
+    /** The session of the thread {@code rebuild-watch}, from its first step on. */
     private final AtomicReference<@Nullable Znodes> session = new AtomicReference<>();
 
     public ZkRecoveryMember(ZkRecoveryNode node, Loops loops) {

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * What a recovery needs of the node that it runs on, for one start of that node.
  *
  * @param session   the node's own, which rescue mode closes
- * @param adopted   present if this start has adopted a tree: what people must be told of it
+ * @param adopted   present if this start has adopted a tree: the warnings for the operator
  * @param notReady  the reasons
  */
 public record ZkRecoveryNode(NodeConfig config, ZooKeeperConfig zooKeeper, Znodes session, WriterFence fence,
@@ -32,7 +32,7 @@ public record ZkRecoveryNode(NodeConfig config, ZooKeeperConfig zooKeeper, Znode
         return fence.node();
     }
 
-    /** A session that no check holds back. The caller closes it. */
+    /** A session that skips the connection checks. The caller closes it. */
     Znodes connect() {
         return CuratorZnodes.connect(zooKeeper, Ticker.SYSTEM);
     }

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a recovery makes sure of. Each check throws a {@link UserException} that says what to do. Used by the leader's thread. */
+/** The preconditions of a recovery. Each check throws a {@link UserException} that says what to do. Used by the leader's thread. */
 record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, MemberCalls memberCalls, String clusterId) {
     private static final Logger LOG = LoggerFactory.getLogger(ZkRecoveryRefusals.class);
     private static final Pattern REPLICA = Pattern.compile("(/([^/]+)/.+)/replicas/[^/]+");
@@ -60,7 +60,7 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
                 .findFirst();
     }
 
-    /** The node may have run ahead of the server that is asked, and a recovery must not begin for that. */
+    /** The node may be ahead of the ZooKeeper server that is asked, and that lag must not trigger a recovery. */
     static Optional<String> lack(Znodes znodes, DiskReport disk, long ddlIndex) {
         return ConfirmedRead.of(znodes, () -> seemsToLack(znodes, disk, ddlIndex));
     }
@@ -115,7 +115,7 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
                         .findFirst());
     }
 
-    /** The logs that have a replica of the node. Damaged znodes are passed over, as they may be what is to be mended. */
+    /** The logs that have a replica of the node. Damaged znodes are skipped, as they may be what is to be repaired. */
     static Map<String, Set<TablePath>> logsByNodeAndTable(SavedTree tree) {
         Map<String, Set<TablePath>> logs = new HashMap<>();
         tree.znodes().forEach((path, znode) -> {
@@ -188,7 +188,7 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
         if (found.equals(clusterId) || node.memory().formerIds().contains(found)) {
             return;
         }
-        // A node with an empty disk founds a cluster in an empty ZooKeeper. That may go as long as nobody has used it.
+        // A node with an empty disk founds a cluster in an empty ZooKeeper. That cluster may be replaced as long as nobody has used it.
         if (!(root.get() instanceof ClusterRoot.Live) || DdlSeed.end(znodes) != DdlLog.START) {
             throw refusal(place + " has another cluster, " + found
                     + ". Choose another zookeeper.root, or delete that cluster's znodes");
@@ -213,7 +213,7 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
                 });
     }
 
-    /** Addresses cannot tell: each node may reach ZooKeeper by another name. */
+    /** Comparing addresses is not enough: each node may reach ZooKeeper by another name. */
     void requireOneZooKeeper(Znodes znodes) {
         List<Member> others = memberCalls.members()
                 .stream()
@@ -236,9 +236,9 @@ record ZkRecoveryRefusals(ZkRecoveryNode node, ZkRecoveryRequest request, Member
     }
 
     /**
-    * @param topology its text, if it is known
-    * @param further  nodes that the cluster has, be they seated or not
-    */
+     * @param topology its text, if it is known
+     * @param further  nodes that the cluster has, whether the topology lists them or not
+     */
     void requireAllNodes(Collection<TopologyNode> seats, Optional<String> topology, List<String> further) {
         if (topology.isEmpty() && further.isEmpty() && request.addresses().isEmpty()
                 && node.config().zooKeeper() != null) {

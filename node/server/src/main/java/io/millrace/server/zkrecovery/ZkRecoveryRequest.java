@@ -9,7 +9,7 @@ import java.util.Set;
 /**
  * What the operator asks for.
  *
- * @param addresses {@code host:port} of further nodes' ports for parts
+ * @param addresses {@code host:port} of further nodes' transfer ports
  * @param leftOut   names of nodes
  * @param from      the ZooKeeper to move from, as it was written
  */

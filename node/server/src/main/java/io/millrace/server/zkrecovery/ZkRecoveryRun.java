@@ -214,7 +214,7 @@ final class ZkRecoveryRun {
         done("All nodes have stopped writing.", ZkRecoveryFailpoints.AFTER_STOP);
     }
 
-    /** What a replica had read before it lost its session, it still applies. */
+    /** A replica still applies the entries that it had read before it lost its session. */
     private boolean haveDisksChanged() {
         List<Long> before = appliedIndexes();
         memberCalls.reportAgain();
