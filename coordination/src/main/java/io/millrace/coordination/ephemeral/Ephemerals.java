@@ -25,25 +25,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps ephemerals. Rounds run on the thread {@code ephemerals} after {@link #start}; without it, on whoever calls
- * {@link #round}. A round changes the tree only by versions, so two rounds at once do no harm.
+ * Keeps ephemeral znodes in existence. Rounds run on the thread {@code ephemerals} after {@link #start}; without it, on the caller of
+ * {@link #round}. A round changes the tree only with version checks, so two rounds at once do no harm.
  */
 public final class Ephemerals implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Ephemerals.class);
 
-    /** Of those that are held and of which no change was told. */
+    /** How many held ephemerals a round checks although no watch has reported a change. */
     private static final int CHECKED_PER_ROUND = 16;
 
     private final Znodes znodes;
     private final Duration interval;
     private final Map<String, Kept> kept = new ConcurrentHashMap<>();
-    /** Released, but perhaps still there: the session that they would end with may live for long. */
+    /** Released ephemerals that may still exist: their session may live for a long time. */
     private final Map<String, Kept> leaving = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
     private volatile boolean isResigned;
     private volatile @Nullable Loop loop;
 
-    /** @param interval between rounds when nothing happens */
+    /** @param interval between rounds when idle */
     public Ephemerals(Znodes znodes, Duration interval) {
         this.znodes = znodes;
         this.interval = interval;
@@ -53,7 +53,7 @@ public final class Ephemerals implements AutoCloseable {
         });
     }
 
-    /** Starts the thread. Once. */
+    /** Starts the thread. Call it only once. */
     public synchronized void start(Loops loops) {
         if (loop != null || isClosed) {
             throw new IllegalStateException("started before or closed");
@@ -81,7 +81,7 @@ public final class Ephemerals implements AutoCloseable {
         return keep(new Kept(path, text, mayReplace, true));
     }
 
-    /** Gives up, or contends again for, all that is held unless resigned. Makes a first attempt before it returns. */
+    /** Releases, or contends again for, all holds of {@link #holdUnlessResigned}. Makes a first attempt before it returns. */
     public void resign(boolean resigned) {
         isResigned = resigned;
         round(kept.values().stream().filter(each -> each.isResignable).toList());
@@ -102,7 +102,7 @@ public final class Ephemerals implements AutoCloseable {
             hold.isDoubted = true;
             wakeUp();
         });
-        hold.isDoubted = true; // it may have changed before the watch
+        hold.isDoubted = true; // the znode may have changed before the watch was set
         return hold;
     }
 
@@ -116,7 +116,7 @@ public final class Ephemerals implements AutoCloseable {
             try {
                 each.round();
             } catch (RuntimeException e) {
-                // The others are kept all the same.
+                // One failure must not keep the round from the other ephemerals.
                 LOG.error("ephemeral {} is not held; the next round tries again", each.path, e);
             }
         });
@@ -171,7 +171,7 @@ public final class Ephemerals implements AutoCloseable {
                     blocker = next == HoldState.BLOCKED ? found.get().text() : "";
                 }
             } catch (ZnodeConflictException | UnknownOutcomeException | RetriableException e) {
-                // The next round reads what became of it.
+                // The next round reads the znode's state.
                 LOG.debug("ephemeral {} is not held yet: {}", path, e.getMessage());
                 next = HoldState.PENDING;
             }
@@ -213,7 +213,7 @@ public final class Ephemerals implements AutoCloseable {
                 }
             }
             if (before == HoldState.RELEASED) {
-                // Closed while the round was under way: what it created goes again.
+                // Closed during the round: delete what the round has created.
                 leave();
             } else if (before != next) {
                 if (next == HoldState.BLOCKED) {
@@ -250,7 +250,7 @@ public final class Ephemerals implements AutoCloseable {
             leave();
         }
 
-        /** Deletes it if it is this session's, now or in later rounds, unless it is kept anew. */
+        /** Deletes the znode if this session owns it, now or in later rounds, unless it is held again. */
         private void leave() {
             if (kept.containsKey(path)) {
                 leaving.remove(path, this);

@@ -41,19 +41,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the orders of this node's shard: steps 2 to 5. The thread {@code orders} repeats {@link #step}, and each rest has a thread of its
- * own. The public methods are for any thread.
+ * Runs the ON CLUSTER statements of this node's shard: steps 2 to 5. The thread {@code orders} repeats {@link #step}, and each statement's
+ * follow-up work has a thread of its own. The public methods are for any thread.
  */
 public final class ClusterQueueRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterQueueRunner.class);
     private static final Duration BUSY = Duration.ofMillis(100);
-    /** A watch may be lost. */
+    /** The queue is also polled, because a watch may be lost. */
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration IDLE_IN_ONE_SHARD = Duration.ofMinutes(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
-    /** Of a failure that may pass. Those during which ZooKeeper was out of reach do not count. */
+    /** Tries after a transient failure. Those during which ZooKeeper was unreachable do not count. */
     private static final int MAX_TRIES = 3;
-    /** Five minutes for an order that the shard has missed: its tables are still opening, and no client waits who could send it again. */
+    /** Five minutes for a statement that the shard has missed: its tables are still opening, and no client is waiting to resend it. */
     private static final int MAX_BACKLOG_TRIES = 300;
     private static final int MAX_MESSAGE_CHARS = 2000;
 
@@ -66,19 +66,19 @@ public final class ClusterQueueRunner implements AutoCloseable {
     private final FaultHandler faults;
     private final Loop loop;
 
-    /** Counts the times that ZooKeeper was out of reach. Initiators do not wait for a shard without a session. */
+    /** Counts the times that ZooKeeper was unreachable. Initiators do not wait for a shard without a session. */
     private final AtomicLong absences = new AtomicLong();
-    /** By the number of the order. */
+    /** Failed tries, by statement number. */
     private final Map<Long, Integer> failures = new ConcurrentHashMap<>();
     private final Map<Long, Task> rests = new ConcurrentHashMap<>();
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
-    /** The count of absences whose backlog is done. */
+    /** The value of {@link #absences} up to which the backlog has been run. */
     private volatile long absencesMadeUp = -1;
     private volatile long backlogEnd;
     private volatile OptionalLong firstDue = OptionalLong.empty();
     private volatile @Nullable ClusterWork work;
 
-    // Owned by the thread orders.
+    // Owned by the thread {@code orders}.
     private final Map<Long, String> lanes = new HashMap<>();
     private final Retry retries = Retry.doubling(BUSY, IDLE);
     private long absencesSeen = -1;
@@ -108,7 +108,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
         return firstDue.isPresent();
     }
 
-    /** @param onChanges told when {@link #lastDdlIndex} may have risen; must not block */
+    /** @param onChanges called when {@link #lastDdlIndex} may have risen; must not block */
     public void start(ClusterWork meaning, Runnable onChanges) {
         work = meaning;
         afterChanges = onChanges;
@@ -121,7 +121,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
         loop.start();
     }
 
-    /** Why this node must take no rows and answer no other node now, to follow "node n1 ". */
+    /** Why this node must take no rows and answer no other node now. The text follows "node n1 " in a message. */
     public Optional<String> backlog() {
         OptionalLong first = firstDue;
         if (absencesMadeUp == absences.get() || (first.isEmpty() && isOneShard())) {
@@ -135,7 +135,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
     /**
      * Waits until there is no {@link #backlog}, and returns it if there still is.
      *
-     * @param goesOn asked now and then; may throw
+     * @param goesOn polled during the wait; may throw
      */
     public Optional<String> awaitBacklog(Duration patience, BooleanSupplier goesOn) {
         Deadline deadline = Deadline.after(orders.fence().ticker(), patience);
@@ -159,7 +159,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
         return orders.firstDue(shard).map(entry -> orderOf(entry).ddlIndex()).orElse(Long.MAX_VALUE);
     }
 
-    /** A chore; see {@link ClusterQueue#sweep}. */
+    /** Periodic cleanup; see {@link ClusterQueue#sweep}. */
     public void sweep() {
         orders.sweep(() -> topologies.fresh().shards().stream().map(Shard::name).collect(Collectors.toSet()));
     }
@@ -184,7 +184,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
     /** Does what is due, and returns how long to wait. */
     Duration step() {
         long absencesBefore = absences.get();
-        // From then on initiators wait for this shard, so what they log later is no backlog.
+        // Once this node is listed as live, initiators wait for its shard, so what they log later is not backlog.
         boolean isListed = isLive(orders.fence().instanceId());
         List<QueueEntry> queue = orders.queue(shard);
         List<QueueEntry> due = queue.stream().filter(QueueEntry::isDue).toList();
@@ -207,7 +207,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
         return queue.isEmpty() && isListed && isOneShard() ? IDLE_IN_ONE_SHARD : IDLE;
     }
 
-    /** Steps 2 to 4. Returns false if it is not this node's turn. */
+    /** Steps 2 to 4. Returns false if this node cannot claim the statement now. */
     private boolean change(QueueEntry entry) {
         ClusterStatement order = orderOf(entry);
         String node = orders.fence().node();
@@ -217,7 +217,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
         Optional<StatementClaim> taken = StatementClaim.take(orders, entry, this::isLive);
         taken.ifPresent(claim -> attempt(claim, () -> {
             failpoints.reach(OnClusterFailpoints.AFTER_CLAIM);
-            // What a replica that died has done to its files says nothing about this one's.
+            // The changes that a dead replica made to its own files do not count for this replica.
             ShardProgress before = order.isForEachReplica() ? claim.progress().at(0, OptionalLong.empty())
                     : claim.progress();
             AtomicReference<ShardProgress> made = new AtomicReference<>(before);
@@ -287,7 +287,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
         }
     }
 
-    /** Ends the order if the work fails for good. Throws if it is to be tried again. */
+    /** Ends the statement if the work fails permanently. Throws if it is to be retried. */
     private void attempt(StatementClaim claim, Runnable body) {
         long number = claim.entry().number();
         long absencesBefore = absences.get();
@@ -295,7 +295,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
             body.run();
         } catch (SupersededException e) {
             throw e;
-        } catch (RuntimeException | StackOverflowError e) { // as in a statement, even a bug fails only the order
+        } catch (RuntimeException | StackOverflowError e) { // as in a local statement, even a bug fails only the statement
             boolean wasCutOff = absences.get() != absencesBefore || !orders.znodes().sessionState().isConnected();
             int maxTries = number <= backlogEnd ? MAX_BACKLOG_TRIES : MAX_TRIES;
             if (loop.isStopping() || wasCutOff || (work().mayPass(e) && failures.merge(number, 1, Integer::sum) < maxTries)) {
@@ -325,7 +325,7 @@ public final class ClusterQueueRunner implements AutoCloseable {
         return Objects.requireNonNull(work, "not started");
     }
 
-    /** Also in rescue mode, where no order comes. */
+    /** Also true in rescue mode, where no ON CLUSTER statement arrives. */
     private boolean isOneShard() {
         return orders.fence().rescue().isOn() || topologies.current().isOneShard();
     }
