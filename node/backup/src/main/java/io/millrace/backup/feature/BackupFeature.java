@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 /**
  * BACKUP, RESTORE and the statements about backups, their system tables, and the schedule.
  *
- * @param config   as it is in force
+ * @param config   the configuration in force
  * @param schedule likewise
  */
 public record BackupFeature(Supplier<BackupConfig> config, Supplier<Optional<BackupSchedule>> schedule)

@@ -19,7 +19,7 @@ final class BackupDamage {
         try {
             return parser.get();
         } catch (CorruptionException | IllegalArgumentException e) {
-            Throwable reason = e.getCause() instanceof CorruptionException inner ? inner : e; // the outer one speaks of a znode
+            Throwable reason = e.getCause() instanceof CorruptionException inner ? inner : e; // the outer message refers to a znode
             UserException damage = of(place, key, "cannot be read: " + reason.getMessage());
             damage.addSuppressed(e);
             throw damage;

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open backup, from {@link BackupReaders}. For any thread. Failures are {@link UserException}s that name the file, also those of streams.
+ * An open backup, from {@link BackupReaders}. For any thread. Failures are {@link UserException}s that name the file, also in streams.
  */
 public final class BackupReader implements AutoCloseable {
     private final ReaderHandle handle;

@@ -30,7 +30,7 @@ final class BackupRelay implements AutoCloseable {
 
     private static final int MESSAGE_BYTES = 256 << 10;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
-    /** A node that has died is noticed much sooner. */
+    /** The timeout of a relayed read. A dead node is detected much sooner. */
     private static final Duration PATIENCE = Duration.ofHours(1);
 
     private final ReaderHandle reader;

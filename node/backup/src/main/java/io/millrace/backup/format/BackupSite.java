@@ -93,7 +93,7 @@ public final class BackupSite implements AutoCloseable {
                 .toList();
     }
 
-    /** A user may call a place by 32 digits too, and that has other entries. */
+    /** A user may also name a place with 32 digits, like a backup id. Such a folder has a manifest or locks, and does not count. */
     public static boolean isFolderOfBackup(ObjectStore store, String parent, String name) {
         List<String> entries = BackupHead.isId(name) ? store.children(parent + name + "/") : List.of();
         return !entries.contains(BackupHead.NAME) && !entries.contains("locks/")

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this node's jobs, and keeps the history told of them. Any thread. The thread {@code backup-progress} writes the progress, and
+ * Runs this node's jobs, and records them in the history. Any thread. The thread {@code backup-progress} writes the progress, and
  * exists only while there is something to write.
  */
 public final class BackupJobs implements AutoCloseable {
@@ -55,7 +55,7 @@ public final class BackupJobs implements AutoCloseable {
 
     /** The jobs of the cluster, the oldest first. In rescue mode, those that this node has run since then. */
     public List<BackupJob> all() {
-        List<Run> runs = runs(); // before the history, which has them when they are gone from here
+        List<Run> runs = runs(); // read before the history: a job that leaves this list is already there
         Map<BackupJob.Start, BackupJob> all = new HashMap<>();
         if (!fence.rescue().isOn()) {
             history.all().forEach(job -> all.put(job.start(), job));
@@ -85,7 +85,7 @@ public final class BackupJobs implements AutoCloseable {
                 ends.raise();
                 throw refused;
             } catch (RuntimeException e) {
-                run.end(e); // it may be there all the same, and must not run for ever
+                run.end(e); // the job may have been written anyway, and must not stay "running" for ever
                 throw e;
             }
         }

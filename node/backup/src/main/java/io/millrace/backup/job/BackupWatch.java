@@ -1,7 +1,7 @@
 package io.millrace.backup.job;
 
 /**
- * How the work on a backup tells its progress, and learns that it must stop. Any thread may call it; no call blocks. Clients and
+ * How the work on a backup reports its progress, and learns that it must stop. Any thread may call it; no call blocks. Clients and
  * {@code system.backups} see the texts, so they must have no secret.
  */
 public interface BackupWatch {
@@ -18,7 +18,7 @@ public interface BackupWatch {
     /** Adds to what needs no copy, because the base or an earlier attempt has it. */
     void skipped(long files, long bytes);
 
-    /** Tells the user something beside the answer. A repeated text is told once. */
+    /** Sends the user a notice in addition to the result. A repeated text is sent once. */
     void notice(String text);
 
     /** The work can no longer be taken back. The job counts as done, also if it fails or is cancelled from now on. */

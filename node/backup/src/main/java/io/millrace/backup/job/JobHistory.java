@@ -75,7 +75,7 @@ public final class JobHistory {
                 : OptionalLong.of(HEAD.decode(head.text(), ROOT).longValue("lastGoodAtMs"));
     }
 
-    /** Tells when {@link #lastGoodAtMs} may have changed. */
+    /** Fires when {@link #lastGoodAtMs} may have changed. */
     public Watch watch(Runnable onChange) {
         return znodes.watch(ROOT, onChange);
     }

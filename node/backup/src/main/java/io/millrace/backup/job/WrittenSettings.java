@@ -34,7 +34,7 @@ final class WrittenSettings {
         return value(name).map(text -> SettingType.BOOL.canonical(name, text).equals("1")).orElse(otherwise);
     }
 
-    /** Flags whose wish holds anyway, or that are about something that does not exist here. */
+    /** Accepts flags that ask for what happens anyway, or that concern something that does not exist here. */
     void harmlessFlags(String... names) {
         for (String name : names) {
             var _ = flag(name, false);

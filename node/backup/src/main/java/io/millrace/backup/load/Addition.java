@@ -47,11 +47,11 @@ public final class Addition implements AutoCloseable {
     /**
      * The operations that add the rows, for one transaction; none if no table stays. Ask again after a conflict.
      *
-     * @throws UserException a holder is gone, so nothing can be added
+     * @throws UserException a participant is gone, so nothing can be added
      */
     public List<ZnodeOp> ops() {
         List<ZnodeOp> ops = new ArrayList<>();
-        // First, so that the transaction fails if rows move while the holders look at their parts.
+        // First, so that the transaction fails if rows move while the participants look at their parts.
         sharded.forEach((table, obeyed) -> ops.addAll(placementOps(table, obeyed)));
         holders.send(new LoadMessage.Offer());
         for (LoadMessage.Pledged holder : holders.answers(LoadMessage.Pledged.class).values()) {

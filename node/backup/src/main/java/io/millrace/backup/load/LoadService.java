@@ -163,7 +163,7 @@ final class LoadService implements LoadReport {
         return Retry.doubling(Duration.ofMillis(5), Duration.ofMillis(200))
                 .call(Deadline.after(storage.ticker(), PATIENCE), List.of(RetriableException.class), () -> {
                     allowance.checkRunning();
-                    // In this order: whoever judges the parts of a table that closes later raises the fence above the pledge.
+                    // The token comes first: if a table closes later, the check of its parts raises the fence above this token.
                     FenceToken pledge = storage.context().fence().renewedPledge();
                     List<JointCommit.Entries> logs = handovers.stream().map(PendingHandover::entries).toList();
                     return new LoadMessage.Pledged(pledge, logs);

@@ -3,7 +3,7 @@
  *
  * <h2>Terms</h2>
  * The <i>coordinator</i> has the statement. The <i>loader</i> of a shard is one of its live replicas. A table that stays has a staged
- * <i>twin</i>, which is loaded like any other and dropped afterwards. The <i>holder</i> of a shard has the twin's rows as prepared
+ * <i>twin</i>, which is loaded like any other and dropped afterwards. The <i>participant</i> of a shard has the twin's rows as prepared
  * <i>copies</i> in the table that stays.
  *
  * <h2>Layout</h2>
@@ -15,10 +15,10 @@
  * <li>A loader reads each file and copies its chunks into a part of the staged table. If the part lacks mutations, it applies them.</li>
  * <li>It commits the parts in their order, one shard of the backup after the other.</li>
  * <li>Each live replica waits until it has all parts, and counts their rows.</li>
- * <li>For tables that stay: each holder prepares the copies.</li>
- * <li>Each holder answers with its log entries and its pledge. The coordinator sends them with the DDL entry that publishes the
+ * <li>For tables that stay: each participant prepares the copies.</li>
+ * <li>Each participant answers with its log entries and fence token. The coordinator sends them with the DDL entry that publishes the
  * restore, in one transaction. After a conflict, this step is done again.</li>
- * <li>The holders apply their logs, and the other replicas fetch the copies.</li>
+ * <li>The participants apply their logs, and the other replicas fetch the copies.</li>
  * </ol>
  *
  * <h2>Guarantees</h2>
@@ -26,9 +26,9 @@
  * parts or deduplication sees the rows.
  *
  * <h2>After a crash</h2>
- * If a loader, a holder or the coordinator is lost before that transaction, the restore fails, and what is staged is dropped. A holder
- * whose call breaks raises its fence, and lets its log decide about the copies. Another replica that is lost fetches the parts when it is
- * back.
+ * If a loader, a participant or the coordinator is lost before that transaction, the restore fails, and what is staged is dropped. A
+ * participant whose call breaks raises its fence, and lets its log decide about the copies. Another replica that is lost fetches the parts
+ * when it is back.
  */
 @NullMarked
 package io.millrace.backup.load;

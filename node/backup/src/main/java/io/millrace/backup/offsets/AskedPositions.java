@@ -25,7 +25,7 @@ final class AskedPositions implements PresentPositions {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final TableServices services;
-    /** Why they failed, by list of brokers. Shared by the plans of a RESTORE, so that it waits for them once. */
+    /** Why brokers did not answer, by broker list. Shared by the plans of a RESTORE, so that it waits for them only once. */
     private final Map<String, GroupDescription> silent;
     private final Runnable checkCancelled;
     private final Map<String, Map<LedgerKey, LedgerState>> ledgers = new HashMap<>();

@@ -25,7 +25,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** All that the rules about offsets go by. */
+/** All inputs of the rules about offsets. */
 final class OffsetCase {
     private static final String KIND = "offsets";
     private static final int MAX_NAMED = 20;
@@ -136,7 +136,7 @@ final class OffsetCase {
         return ledgers.getOrDefault(inBackup.table().uuid(), List.of());
     }
 
-    /** Its ledgers tell, if this node lacks a macro or a collection of its definition. */
+    /** The table's topics. They are taken from its ledgers if this node lacks a macro or a collection of its definition. */
     TopicList topicsOf(KafkaFeed inBackup) {
         return inBackup.fault().isEmpty() ? inBackup.topics()
                 : new TopicList(ledgersOf(inBackup).stream().map(each -> each.key().topic()).distinct().toList());

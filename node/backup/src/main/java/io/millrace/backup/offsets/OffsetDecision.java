@@ -47,7 +47,7 @@ record OffsetDecision(List<PlanLine> lines, Set<UUID> held, List<GroupRestore> r
         private final OffsetCase facts;
         private final Instant now;
         private final KeyedTables keyed;
-        /** Tables that share a group say some things alike. */
+        /** Tables that share a group produce some identical lines. */
         private final Set<PlanLine> lines = new LinkedHashSet<>();
         private final RepeatLines repeats;
         private final Set<UUID> held = new HashSet<>();

@@ -48,7 +48,7 @@ public final class OffsetPlan {
     public List<ZnodeOp> ops(long roomBytes) {
         claimNames();
         List<ZnodeOp> ops = ledgers.restores().ops(decision.restores(), roomBytes);
-        decision.reliedOn().forEach(this::requireUnmoved); // the operations expect the versions of before this
+        decision.reliedOn().forEach(this::requireUnmoved); // the operations expect the versions that were read before this check
         return ops;
     }
 

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Who would get messages twice. Pure; one use. */
+/** The plan's lines about tables that would get messages twice. Pure; one use. */
 final class RepeatLines {
     private static final String KEEP_POSITIONS = "restore_kafka_offsets = 0";
 
@@ -229,7 +229,7 @@ final class RepeatLines {
         });
     }
 
-    /** Empty if no table is fed from the topic. One that is cannot tell a message from its repeat. */
+    /** Empty if no table is fed from the topic. A table that is fed from it cannot distinguish a message from its duplicate. */
     private Optional<PlanLine> doubledThrough(KafkaFeed writer, String text, String remedy) {
         List<TableEntry> doubled = facts.after()
                 .all()
@@ -277,7 +277,7 @@ final class RepeatLines {
         return table.target().or(() -> TableArguments.destination(table)).flatMap(facts.after()::named);
     }
 
-    /** Whether a row that comes twice is there twice. */
+    /** Whether the table keeps both copies of a row that is inserted twice. */
     private static boolean countsRows(TableEntry table) {
         return KafkaFeeds.isTarget(table) && table.kind() != TableKind.KAFKA && !setsKeys(table);
     }

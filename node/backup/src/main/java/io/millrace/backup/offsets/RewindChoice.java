@@ -35,7 +35,7 @@ final class RewindChoice {
         this.lines = lines;
     }
 
-    /** Whatever {@code restore_kafka_offsets} says. */
+    /** The rewinds, regardless of {@code restore_kafka_offsets}. */
     List<Rewind> choose() {
         facts.plan().tables().forEach(table -> facts.filled(table.name()).ifPresent(this::tellLostFeeds));
         facts.plan().tables().forEach(table -> facts.filled(table.name()).ifPresent(this::tellUnsureOffsets));
@@ -86,7 +86,7 @@ final class RewindChoice {
                 .filter(each -> facts.topicsOf(each).overlaps(table.topics()))
                 .toList();
         List<KafkaFeed> same = fed.stream().filter(each -> each.name().equals(facts.savedName(table.name()))).toList();
-        // One that is still there goes back by itself, and this one is new beside it.
+        // A Kafka table of the backup that still exists is rewound itself; this table is then a new one beside it.
         List<KafkaFeed> sources = !same.isEmpty() ? same
                 : fed.stream().filter(each -> !stillFeeds(each, target) || sharesGroup(each, table)).toList();
         if (target.action() == RestoredTable.Action.ADD) {

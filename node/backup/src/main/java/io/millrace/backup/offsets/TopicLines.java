@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the topics have to say about the positions of a rewind. Pure; one use. */
+/** The plan's lines that compare the positions of a rewind with the topics. Pure; one use. */
 final class TopicLines {
     private final OffsetCase facts;
     private final RewindLedgers ledgers;

@@ -1,5 +1,5 @@
 /**
- * RESTORE's side of Kafka: which ledgers go back to the cut, and who would get messages twice or not at all.
+ * RESTORE's side of Kafka: which ledgers go back to the cut, and which tables would get messages twice or not at all.
  *
  * <h2>Terms</h2>
  * A Kafka table <i>feeds</i> the tables that its rows reach through views, and through Null, Buffer and Distributed tables. Detached ones
@@ -17,13 +17,13 @@
  * The brokers are asked only to warn and to refuse.
  * <li>Step 4. All live nodes stop the consumers of the held tables.
  * <li>Step 5. Plan again: now the positions stand still, and the members that a group still has are not this cluster's. The ledgers are
- * written in the transaction that publishes the tables, which fences whoever owned them. A ledger that the backup lacks loses its
- * position. Whoever takes one of them afterwards first makes sure that its node has applied the DDL log.
+ * written in the transaction that publishes the tables, which fences their previous owners. A ledger that the backup lacks loses its
+ * position. A consumer that takes one of them afterwards first makes sure that its node has applied the DDL log.
  * <li>Step 6. Apply the ledgers that did not fit into that transaction.
  * </ul>
  *
  * <h2>Guarantees</h2>
- * Tables and positions change together or not at all. No table gets a message twice unless a setting allows it, and what is missed is named.
+ * Tables and positions change together or not at all. No table gets a message twice unless a setting allows it; missed ones are reported.
  *
  * <h2>After a crash</h2>
  * Before step 5 no position has changed. After it, the first consumer, seek or backup does step 6.

@@ -15,7 +15,7 @@ public record PlanLine(String kind, String object, String text, Severity severit
     public enum Severity {
         /** Only {@code dry_run} shows it. */
         INFO,
-        /** RESTORE goes on, and tells the user. */
+        /** RESTORE goes on, and notifies the user. */
         NOTICE,
         /** RESTORE fails before it changes anything. */
         REFUSAL

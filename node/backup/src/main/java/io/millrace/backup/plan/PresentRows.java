@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What the live nodes have said of their disks, and of the tables that a RESTORE would touch. */
+/** What the live nodes have reported about their disks, and of the tables that a RESTORE would touch. */
 public record PresentRows(List<OfNode> nodes) {
     public PresentRows {
         nodes = List.copyOf(nodes);

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Tells where restored definitions reach beyond what is restored with them. Pure. */
+/** Reports where restored definitions reach beyond what is restored with them. Pure. */
 record ReferenceLines(Catalog saved, Catalog after, Set<QualifiedName> restored, RestoreSettings settings) {
     private static final String KIND = "reference";
 

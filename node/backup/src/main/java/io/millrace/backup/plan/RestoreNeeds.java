@@ -24,8 +24,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * What a RESTORE needs of its author by the names alone. It is asked before anything is planned, since a plan and its refusals tell
- * of the backup and of the cluster. Pure. All denials are ACCESS_DENIED (497).
+ * What a RESTORE needs of its author by the names alone. It is asked before anything is planned, since a plan and its refusals reveal
+ * facts about the backup and the cluster. Pure. All denials are ACCESS_DENIED (497).
  */
 final class RestoreNeeds {
     private final RestoreRequest request;
@@ -176,7 +176,7 @@ final class RestoreNeeds {
 
     private void checkPolicies(TableEntry saved) {
         saved.innerTable().ifPresent(inner -> author.requireUnfiltered(saved.database(), inner.name()));
-        // Nothing tells any more which rows they left to the author.
+        // It is no longer known which rows the policies allowed the author to see.
         Need toLift = new Need(Privilege.DROP_ROW_POLICY, GrantTarget.table(saved.name()));
         if (source.hadPolicies(saved) && !guarded.contains(saved.name()) && !author.isUnrestricted()
                 && !author.may(toLift)) {

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * @param lines is added to
  */
 record RestoredAccess(RestoreRequest request, RestoreSource source, Directory present, List<PlanLine> lines) {
-    /** Who has it can make any user already, and any view that reads as the node. So no policy or profile needs a look of its own. */
+    /** This privilege already allows creating any user, and any view that reads as the node. So policies and profiles need no check. */
     private static final Need TO_RESTORE = Need.global(Privilege.ACCESS_MANAGEMENT);
 
     /**
@@ -192,7 +192,7 @@ record RestoredAccess(RestoreRequest request, RestoreSource source, Directory pr
         };
     }
 
-    /** Roles and profiles are held by name. A missing one limits nobody, and would be given by whoever creates it later. */
+    /** Roles and profiles are held by name. A missing one limits nobody, and would take effect if someone created it later. */
     private AccessEntity withKnownNames(AccessEntity entity, Directory after) {
         return switch (entity) {
             case Grantee e -> e.with(knownRoles(e, after)).with(knownProfiles(e, e.settings(), after));

@@ -42,7 +42,7 @@ final class RestoredDefinitions {
                 .format(path(table).map(path -> withPath(plain, withoutPrefix(table, path))).orElse(plain).create());
     }
 
-    /** @param startsEmpty a refreshable view waits for its next turn */
+    /** @param startsEmpty a refreshable view waits for its next scheduled refresh */
     static TableEntry withUuid(TableEntry table, UUID uuid, boolean startsEmpty) {
         return with(table, switch (table.create()) {
             case DdlStatement.CreateTable s ->

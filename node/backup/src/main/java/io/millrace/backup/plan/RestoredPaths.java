@@ -54,7 +54,7 @@ final class RestoredPaths {
         return freed;
     }
 
-    /** @param isScratch nobody will see the table, so its path needs no word */
+    /** @param isScratch the table is never visible, so a change of its path is not reported */
     TableEntry place(TableEntry saved, TableEntry table, boolean isScratch) {
         if (table.kind() == TableKind.KEEPER_MAP) {
             return placeMap(KeeperMapDefinition.of(saved).mapId(), table, isScratch);

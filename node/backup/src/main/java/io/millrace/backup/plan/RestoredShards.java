@@ -46,7 +46,7 @@ final class RestoredShards {
         return lines;
     }
 
-    /** Replaced tables free nothing in time. Parts that go to S3 only pass through the disk, as in a merge of the largest. */
+    /** Replaced tables free their space too late. Parts that go to S3 only pass through the disk, as in a merge of the largest. */
     static List<PlanLine> room(List<RestoredTable> tables, Map<String, String> map, RestoreSource source,
             PresentRows rows) {
         Map<String, Long> ofShard = new HashMap<>();

@@ -53,7 +53,7 @@ record TableLines(RestoredTable table, Optional<QualifiedName> view, RestoreSett
         for (String id : new TreeSet<>(table.partitions().filter(_ -> table.loadsRows()).orElse(Set.of()))) {
             if (saved(Optional.of(Set.of(id))).rowCount() == 0) {
                 String text = "The backup has no rows in partition " + id + " of " + table.saved().name();
-                // More likely a slip than a wish to empty the partition.
+                // More likely a mistake than a request to empty the partition.
                 lines.add(settings.replacesExistingTables() && table.action() == RestoredTable.Action.ADD
                         ? PlanLine.refusal(kind(), table.name(), ErrorCode.BACKUP_ENTRY_NOT_FOUND,
                                 text + ". To empty a partition, use DROP PARTITION")

@@ -46,7 +46,7 @@ record PlanNeeds(Principal author, BackupManifest backup, BiConsumer<DdlStatemen
         Map<QualifiedName, QualifiedName> viewByInner = new HashMap<>();
         plan.tables()
                 .forEach(view -> view.result().innerTable().ifPresent(inner -> viewByInner.put(inner, view.name())));
-        // The tables that go are in nobody's way, and the collections that come have a say.
+        // Check against a catalog without the tables that are replaced, and with the restored collections.
         Catalog around = plan.after()
                 .withDropped(plan.before().dropped())
                 .onlyTables(table -> plan.staged().entry(table.name()).isEmpty());
@@ -85,7 +85,7 @@ record PlanNeeds(Principal author, BackupManifest backup, BiConsumer<DdlStatemen
         });
     }
 
-    /** A line about a table that the author may not see keeps only its weight. */
+    /** A line about a table that the author may not see keeps only its kind, severity and error code. */
     List<PlanLine> shown(List<PlanLine> lines, Catalog present) {
         HiddenNames hidden = new HiddenNames(Stream.concat(present.tables(), backup.withFeeders().tables()), author);
         return author.isUnrestricted() ? lines

@@ -6,7 +6,7 @@ public final class RestoreFailpoints {
     public static final String BEFORE_PLAN = "restore.1.before";
     /** After the plan, before anything is changed. */
     public static final String AFTER_PLAN = "restore.1.after";
-    /** After each piece of the definitions is staged. */
+    /** After each batch of the definitions is staged. */
     public static final String AFTER_STAGING = "restore.2.after";
     /** After the rows are loaded. */
     public static final String AFTER_LOADING = "restore.3.after";

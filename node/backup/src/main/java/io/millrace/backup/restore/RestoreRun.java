@@ -63,9 +63,9 @@ final class RestoreRun {
     private static final long TRANSACTION_BYTES = 800 << 10;
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
-    /** How long a shard may be silent, or a rival may come first, before the RESTORE fails. */
+    /** How long a shard may not answer, or concurrent statements may cause conflicts, before the RESTORE fails. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    /** The same while no work would be lost. */
+    /** The shorter timeout for the time before staging, when no work would be lost. */
     private static final Duration FIRST_PATIENCE = Duration.ofSeconds(3);
 
     private static final int EARLY_NOTICES = 8;
@@ -176,7 +176,7 @@ final class RestoreRun {
                     tell(kafka.lines());
                     try {
                         finish(plan, staging, addition, kafka);
-                    } finally { // a node that is late is the one that takes such rows
+                    } finally { // also after a failure: a lagging node is the one that accepts such rows
                         empty.filledSince()
                                 .forEach(table -> watch.notice("Rows were inserted into " + table.name()
                                         + " while it was replaced. They are in the dropped table " + table.uuid()

@@ -87,7 +87,7 @@ final class RowSurvey {
                 problems.put(id, String.valueOf(e.getMessage()));
             } catch (RetriableException e) {
                 if (!question.isWhole()) {
-                    throw e; // another replica may tell
+                    throw e; // another replica may answer
                 }
                 problems.put(id, String.valueOf(e.getMessage()));
                 break; // a node that is far behind would take as long for each further table

@@ -41,7 +41,7 @@ final class RunnableCheck implements TableResolver {
     private final RestorePlan plan;
     private final Principal author;
     private final TableServices services;
-    /** With a new definition. The open table speaks for one that is replaced by its like. */
+    /** The tables that get a new definition. If a table is replaced by an identical one, the open table shows that it can run. */
     private final Set<QualifiedName> published;
 
     RunnableCheck(LiveTables live, TableServices present, RestorePlan plan, Principal author) {
@@ -82,7 +82,7 @@ final class RunnableCheck implements TableResolver {
         return lines;
     }
 
-    /** Definers go by name, so whoever created a missing one later would get its views. */
+    /** Definers are referenced by name, so a user who is created later under a missing name would get its views. */
     private Optional<PlanLine> checkDefiner(TableEntry entry) {
         return entry.definer().flatMap(name -> failure(() -> {
             Principal definer = services.server().definers().named(name);
@@ -139,7 +139,7 @@ final class RunnableCheck implements TableResolver {
         return failure(() -> {
             planner.checkColumns(view);
             planner.checkRows(view);
-        }).filter(e -> !Definers.isRefusal(e)); // checkDefiner tells of these
+        }).filter(e -> !Definers.isRefusal(e)); // checkDefiner reports these
     }
 
     private static Optional<UserException> failure(Runnable check) {

@@ -5,14 +5,14 @@ import io.millrace.catalog.definition.CatalogCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts definitions into pieces that fit into a znode each. Pure. */
+/** Cuts definitions into batches that fit into a znode each. Pure. */
 final class StagedPieces {
     /** An entry escapes the text once more, and ZooKeeper takes 1 MiB. */
     static final int PIECE_BYTES = 256 << 10;
 
     private StagedPieces() {}
 
-    /** At least one. A definition that is larger than a piece has one of its own. */
+    /** At least one batch. A definition that is larger than the limit gets a batch of its own. */
     static List<Catalog> of(Catalog all, int pieceBytes) {
         List<Catalog> pieces = new ArrayList<>();
         Catalog piece = Catalog.NOTHING;

@@ -7,23 +7,23 @@
  * the place of those that have their names. A <i>scratch</i> table is staged only so that its rows can be added to a table that stays.
  *
  * <h2>Layout</h2>
- * No znode of its own. The steps are entries of the DDL log ({@link io.millrace.catalog.definition.StagingStep}), and what is staged is a part
- * of the catalog, and so of its snapshot.
+ * No znode of its own. The steps are entries of the DDL log ({@link io.millrace.catalog.definition.StagingStep}), and what is staged is a
+ * part of the catalog, and so of its snapshot.
  *
  * <h2>Steps</h2>
  * <ol>
  * <li>Ask all live nodes for their rows and their free space, and plan. {@code dry_run} and every refusal end here.</li>
- * <li>Stage the definitions, in pieces. Wait until all live nodes have opened them.</li>
+ * <li>Stage the definitions, in batches. Wait until all live nodes have opened them.</li>
  * <li>Load the rows.</li>
  * <li>Hold the Kafka tables whose offsets change, or that feed a table which changes. Wait until no live node consumes them.</li>
  * <li>Plan again on the newest catalog, and give up if the plan differs. Then one transaction logs the publishing entry, sets the ledgers,
- * and adds rows to the tables that stay. If any statement was logged since that catalog, the transaction fails, and the step is repeated.</li>
+ * and adds rows to the tables that stay. If any statement was logged since that catalog, the transaction fails and the step repeats.</li>
  * <li>Wait until all live nodes have applied the entry, and have the parts.</li>
  * </ol>
  *
  * <h2>Guarantees</h2>
  * The entry of step 5 follows the very catalog that was checked, so no node refuses it, and ledgers never change without their tables.
- * Between 4 and 5 nobody commits for a held table: a node that was away holds its blocks until it has applied the log, and then its
+ * Between 4 and 5 nobody commits for a held table: a node that was unreachable holds its blocks until it has applied the log, and then its
  * ledgers have other versions.
  *
  * <h2>After a crash</h2>

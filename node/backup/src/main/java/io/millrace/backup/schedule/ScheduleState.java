@@ -29,7 +29,7 @@ record ScheduleState(List<Entry> entries, @Stored("failures") int failureCount, 
     /** Beside those that are kept there may be some that only a node which is gone could delete. */
     private static final int MAX_ENTRIES = BackupSchedule.MAX_KEPT + 250;
     static final JsonCodec<ScheduleState> CODEC = JsonCodec.of("backup-schedule", 1, ScheduleState.class);
-    /** The base may be the cause, and a full backup needs none. */
+    /** Errors that the base backup may have caused. A full backup needs no base. */
     private static final Set<ErrorCode> OF_BASE = Set.of(ErrorCode.BACKUP_NOT_FOUND, ErrorCode.BACKUP_DAMAGED,
             ErrorCode.NO_BASE_BACKUP,
             ErrorCode.WRONG_BASE_BACKUP, ErrorCode.BACKUP_VERSION_NOT_SUPPORTED, ErrorCode.WRONG_PASSWORD);

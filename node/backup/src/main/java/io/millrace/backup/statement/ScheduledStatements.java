@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** The schedule sends statements as a client does, so they are logged, listed, and can be killed. For one thread, but for {@link #cancel}. */
+/** The schedule sends statements as a client does, so they are logged, listed, and can be killed. One thread, except {@link #cancel}. */
 public final class ScheduledStatements implements ScheduleSite {
     private final QueryService queries;
     private final ArchiveTasks tasks;

@@ -71,7 +71,7 @@ record BackupBase(BackupPlace place, BackupHead head, Map<PartId, BackupFile> fi
                     }
                 });
         try (BackupSite site = sites.open(place)) {
-            // In this order, because a deletion removes the manifest before its note.
+            // The note is read first, because a deletion removes the manifest before its note.
             if (WorkNote.read(site.store(), head.id()).filter(WorkNote::isDeleting).isPresent()
                     || !site.head().equals(Optional.of(head))) {
                 throw new UserException(ErrorCode.BACKUP_NOT_FOUND,

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What a BACKUP needs of its author. Who can write a backup can read its files, so it must hold nothing that the author may not see.
+ * What a BACKUP needs of its author. The author can read the backup's files, so they must hold nothing that the author may not see.
  * Pure.
  */
 public record BackupNeeds(Principal author, boolean isStructureOnly) {

@@ -39,7 +39,7 @@ record BackupRemoval(ArchiveNode node, BackupSite site, PlaceLocks.Held lock, Ba
         }
     }
 
-    /** As that of a run that died while it wrote its first file. */
+    /** A run that died while it wrote its first file leaves such a folder. */
     private boolean isEmptyFolder(String name) {
         return name.endsWith("/") && BackupHead.isId(name.substring(0, name.length() - 1))
                 && site.store().children(name).isEmpty();
@@ -84,7 +84,7 @@ record BackupRemoval(ArchiveNode node, BackupSite site, PlaceLocks.Held lock, Ba
             lock.require();
             note.write(site.store(), id);
         }
-        lock.require(); // who took it over may have finished this backup
+        lock.require(); // a run that took over the lock may have finished this backup
         return note;
     }
 
@@ -120,7 +120,7 @@ record BackupRemoval(ArchiveNode node, BackupSite site, PlaceLocks.Held lock, Ba
 
     /** @return the claims that keep files */
     private List<Claim> sweepIfDead(BackupSite at, String id) {
-        // In this order, because a run writes its manifest before it deletes its note.
+        // The note is read first, because a run writes its manifest before it deletes its note.
         if (WorkNote.read(at.store(), id).filter(note -> !note.isDeleting()).isPresent() || mayHaveManifest(at, id)) {
             return List.of();
         }

@@ -232,7 +232,7 @@ final class BackupRun {
             throw taken(site.place());
         }
         node.failpoints().reach(BackupFailpoints.AFTER_MANIFEST);
-        // Who took the lock while this node stood still may have deleted its files.
+        // A run that took the lock while this node was paused may have deleted this run's files.
         if (!lock.isHeld() && site.head().equals(Optional.of(head))) {
             removal.deleteManifest();
         }

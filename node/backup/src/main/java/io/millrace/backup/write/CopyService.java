@@ -13,13 +13,13 @@ import java.util.function.LongConsumer;
 /**
  * Copies this node's parts for a backup of another node. A call carries one {@link FileRequest.Sent} after the other.
  * <p>
- * With a place, this node writes the file. Before each piece it sends the number of its bytes, and waits for an empty message; it sends an
+ * With a place, this node writes the file. Before each chunk it sends the number of its bytes, and waits for an empty message; it sends an
  * empty message when the file is there. Without a place it sends the bytes, and an empty message after each part that has its checksum.
  */
 record CopyService(ArchiveNode node, CopySource files) {
     static final String NAME = "backup-copy";
 
-    /** So much is written between two questions to the caller. */
+    /** How many bytes are written between two requests for the caller's permission. */
     private static final long STEP_BYTES = 1 << 20;
     private static final Duration POLL = Duration.ofMinutes(1);
 

@@ -9,7 +9,7 @@ import io.millrace.storage.object.ObjectStore;
 import io.millrace.storage.transfer.ServedFile;
 import java.util.function.LongConsumer;
 
-/** Reads this node's files of a cut. One that is missing or damaged is a {@link RetriableException}: another node may have it. For any thread. */
+/** Reads this node's files of a cut. A missing or damaged one throws {@link RetriableException}: another node may have it. Any thread. */
 final class CopySource {
     static final int BUFFER_BYTES = 256 << 10;
 

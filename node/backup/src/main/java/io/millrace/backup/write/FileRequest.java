@@ -59,8 +59,8 @@ record FileRequest(String cut, String holder, String name, List<Wanted> parts, O
     /**
      * The file appears only if every part has its checksum.
      *
-     * @param progress is told the bytes before they are written
-     * @param damage   makes the exception for a part that has not
+     * @param progress gets the byte count before each write
+     * @param damage   makes the exception for a part with a wrong checksum
      */
     void write(ObjectStore store, Source source, LongConsumer progress, Function<Wanted, RuntimeException> damage) {
         try (PieceWriter out = new PieceWriter(store, holder, name, storedBytes(), key)) {

@@ -37,12 +37,12 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Step 5 of one BACKUP: has each file copied by a node that has its parts, and by another if that fails. For the threads of its streams. */
+/** Step 5 of one BACKUP: has each file copied by a node that has its parts, or by another if that fails. For the threads of its streams. */
 final class PartCopying {
     private static final Logger LOG = LoggerFactory.getLogger(PartCopying.class);
     private static final int STREAMS_PER_NODE = 4;
     private static final int MAX_STREAMS = 64;
-    /** Each stream to S3 holds a piece in the memory of the node that writes it, and a few nodes may have all large parts. */
+    /** Each stream to S3 holds a buffer in the memory of the node that writes it, and a few nodes may have all large parts. */
     private static final int MAX_STREAMS_OF_ONE_NODE = 8;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration POLL = Duration.ofMillis(200);

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets one run at a time work on a place, whichever cluster it is of. No clocks are compared: a holder is dead if it is this node and has
- * ended, or if its beat stands still while another waits. For any thread.
+ * Lets one run at a time work on a place, whichever cluster it is of. No clocks are compared: an owner is dead if it is this node and has
+ * ended, or if its heartbeat stops while another waits. For any thread.
  */
 final class PlaceLocks {
     static final String FOLDER = "locks/";
@@ -134,7 +134,7 @@ final class PlaceLocks {
         }
     }
 
-    /** Empty for a lock that is damaged or of a later release. Its beat tells all the same. */
+    /** Empty for a lock that is damaged or of a later release. Its heartbeat still shows whether its owner is alive. */
     private static Optional<Holder> holder(String text) {
         try {
             return Optional.of(CODEC.parse(text, FOLDER));
@@ -156,7 +156,7 @@ final class PlaceLocks {
                 "Backup " + site.place() + " is being written or deleted by " + who);
     }
 
-    /** The lock of one run. The thread {@code backup-lock} beats for it. */
+    /** The lock of one run. The thread {@code backup-lock} writes its heartbeat. */
     final class Held implements AutoCloseable {
         private final String run = ArchiveNode.newId();
         private final String text = encode(run, node.self());
@@ -216,7 +216,7 @@ final class PlaceLocks {
             checkNotLost();
         }
 
-        /** As far as the last beat knows. */
+        /** Goes by the last heartbeat, without asking the store. */
         void checkNotLost() {
             if (isLost) {
                 throw new UserException(ErrorCode.FAILED_TO_SYNC_BACKUP_OR_RESTORE, "The lock of backup " + site.place()

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
-/** In rescue mode it knows nothing. For any thread. */
+/** Reads the state from ZooKeeper; in rescue mode it returns nothing. For any thread. */
 record ZooKeeperState(ReplicaContext node, Ledgers ledgers) implements UncutState {
     private static final int KEYS_PER_READ = 256;
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -2,14 +2,14 @@
  * Writes, lists, verifies and deletes backups. {@code backup.format} has the files of a finished one.
  *
  * <h2>Terms</h2> A <i>run</i> is one attempt to write or delete; it holds the <i>lock</i> of its place. A <i>note</i> says that a backup is
- * being written or deleted, and where it may have claims. A <i>claim</i> lies in a holder and names the files that an increment needs of it.
- * A backup is <i>dead</i> if its place has no manifest of it and no note that it is being written. To <i>sweep</i> it is to delete its files
- * but for the claimed ones.
+ * being written or deleted, and where it may have claims. A <i>claim</i> lies in a holder and names the files that an increment needs of
+ * it. A backup is <i>dead</i> if its place has no manifest of it and no note that it is being written. To <i>sweep</i> it is to delete its
+ * files but for the claimed ones.
  *
  * <h2>Layout</h2>
  *
  * <pre>
- * locks/lock-&lt;n&gt;                  backup-lock/1: the run and its node. Who takes it over writes n + 1
+ * locks/lock-&lt;n&gt;                  backup-lock/1: the run and its node. A takeover writes n + 1
  * locks/beat-&lt;run&gt;                a number that the run raises while it lives
  * &lt;id&gt;/note                       backup-note/1
  * &lt;id&gt;/claims/&lt;increment&gt;-&lt;run&gt;   backup-claim/1
@@ -36,9 +36,9 @@
  * <li>Delete its claims, and sweep each holder that is dead. Then delete the note.
  * </ol>
  *
- * <h2>Guarantees</h2> An increment writes its claims and then looks at its base; a deletion marks the base and then reads the claims. So one
- * of them sees the other. The base's own claims protect the other holders until then. Only files of the names above, in the folder of an id,
- * are ever deleted, and a new backup in an old place has a new id.
+ * <h2>Guarantees</h2> An increment writes its claims and then looks at its base; a deletion marks the base and then reads the claims. So
+ * one of them sees the other. The base's own claims protect the other holders until then. Only files of the names above, in the folder of
+ * an id, are ever deleted, and a new backup in an old place has a new id.
  *
  * <h2>After a crash</h2> Before step 7 there is no backup; the same statement resumes, and DROP BACKUP removes what is there. After it the
  * backup is whole, and what step 8 has left goes with it. A deletion is finished by repeating it.
