@@ -128,7 +128,7 @@ final class ClusterSite implements RebalanceSite {
         }
     }
 
-    /** The freeze keeps rows from arriving between the look and the write. */
+    /** The freeze keeps rows from arriving between the check and the write. */
     private void reassign(RebalanceStep step, MoveWatch watch) {
         Versioned<Placement> before = placementOf(step.table());
         if (!before.value().slotsOf(step.from()).containsAll(step.slots())) {

@@ -53,11 +53,11 @@ final class ClusterSurvey {
     RebalancePlan plan(List<UUID> only) {
         List<TableEntry> tables = catalog.tables()
                 .filter(table -> (only.isEmpty() || only.contains(table.uuid())) && isConcerned(table))
-                // Replays go before their letters, which would else be replayed once more.
+                // Replay records move before their dead letters, which would otherwise be replayed again.
                 .sorted(Comparator.comparing((TableEntry table) -> !table.name().equals(DeadLetterTables.REPLAYS))
                         .thenComparing(table -> table.name().toString()))
                 .toList();
-        // Before the surveys, so that these have seen every move that a placement tells of.
+        // Read before the surveys, so that the surveys include every move that a placement records.
         Map<UUID, Placement> placements = new HashMap<>();
         tables.forEach(table -> services.storage()
                 .placements()
@@ -177,7 +177,7 @@ final class ClusterSurvey {
             Map<String, Map<Integer, Long>> rowsBySlot = new HashMap<>();
             if (obstacle.isEmpty() && (!placement.get().isEnforced() || hasRowsWithoutSlots(placement.get(), shares))) {
                 if (shares.values().stream().anyMatch(TableShare::isMutating)) {
-                    // To count reads the whole table, and the placement cannot be enforced before the end anyway.
+                    // Counting reads the whole table, and the placement cannot be enforced before the end anyway.
                     return unknown(table,
                             table.name() + " has an unfinished mutation; see system.mutations in each shard", false);
                 }

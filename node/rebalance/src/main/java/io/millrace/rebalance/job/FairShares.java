@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.IntStream;
 
-/** Who gives how much to whom, so that each shard has its share of slots or bytes and nothing else moves. Pure. */
+/** Computes the transfers between shards that give each its share of slots or bytes and move nothing else. Pure. */
 final class FairShares {
     /** 2^32 divided by the golden ratio. */
     private static final int GOLDEN = 0x9E3779B9;
@@ -38,7 +38,7 @@ final class FairShares {
     }
 
     /**
-     * Fewer gifts than shards. Givers and takers are paired in their order, so after the first gifts the rest is still the answer.
+     * Fewer transfers than shards. Sources and targets are paired in order, so replanning after some transfers gives the remaining ones.
      *
      * @param held may name shards without a quota, which give everything
      */

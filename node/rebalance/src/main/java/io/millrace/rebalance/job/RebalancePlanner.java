@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 
 /** Makes a plan (step 2). Pure. */
 final class RebalancePlanner {
-    /** Parts stay where they are while no shard is further from its share than this part of it. */
+    /** Parts are not moved while every shard is within 1/TOLERATED_PART of its share. */
     private static final int TOLERATED_PART = 10;
     /** A target keeps a twentieth of its disk free, or this if that is less. */
     private static final long LARGEST_RESERVE_BYTES = 1L << 30;
-    /** A stop or a crash loses the move under way, so a large one is cut into pieces. But each makes the source write its parts anew. */
+    /** A stop or a crash loses the move under way, so a large one is split. But each smaller move makes the source rewrite its parts. */
     private static final int MOST_PIECES = 8;
     private static final long LEAST_PIECE_BYTES = 4L << 30;
-    /** A piece is at least this part of its source, so that a source with many targets is not rewritten for each piece of each. */
+    /** A split move takes at least 1/16 of its source, so that a source with many targets is not rewritten for many tiny moves. */
     private static final int LEAST_PIECE_PART = 16;
 
     private final List<ShardRoom> shards;
@@ -88,7 +88,7 @@ final class RebalancePlanner {
         taken.forEach(step -> gainedBytes.merge(step.to(), localBytes(table, step), Long::sum));
     }
 
-    /** In the order in which slots are given, so that a plan after any piece gives the same ones. */
+    /** In the order in which slots are given, so that a plan after any partial move gives the same ones. */
     private static Stream<RebalanceStep> cut(SurveyedTable table, RebalanceStep whole) {
         if (whole.slots().isEmpty() || !(table.moving() instanceof BySlots keyed)) {
             return Stream.of(whole);
@@ -156,7 +156,7 @@ final class RebalancePlanner {
         return wanted;
     }
 
-    /** They go when the slots are where they stay, so no row moves twice. */
+    /** Strays move only once the slots are on their final shards, so no row moves twice. */
     private static List<RebalanceStep> strays(SurveyedTable table, BySlots keyed, Placement end, String shard) {
         Map<String, List<Integer>> byOwner = keyed.rowsBySlot()
                 .getOrDefault(shard, Map.of())

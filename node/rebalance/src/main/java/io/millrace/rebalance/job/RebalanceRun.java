@@ -33,7 +33,7 @@ final class RebalanceRun {
     /** How often the progress is written, which is also when a stop or a new rate is noticed. */
     private static final Duration TELL_EVERY = Duration.ofMillis(500);
     private static final Duration NAP = Duration.ofMillis(100);
-    /** A table that has strays again after so many mendings is being written against its placement. */
+    /** A table that has strays again after this many repairs is being written against its placement. */
     private static final int MOST_MENDINGS = 3;
     /** Keeps the znode well below ZooKeeper's limit. */
     private static final int MOST_REFUSAL_CHARS = 100_000;
@@ -59,7 +59,7 @@ final class RebalanceRun {
     private String activity = "planning";
     private String waitingFor = "";
     private Deadline nextTelling;
-    /** Sent, and not yet paid for by waiting. */
+    /** Bytes sent for which the rate limit has not waited yet. */
     private double owedBytes;
     private long paidUpToNs;
 
@@ -147,7 +147,7 @@ final class RebalanceRun {
             evened.add(table);
             return Optional.empty();
         } catch (UserException e) {
-            // Once may come of a plan that was overtaken.
+            // A single refusal may come from an outdated plan; the same one twice gives the table up.
             if (e.code().name().equals(lastRefusal.put(table, e.code().name()))) {
                 givenUp.put(table, new RefusedTable(name, String.valueOf(e.getMessage())));
             }
@@ -222,7 +222,7 @@ final class RebalanceRun {
         }
     }
 
-    /** Returns when the rate allows more. Time in which nothing was sent earns nothing, so there are no bursts. */
+    /** Returns when the rate allows more. Idle time earns no credit, so there are no bursts. */
     private void pace(long moreBytes) {
         pay();
         sentBytes += moreBytes;

@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
 public final class Rebalancer implements AutoCloseable {
     private static final long DEFAULT_BYTES_PER_SECOND = 100 << 20;
     private static final String LEASE = "rebalance";
-    /** A watch's notice can be lost. */
+    /** The polling interval, because a watch notification can be lost. */
     private static final Duration IDLE_LOOK = Duration.ofSeconds(60);
     private static final Duration FIRST_LEASE_LOOK = Duration.ofMillis(200);
-    /** While another node is the runner. */
+    /** The polling interval while another node is the runner. */
     private static final Duration LEASE_LOOK = Duration.ofSeconds(1);
     private static final Duration PLAN_TIMEOUT = Duration.ofHours(1);
 
@@ -57,7 +57,7 @@ public final class Rebalancer implements AutoCloseable {
     private volatile @Nullable Watch watch;
 
     /**
-     * What the user wants.
+     * The user's request.
      *
      * @param removed shards that are to go, besides those that are leaving already
      * @param kept    leaving or removed shards that are to stay after all
@@ -128,7 +128,7 @@ public final class Rebalancer implements AutoCloseable {
     }
 
     /**
-     * Step 1. If one is running, a wish for nothing else joins it.
+     * Step 1. If one is running, a request for nothing different joins it.
      *
      * @param bytesPerSecond 0 for no limit
      */
