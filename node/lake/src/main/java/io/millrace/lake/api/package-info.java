@@ -1,6 +1,6 @@
 /**
  * Exactly-once appends to an Iceberg table of format version 2. This package has what a writer needs, without any class of Iceberg.
- * {@code iceberg.IcebergTables} opens a table. Only the packages below this one use {@code iceberg-core}.
+ * {@code iceberg.IcebergTables} opens a table. The other packages of {@code lake} use {@code iceberg-core}.
  *
  * <h2>Terms</h2> <i>version</i>: one state of the table's metadata. <i>writer</i>: one sequence of commits, with an id; several senders
  * may believe that they are that writer. <i>progress</i>: how far a writer has come. <i>attempt</i>: one try of a writer to make its next

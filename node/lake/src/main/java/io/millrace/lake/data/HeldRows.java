@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class HeldRows implements AutoCloseable {
     /** What a block costs in memory for each column, however few rows it has. */
     private static final int COLUMN_BYTES = 128;
-    /** What remains in memory of a piece in the file. */
+    /** What remains in memory of one block in the file. */
     private static final int PIECE_BYTES = 40;
 
     private record Piece(Schema schema, int rowCount, long offset, int lengthBytes) {}

@@ -79,7 +79,7 @@ final class FeedChanges {
         afterwards.forEach(Runnable::run);
     }
 
-    /** DDL goes on while a lake is away, so that gives only a notice. */
+    /** DDL goes on while a lake is unreachable, so a failure gives only a notice. */
     private void connect(LakeFeed feed, List<LakeFeed> earlier, IcebergEngine lake) {
         LakeSources sources;
         try (LakeTable open = lake.openLake()) {

@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the node that got a statement does for Iceberg tables before it logs it. Only this and {@link FeedChanges} wait for a lake. Any thread. */
+/** What a node does for Iceberg tables before it logs a statement. Only this and {@link FeedChanges} wait for a lake. Any thread. */
 record LakeStatements(LiveTables tables, TableServices services) implements DdlHook {
     /** Writes the name that the table has in a REST catalog into its definition, so that a RENAME or a copy keeps it. */
     @Override
@@ -81,7 +81,7 @@ record LakeStatements(LiveTables tables, TableServices services) implements DdlH
         }
     }
 
-    /** Makes new tables in their lakes, and tries new credentials. ATTACH, UNDROP and other ALTERs work while a lake is away. */
+    /** Makes new tables in their lakes, and tries new credentials. ATTACH, UNDROP and other ALTERs work while a lake is unreachable. */
     private void reach(Catalog before, CatalogStep step, SettingValues settings) {
         for (CatalogStep.Effect effect : step.effects()) {
             if (effect instanceof CatalogStep.Effect.Appeared(TableEntry table) && before.earlier(table).isEmpty()) {

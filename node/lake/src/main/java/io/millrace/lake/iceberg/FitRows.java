@@ -14,7 +14,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.List;
 
-/** Refuses rows that could never be written, while their source can still be told. No I/O. Owned by one thread. */
+/** Refuses rows that could never be written, while their source can still get the error. No I/O. Owned by one thread. */
 public final class FitRows {
     private final MatchedColumns columns;
     private final List<ValueChecks> checks;

@@ -110,7 +110,7 @@ final class IcebergTable implements LakeTable {
         return table.versions().commit(current, draft.current());
     }
 
-    /** To add a column again that another engine has renamed would divide its values between two columns, in silence. */
+    /** Adding a column again that another engine has renamed would silently split its values between two columns. */
     private void requireNewName(String name, TableMetadata current) {
         Types.NestedField similar = current.schema().asStruct().caseInsensitiveField(name);
         if (similar != null || current.schemas().stream().anyMatch(old -> old.asStruct().field(name) != null)) {

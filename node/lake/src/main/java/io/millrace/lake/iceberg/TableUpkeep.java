@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** One round of upkeep. It deletes only files that no snapshot names, and that none can name later. */
 final class TableUpkeep {
     private static final String METADATA = "metadata/";
-    /** A sender that has lost its place may go on writing, so the folder of its attempt is watched for so long. */
+    /** A sender that has been replaced may go on writing, so the folder of its attempt is watched for this long. */
     private static final Duration MARKER_LIFETIME = Duration.ofDays(1);
 
     /** A version, and the snapshots that its predecessor had in addition. */

@@ -184,7 +184,7 @@ final class CatalogRequests implements AutoCloseable {
         }
     }
 
-    /** The catalog's own words. */
+    /** The catalog's own error message. */
     private String reasonOf(Answer answer) {
         String reason = hidden(parsed(answer).map(json -> json.path("error").isObject()
                 ? json.path("error").path("message").asText()

@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Versions as the files {@code metadata/vN.metadata.json}. The highest N is the current one, and is never deleted. The file
- * {@code version-hint.text} is only for readers, and is never believed.
+ * {@code version-hint.text} is only for readers, and is never trusted.
  *
- * <p>Whoever creates the file of a version has committed, unless the file had existed and was deleted as an old one. Then a higher
+ * <p>The writer that creates the file of a version has committed, unless the file had existed and was deleted as an old one. Then a higher
  * version exists, so a commit counts only if a listing afterwards ends with it. Otherwise the caller looks for its change in the
  * current version.
  */

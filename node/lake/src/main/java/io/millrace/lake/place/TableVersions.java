@@ -32,7 +32,7 @@ public interface TableVersions extends AutoCloseable {
     /** Empty if there is no table. */
     Optional<TableMetadata> current();
 
-    /** Does nothing if another was faster. */
+    /** Does nothing if another writer has created the table first. */
     void create(org.apache.iceberg.Schema schema, PartitionSpec spec, Map<String, String> properties);
 
     /**

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LakeSender implements OutboxSender {
     private static final Logger LOG = LoggerFactory.getLogger(LakeSender.class);
-    /** These two make a commit that catches up large, and still let it end. */
+    /** These two limits let a catch-up commit be large, but keep it bounded. */
     private static final int COMMIT_PARCELS = 50_000;
     private static final long COMMIT_BYTES = 1L << 30;
     private static final Duration UPKEEP_INTERVAL = Duration.ofMinutes(10);
@@ -80,7 +80,7 @@ final class LakeSender implements OutboxSender {
         Optional<LakeProgress> known = ofThisLog(found);
         failpoints.reach(IcebergFailpoints.AFTER_PROGRESS);
         if (known.isPresent() && queue.lastUpTo(known.get().index()).isPresent()) {
-            open.publish(); // step 4. Once the parcels are gone, nothing would try it again
+            open.publish(); // step 4. Once the outbox's parts are dropped, nothing would retry this
             failpoints.reach(IcebergFailpoints.BEFORE_DROP);
             queue.dropUpTo(known.get().index());
             failpoints.reach(IcebergFailpoints.AFTER_DROP);

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** The thread {@code upkeep-<table>}, of which each table has at most one. For the senders of the table's successive definitions. */
 final class UpkeepThread {
     private static final Logger LOG = LoggerFactory.getLogger(UpkeepThread.class);
-    /** Twice this is less than an outbox waits for its sender. */
+    /** The stop timeout. Twice this is less than the time that an outbox waits for its sender. */
     private static final Duration STOP_PATIENCE = Duration.ofMillis(500);
 
     private final Threads threads;
