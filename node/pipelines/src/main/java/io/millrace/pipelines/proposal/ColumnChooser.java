@@ -39,7 +39,7 @@ record ColumnChooser(boolean hasSchema, boolean isJson, boolean isCopy, boolean 
     private static final String GIVEN = "As given";
     private static final Pattern UUID_TEXT = Pattern.compile("[\\da-f]{8}(-[\\da-f]{4}){3}-[\\da-f]{12}");
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_]\\w*");
-    /** Fewer values say nothing of their kind. */
+    /** With fewer values the sample is too small to show their kind. */
     private static final int TELLING_VALUES = 10;
     private static final ColumnRules.Repetition REPETITION = new ColumnRules.Repetition(TELLING_VALUES, 5);
     private static final int MAX_TYPED_PATHS = 16;

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /** What a proposal does about fields that the sample does not have. */
 enum LaterFields {
-    /** The format does not tell of them. */
+    /** The format does not expose such fields. */
     UNSEEN,
     /** The user has settings for them. */
     AS_SET,

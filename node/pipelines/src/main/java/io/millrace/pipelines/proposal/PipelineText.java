@@ -70,7 +70,7 @@ record PipelineText(TargetDesign design, PipelineRequest request, FreeNames name
                 : "Sorted by " + String.join(", then ", key)
                         + (key.size() > 1 ? ": columns with few values first." : ".")
                         + " Queries are fastest if they filter by the first of these, so change them to suit yours.";
-        // The years have the sample's, and reach as far beyond today as that allows.
+        // The range of years includes the sample's year, and reaches as far beyond today as that allows.
         int usualYear = time.flatMap(ColumnChoice::usualDay).orElse(today).getYear();
         int first = Math.clamp(today.getYear() - YEARS_BEFORE, usualYear - YEARS_BEFORE, usualYear);
         int last = first + YEARS - 1;
@@ -96,7 +96,7 @@ record PipelineText(TargetDesign design, PipelineRequest request, FreeNames name
     }
 
     private Proposal.Line queue() {
-        // Whoever shares a group shares its messages, and a group of a dropped pipeline would not start at the beginning.
+        // Consumers in one group split its messages, and the group of a dropped pipeline would not start at the beginning.
         String group = request.group()
                 .orElse("millrace-" + FreeNames.ofTopic(names.table().name()) + "-" + request.unique());
         Map<String, String> settings = new LinkedHashMap<>();

@@ -111,7 +111,7 @@ public final class ClusterPipelines {
         Optional<KafkaTableSettings> settings = tables.engine(table.uuid()).orElse(null) instanceof KafkaEngine kafka
                 ? Optional.of(kafka.settings())
                 : Optional.empty();
-        // Like the other counts, this one would tell of rows that a policy hides.
+        // Like the other counts, this one would reveal rows that a policy hides.
         boolean maySeeCounts = viewer.rowFilter(table.database(), table.name().name()).isEmpty();
         return new Pipeline(flow, settings, new PipelineFacts(table.name(),
                 settings.map(KafkaTableSettings::topics).orElse(List.of()),

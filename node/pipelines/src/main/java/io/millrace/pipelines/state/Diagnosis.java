@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Tells the one thing that matters most about a pipeline. Pure. */
+/** Picks the most important finding about a pipeline. Pure. */
 final class Diagnosis {
     /** Beyond two flush intervals, for which a message may wait in any case. */
     private static final Duration TOLERATED_LAG = Duration.ofMinutes(1);
     private static final Duration TOLERATED_OUTBOX_DELAY = Duration.ofMinutes(1);
-    /** The next try mends most errors of a lake. */
+    /** A retry resolves most errors of a lake. */
     private static final Duration TOLERATED_LAKE_ERROR = Duration.ofSeconds(5);
 
     /** The first that finds something decides. A cause comes before what follows from it, and what stops reading before what does not. */

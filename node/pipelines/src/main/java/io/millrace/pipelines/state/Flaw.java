@@ -14,7 +14,7 @@ import java.util.function.Function;
 /**
  * What is wrong with the definitions of a pipeline.
  *
- * @param subject the table or view to mend; empty if there is none, or the user may not see it
+ * @param subject the table or view to repair; empty if there is none, or the user may not see it
  * @param reason  as in {@code system.tables.reason_not_usable}, or empty
  * @param grant   the statement that gives a view's definer what it lacks, if there is a {@linkplain LostGrant safe one}
  */

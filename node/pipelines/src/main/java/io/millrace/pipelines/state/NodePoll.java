@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 record NodePoll<T>(List<T> answers, List<String> away) {
     private static final Logger LOG = LoggerFactory.getLogger(NodePoll.class);
-    /** A page is better shown without one node than late. */
+    /** The timeout for each poll: a page that lacks one node is better than a late page. */
     static final Duration PATIENCE = Duration.ofSeconds(2);
 
     NodePoll {

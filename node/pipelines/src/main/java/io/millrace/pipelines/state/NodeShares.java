@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * All that one node tells of the pipelines.
+ * All that one node reports about the pipelines.
  *
  * @param tables  those that it consumes
  * @param letters the dead letters of its shard that are not replayed, by Kafka table; empty if they could not be counted

@@ -25,7 +25,7 @@ record PipelineFacts(QualifiedName table, List<String> topics, Duration flushInt
         List<String> nodesAway, Optional<Long> lettersWaiting, OutboxShare outboxes, boolean isClustered) {
     private static final Comparator<PartitionShare> BY_NAME = Comparator.comparing(PartitionShare::topic)
             .thenComparingInt(PartitionShare::id);
-    /** Who holds the ledger comes before who only watches, and the later owner before the earlier. */
+    /** A node that holds the ledger comes before one that only watches, and a later owner before an earlier one. */
     private static final Comparator<PartitionShare> OWNER_FIRST = Comparator
             .comparing((PartitionShare each) -> each.counters().isPresent())
             .thenComparingLong(PartitionShare::epoch)
@@ -53,7 +53,7 @@ record PipelineFacts(QualifiedName table, List<String> topics, Duration flushInt
         return once;
     }
 
-    /** The replicas of a shard have the same letters. */
+    /** The replicas of a shard have the same dead letters. */
     static Optional<Long> lettersWaiting(QualifiedName table, List<NodeShares> nodes) {
         Map<String, Long> byShard = new HashMap<>();
         for (NodeShares node : nodes) {

@@ -31,7 +31,7 @@ final class ShareHistory {
             return new Progress(nowMs, read, committed, dropped);
         }
 
-        /** Commits come in leaps, so what is read gives the smoother rate. But a block that fails is read again and again. */
+        /** Commits come in bursts, so the count of messages read is smoother. But a block that fails is read again and again. */
         double rateSince(Progress earlier) {
             // ALTER makes new consumers, which count from 0.
             boolean isAnew = messagesRead < earlier.messagesRead || messagesCommitted < earlier.messagesCommitted;

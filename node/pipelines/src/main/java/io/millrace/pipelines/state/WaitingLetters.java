@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the dead letters of this shard that are not replayed. That takes a query, so it is done only when somebody asks and the tables have
+ * Counts the dead letters of this shard that are not replayed. That takes a query, so it is done only on request when the tables have
  * changed, and then so seldom that it takes a small part of a core. Any thread; while one counts, the others get the last counts.
  */
 final class WaitingLetters {
@@ -29,10 +29,10 @@ final class WaitingLetters {
     private static final String COUNT = "SELECT CAST(database AS String), CAST(table AS String), toString(count()) FROM "
             + DeadLetterTables.LETTERS + " WHERE letter_id NOT IN (SELECT letter_id FROM " + DeadLetterTables.REPLAYS
             + ") GROUP BY database, table";
-    /** A count is followed by a pause of so many times its duration. */
+    /** A count is followed by a pause of this many times its duration. */
     private static final int PAUSE_FACTOR = 200;
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
-    /** Whoever has replayed letters wants to see them go. */
+    /** Shorter, because a user who has replayed dead letters expects the count to drop soon. */
     private static final int PAUSE_FACTOR_AFTER_REPLAY = 5;
 
     private final LiveTables tables;

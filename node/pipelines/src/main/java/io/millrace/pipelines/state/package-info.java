@@ -2,8 +2,8 @@
  * {@code system.kafka_pipelines} and its history: what each Kafka table does in the whole cluster, and what is wrong with it.
  *
  * <h2>Terms</h2>
- * A <i>pipeline</i> is a Kafka table with its <i>flow</i>, the views and tables that its rows reach. A node's <i>share</i> of it is what the
- * consumers of that node do. A node is <i>away</i> if it is stopped or does not answer in time. A <i>step</i> is ten seconds of Unix time,
+ * A <i>pipeline</i> is a Kafka table with its <i>flow</i>, the views and tables that its rows reach. A node's <i>share</i> of it is what
+ * the consumers of that node do. A node that is stopped or answers too late is unreachable. A <i>step</i> is ten seconds of Unix time,
  * so the steps of all nodes line up.
  *
  * <h2>Layout</h2>
@@ -18,7 +18,7 @@
  * </ol>
  *
  * <h2>Guarantees</h2>
- * A node that is away is named in every row. No request to ZooKeeper is made for a pipeline.
+ * An unreachable node is named in every row. No request to ZooKeeper is made for a pipeline.
  *
  * <h2>After a crash</h2>
  * Nothing is durable: the history lacks the share of a node for the time before its start.

@@ -134,7 +134,7 @@ public record TopicFunctions(Supplier<Catalog> catalog, LiveTables tables, Table
         return new SampleRows(columns, parsed);
     }
 
-    /** It tells nothing of tables and databases that the principal may not see. */
+    /** The request reveals nothing about tables and databases that the principal may not see. */
     private PipelineRequest request(TopicOptions options, TransientKafkaTable table, QueryContext context) {
         String database = options.text("database").orElse(context.currentDatabase());
         Principal principal = context.principal();
