@@ -23,7 +23,7 @@ public final class ColumnRules {
     /**
      * When texts repeat enough for LowCardinality.
      *
-     * @param minValues  fewer values say nothing of the column
+     * @param minValues  with fewer values the sample is too small to judge
      * @param minRepeats how often a value must occur on average for a dictionary to pay
      */
     public record Repetition(int minValues, int minRepeats) {

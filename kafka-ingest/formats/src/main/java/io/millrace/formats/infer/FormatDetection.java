@@ -35,7 +35,7 @@ public final class FormatDetection {
             "JSONObjectEachRow", "JSONColumns", "JSONCompactColumns", "JSONEachRow", "JSONCompactEachRow");
     private static final Set<String> DOCUMENTS = Set.of("JSONObjectEachRow", "JSONColumns", "JSONCompactColumns");
     private static final int MAX_VOTES = 200;
-    /** Whether such messages have fields shows only when they are compared. */
+    /** A vote for plain text. Whether such messages have fields is decided later, by comparing them. */
     private static final Vote TEXT = new Vote("LineAsString");
 
     private FormatDetection() {}
@@ -143,7 +143,7 @@ public final class FormatDetection {
      *
      * @param messages null stands for a tombstone
      * @throws UserException               CANNOT_DETECT_FORMAT (715) if no message has a value, or the registry is needed and not set
-     * @throws DecoderUnavailableException the schema registry is away
+     * @throws DecoderUnavailableException the schema registry is unreachable
      */
     public static DetectedFormat ofMessages(FormatSettings settings, String topic,
             List<? extends byte @Nullable []> messages) {

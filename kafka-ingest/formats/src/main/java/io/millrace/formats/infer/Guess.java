@@ -6,7 +6,7 @@ import java.util.SortedMap;
 
 /** What is known of the type of some values. It may have gaps, which later values fill. Immutable. */
 sealed interface Guess {
-    /** Of two numbers or two times, the later kind holds the earlier one. Only NEGATIVE and HUGE have no common kind. */
+    /** Of two numbers or two times, the kind declared later can hold the earlier. Only NEGATIVE and HUGE have no common kind. */
     enum Kind {
         BOOL, NATURAL, NEGATIVE, HUGE, FLOAT, DATE, TIME, PRECISE_TIME, TEXT;
 

@@ -20,7 +20,7 @@ public final class LosslessGuess {
     public static final int EXACT_FLOAT_DIGITS = 15;
     /** A BigDecimal of very many digits takes quadratic time. */
     private static final int MOST_CHARS = 400;
-    /** So many tell all floats apart, and some programs always print them. */
+    /** 17 digits distinguish all Float64 values, and some programs always print that many. */
     private static final MathContext PRINTED_FLOAT = new MathContext(17);
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d++\\.?+\\d*+|\\.\\d++)([eE][-+]?\\d{1,4})?");
     private static final Pattern NOT_FINITE = Pattern.compile("(?i)[-+]?(nan|inf|infinity)");
@@ -84,7 +84,7 @@ public final class LosslessGuess {
         return CODE_PREFIX.matcher(number).lookingAt();
     }
 
-    /** Whether Float64 holds the number, and others of its size. Whoever writes an exponent has a float, with however many digits. */
+    /** Whether Float64 holds the number, and others of its size. A number with an exponent counts as a float, however long it is. */
     public static boolean fitsFloat64(String number) {
         if (number.contains("e") || number.contains("E")) {
             return !isBeyondFloat64(number);

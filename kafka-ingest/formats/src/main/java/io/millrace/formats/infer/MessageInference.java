@@ -20,7 +20,7 @@ final class MessageInference {
     private final String topic;
     private final List<? extends byte @Nullable []> messages;
     private final List<FoundColumns> readable = new ArrayList<>();
-    /** Why the first broken message is so. */
+    /** The error of the first message that could not be read. */
     private @Nullable String failure;
 
     private record Join(FoundColumns columns, List<FoundColumns> leftOut) {}

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 final class Sample {
     /** As deep as the types JSON and Dynamic go. */
     private static final int MAX_DEPTH = 128;
-    /** The guesses inside a value stay in memory until it ends. Memory is asked for so many at once, at about 64 bytes each. */
+    /** The guesses inside a value stay in memory until it ends. Memory is reserved for this many at once, about 64 bytes each. */
     private static final int ASKED_GUESSES = 1 << 14;
 
     final byte[] bytes;

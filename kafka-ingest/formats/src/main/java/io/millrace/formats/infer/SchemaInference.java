@@ -118,7 +118,7 @@ public final class SchemaInference {
      * Messages that are broken, or do not fit most others, are left out.
      *
      * @param messages null stands for a tombstone
-     * @throws DecoderUnavailableException the schema registry is away
+     * @throws DecoderUnavailableException the schema registry is unreachable
      */
     public static Schema ofMessages(String format, FormatSettings settings, String topic,
             List<? extends byte @Nullable []> messages) {

@@ -39,7 +39,7 @@ record SeparatedMessages(String separator, List<List<List<String>>> heads, int m
             return byTabs.format();
         }
         String given = settings.text(FormatSetting.FORMAT_CSV_DELIMITER);
-        // Of equals the first is taken, and a comma is the likeliest to be part of a field.
+        // On a tie the first separator wins. The comma is last, because it is the likeliest to be part of a field.
         return (given.equals(",") ? Stream.of("\t", ";", "|", ",") : Stream.of(given))
                 .map(separator -> cut(separator, settings, messages))
                 .filter(cut -> cut.areMost(cut.heads.size()))
@@ -85,7 +85,7 @@ record SeparatedMessages(String separator, List<List<List<String>>> heads, int m
         return count * 3 >= messageCount * 2L;
     }
 
-    /** Sentences have commas too, but not all of them as many. */
+    /** Prose has commas too, but their number varies from message to message. */
     private boolean isRegular() {
         return heads.stream()
                 .collect(Collectors.groupingBy(head -> head.getFirst().size(), Collectors.counting()))

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the cells of one column are. Each excerpt is the first of its kind. Owned by one thread. */
 final class ColumnSurvey {
-    /** After so many texts the column is one of texts, and the rest is not looked at. */
+    /** After this many text cells the column counts as text, and the other cells are not examined. */
     private static final int ENOUGH_TEXTS = 100;
     private static final int SAMPLED_ROWS = 10_000;
     private static final ColumnRules.Repetition REPETITION = new ColumnRules.Repetition(1000, 10);

@@ -20,7 +20,7 @@ final class DateSurvey {
     Excerpt either;
     @Nullable
     Excerpt shortYear;
-    /** One that is not as {@link PlainCells} wants it. */
+    /** A date in a spelling that {@link PlainCells} does not recognize. */
     @Nullable
     Excerpt unusual;
     boolean hasTime;

@@ -117,7 +117,7 @@ final class FileColumns {
         return known;
     }
 
-    /** Tells which columns only the file or only the table has. */
+    /** Reports which columns only the file or only the table has. */
     static void reportUnmatched(List<String> unknown, List<Field> known, List<Field> table, boolean skipsUnknown,
             FileFindings findings) {
         if (!unknown.isEmpty() && (known.isEmpty() || !skipsUnknown)) {

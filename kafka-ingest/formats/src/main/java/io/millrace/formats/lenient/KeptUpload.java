@@ -69,7 +69,7 @@ final class KeptUpload {
         }
         FileCompression method = FileCompression.ofHead(head);
         if (method == FileCompression.NONE) {
-            // Only these two have no first bytes of their own. A browser may have unpacked any other.
+            // Only these two methods have no magic bytes. Other extensions may be wrong, since a browser may have unpacked the file.
             method = FileCompression.ofEnding(name)
                     .filter(Set.of(FileCompression.BROTLI, FileCompression.DEFLATE)::contains)
                     .orElse(method);
@@ -120,7 +120,7 @@ final class KeptUpload {
         }
     }
 
-    /** Of the content, however it was packed. */
+    /** The hash of the uncompressed content. */
     String hash() {
         return hash;
     }
@@ -146,7 +146,7 @@ final class KeptUpload {
         return read(0, mostBytes);
     }
 
-    /** The content from a position on, in pieces of any length; an empty one is the end. */
+    /** The content from a position on, in chunks of any length; an empty one is the end. */
     Supplier<byte[]> chunks(long from) {
         long[] position = {from};
         return () -> {

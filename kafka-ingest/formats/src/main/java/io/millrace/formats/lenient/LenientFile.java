@@ -52,7 +52,7 @@ public final class LenientFile {
         }
     }
 
-    /** Of the content, however it was packed. */
+    /** The hash of the uncompressed content. */
     public String hash() {
         return file.hash();
     }

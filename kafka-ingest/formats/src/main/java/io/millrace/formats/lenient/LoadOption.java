@@ -2,7 +2,7 @@ package io.millrace.formats.lenient;
 
 import java.util.Locale;
 
-/** The settings that take the place of what would be found. */
+/** The settings that override what would be detected. */
 public enum LoadOption {
     FILE_NAME, FORMAT, ENCODING, SEPARATOR, QUOTE, ESCAPES, SKIP_LINES, HEADER, LAST_ROW, SHORT_ROWS, DECIMAL,
     DATE_ORDER,

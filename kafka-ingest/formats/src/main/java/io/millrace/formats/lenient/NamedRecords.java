@@ -12,7 +12,7 @@ sealed interface NamedRecords permits SiftedRows, NamedRecords.OfJson {
     /** By cell; empty where there is none. JSON gets more as it is read. */
     List<String> names();
 
-    /** Tells, after the last row, what was left out. */
+    /** Reports, after the last row, what was left out. */
     void report(FileFindings findings);
 
     record OfJson(JsonRecords record) implements NamedRecords {

@@ -55,7 +55,7 @@ final class NumberSurvey {
     Excerpt code;
     @Nullable
     Excerpt otherUnit;
-    /** One that is not as {@link PlainCells} wants it. */
+    /** A number in a spelling that {@link PlainCells} does not recognize. */
     @Nullable
     Excerpt unusual;
     String unit = "";
@@ -124,7 +124,7 @@ final class NumberSurvey {
         code = code == null && number.isCode() ? column.excerpt(record) : code;
         unusual = unusual == null ? column.excerpt(record) : unusual;
         exceedsInt64 |= (any.length() > 18 || any.contains("E")) && exceedsInt64(any);
-        // Whoever writes an exponent has a float, with however many digits.
+        // A number with an exponent counts as a float, however many digits it has.
         exceedsFloat64 |= (any.length() > LosslessGuess.EXACT_FLOAT_DIGITS || any.contains("E"))
                 && column.target == null
                 && (EXPONENT.matcher(text).find() ? LosslessGuess.isBeyondFloat64(any)

@@ -41,7 +41,7 @@ abstract class RecordReader {
     /** Reads the record at {@link #position} and returns its end. Must change no byte before it knows that the record is whole. */
     abstract int parse();
 
-    /** Why a record may be so long. */
+    /** The likely cause of a record that is too long, for the error message. */
     abstract String tooLong();
 
     final boolean next() {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of a text with separators, without the lines that are none: empty ones, comments, repeated headers, totals. */
+/** The rows of a text with separators, without the lines that are not rows: empty ones, comments, repeated headers, totals. */
 final class SiftedRows implements NamedRecords {
     private static final String TOTAL_WORDS = "totals?|sum|summe|gesamt|totale|totaal|totaux|gesamtsumme";
     private static final Pattern TOTAL = Pattern.compile("(?i)(?:grand )?(?:" + TOTAL_WORDS + "):?");

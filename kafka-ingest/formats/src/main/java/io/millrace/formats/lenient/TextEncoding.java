@@ -71,7 +71,7 @@ record TextEncoding(Charset charset, int markBytes) {
         return WESTERN;
     }
 
-    /** The text as UTF-8, in pieces; an empty one is the end. */
+    /** The text as UTF-8, in chunks; an empty one is the end. */
     Supplier<byte[]> utf8(KeptUpload file) {
         Supplier<byte[]> chunks = file.chunks(markBytes);
         return charset.equals(StandardCharsets.UTF_8) ? chunks : new Recoded(chunks, charset.newDecoder());

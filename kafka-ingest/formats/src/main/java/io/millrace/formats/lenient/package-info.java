@@ -13,7 +13,7 @@
  * </ol>
  *
  * <h2>Guarantees</h2>
- * What can be read in two ways is an {@code OpenQuestion}. What is left out or respelled is told in {@code FileFindings}. A bad value is
+ * What can be read in two ways is an {@code OpenQuestion}. What is left out or respelled is listed in {@code FileFindings}. A bad value is
  * found before the first block. The same file with the same columns gives the same blocks on every node, and each
  * {@code FileBlock} says which rows it has. Memory does not depend on the number of rows.
  */
