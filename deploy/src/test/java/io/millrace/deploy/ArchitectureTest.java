@@ -72,7 +72,7 @@ final class ArchitectureTest {
                     "cut load move partition partrepair tier", "zkrecovery", "sweep"),
             new MavenModule("kafka-ingest/formats", "values", "compression unknown", "columnar layout avro tagged",
                     "arrow capnproto orc parquet protobuf",
-                    "input output", "infer", "lenient"),
+                    "input output", "infer", "spreadsheet"),
             new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "connection budget",
                     "fetch settings",
                     "group pin",

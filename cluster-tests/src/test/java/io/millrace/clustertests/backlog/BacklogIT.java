@@ -40,7 +40,7 @@ class BacklogIT {
     private static final int BROKERS = Integer.getInteger("backlog.brokers", 24);
     private static final int MESSAGES = Integer.getInteger("backlog.messages", 30_000);
     private static final String COMPRESSION = System.getProperty("backlog.compression", "none");
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final String GITHUB = """
             file_time DateTime, event_type LowCardinality(String), actor_login LowCardinality(String),
             repo_name LowCardinality(String), created_at DateTime, updated_at DateTime, action LowCardinality(String),
@@ -64,12 +64,12 @@ class BacklogIT {
     void createDatabase(TestInfo test) throws Exception {
         name = test.getTestMethod().orElseThrow().getName();
         node.sql().run("CREATE DATABASE " + name);
-        sql = node.sql(name).within(PATIENCE);
+        sql = node.sql(name).within(TIMEOUT);
     }
 
     @AfterEach
     void dropDatabase() throws Exception {
-        node.sql().within(PATIENCE).run("DROP DATABASE " + name);
+        node.sql().within(TIMEOUT).run("DROP DATABASE " + name);
     }
 
     @Test
@@ -114,7 +114,7 @@ class BacklogIT {
 
         sql.run("SYSTEM PAUSE queue");
         sql.run("CREATE MATERIALIZED VIEW mv ENGINE = Null AS SELECT s FROM queue");
-        Await.until("the age of each first message is known", PATIENCE,
+        Await.until("the age of each first message is known", TIMEOUT,
                 () -> sql.number("SELECT count() FROM system.kafka_consumers ARRAY JOIN assignments AS a"
                         + " WHERE a.lag_seconds BETWEEN 3600 AND 7200") == partitions);
     }
@@ -225,7 +225,7 @@ class BacklogIT {
     }
 
     private void whileStopped(Callable<String> work) throws Exception {
-        node.process().stop(PATIENCE);
+        node.process().stop(TIMEOUT);
         work.call();
         cluster.startNodes();
     }
@@ -246,7 +246,7 @@ class BacklogIT {
                 rows.put(table.get(0), Long.parseLong(table.get(1)));
                 long stillNs = before >= rowCount ? 0 : System.nanoTime() - grewNs.getOrDefault(table.get(0), startNs);
                 assertThat(Duration.ofNanos(stillNs)).as("%s stands at %d rows", table.get(0), before)
-                        .isLessThan(PATIENCE);
+                        .isLessThan(TIMEOUT);
                 longestNs = Math.max(longestNs, stillNs);
                 if (rows.get(table.get(0)) > before) {
                     grewNs.put(table.get(0), System.nanoTime());
@@ -266,7 +266,7 @@ class BacklogIT {
 
     private void awaitReason(String table, String wanted) throws Exception {
         String query = "SELECT any(state_reason) FROM system.kafka_consumers WHERE table = '" + table + "'";
-        Await.until(table + " says '" + wanted + "'", PATIENCE, () -> sql.value(query).contains(wanted));
+        Await.until(table + " says '" + wanted + "'", TIMEOUT, () -> sql.value(query).contains(wanted));
     }
 
     /** Answers every connection with these bytes, until it is closed. */

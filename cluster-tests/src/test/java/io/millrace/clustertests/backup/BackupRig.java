@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 
 /** Three nodes under a keyed stream and a {@link Clerk}. Usually two are the shard 01 and one is 02. Owned by the test's thread. */
 final class BackupRig implements SeriesRig, AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(4);
+    static final Duration TIMEOUT = Duration.ofMinutes(4);
     static final List<String> TWO_SHARDS = List.of("01", "01", "02");
     private static final String NODE_YAML = """
             test:
@@ -79,7 +79,7 @@ final class BackupRig implements SeriesRig, AutoCloseable {
     }
 
     SqlClient sql() {
-        return first().sql().within(PATIENCE);
+        return first().sql().within(TIMEOUT);
     }
 
     Clerk clerk() {
@@ -107,7 +107,7 @@ final class BackupRig implements SeriesRig, AutoCloseable {
         clerk.awaitWork();
         List<Long> sent = history.ends();
         AtomicReference<List<Long>> stored = new AtomicReference<>(List.of());
-        Await.until("the offsets " + sent + " are stored", PATIENCE, () -> {
+        Await.until("the offsets " + sent + " are stored", TIMEOUT, () -> {
             stored.set(Shop.ends(first().sql(Shop.NAME)));
             return IntStream.range(0, sent.size()).allMatch(p -> stored.get().get(p) >= sent.get(p));
         }, () -> "stored are " + stored.get());
@@ -162,7 +162,7 @@ final class BackupRig implements SeriesRig, AutoCloseable {
 
     private void awaitShards() throws InterruptedException {
         for (Node node : nodes()) {
-            Await.until(node + " knows all nodes", PATIENCE,
+            Await.until(node + " knows all nodes", TIMEOUT,
                     () -> node.sql().number("SELECT count() FROM system.clusters") == shards.size());
         }
     }
@@ -189,7 +189,7 @@ final class BackupRig implements SeriesRig, AutoCloseable {
         producer.pause();
         for (Node node : nodes()) {
             awaitRight(node, Shop.NAME);
-            Await.nothingWrong(node + " has each INSERT and mutation once", PATIENCE,
+            Await.nothingWrong(node + " has each INSERT and mutation once", TIMEOUT,
                     () -> clerk.judge(node.sql(Shop.NAME)));
         }
         assertThat(violations).isEmpty();
@@ -219,7 +219,7 @@ final class BackupRig implements SeriesRig, AutoCloseable {
     }
 
     private void awaitRight(Node node, String database) throws InterruptedException {
-        Await.nothingWrong(node + " has each message once in " + database, PATIENCE,
+        Await.nothingWrong(node + " has each message once in " + database, TIMEOUT,
                 () -> Shop.judgeStream(node.sql(database), history));
         comparedRowCount += history.ends().stream().mapToLong(Long::longValue).sum() + 2L * history.totals().size();
     }

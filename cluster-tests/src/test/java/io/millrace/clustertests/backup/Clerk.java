@@ -48,7 +48,7 @@ public final class Clerk implements AutoCloseable {
 
     /** Returns when no INSERT is open. */
     public void pause() throws InterruptedException {
-        assertThat(turn.tryAcquire(BackupRig.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThat(turn.tryAcquire(BackupRig.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .as("the INSERT is acknowledged; " + lastError)
                 .isTrue();
     }
@@ -60,9 +60,9 @@ public final class Clerk implements AutoCloseable {
     /** Waits until one more INSERT and one more mutation or merge have been accepted. */
     public void awaitWork() throws InterruptedException {
         long batches = batchCount.get();
-        long chores = choreCount.get();
-        Await.until("the clerk works", BackupRig.PATIENCE,
-                () -> batchCount.get() > batches && choreCount.get() > chores,
+        long maintenance = choreCount.get();
+        Await.until("the clerk works", BackupRig.TIMEOUT,
+                () -> batchCount.get() > batches && choreCount.get() > maintenance,
                 () -> lastError);
     }
 

@@ -94,9 +94,9 @@ final class RebuildCells {
         LostZooKeeper.awaitRescueMode(rig.cluster());
         List<ChildProcess> interrupted = new ArrayList<>();
         rig.killAt(step, _ -> interrupted.add(rig.cluster().admin("recover", "--apply")));
-        interrupted.getFirst().awaitExit(BackupRig.PATIENCE);
+        interrupted.getFirst().awaitExit(BackupRig.TIMEOUT);
         ChildProcess again = rig.cluster().admin("recover", "--apply");
-        assertThat(again.awaitExit(BackupRig.PATIENCE)).as(again.tail(60)).isIn(DONE, NOTHING_TO_DO);
+        assertThat(again.awaitExit(BackupRig.TIMEOUT)).as(again.tail(60)).isIn(DONE, NOTHING_TO_DO);
     }
 
     /** The admin RPC is closed at these steps, so it cannot tell that a thread is held. The node halts itself. */
@@ -108,10 +108,10 @@ final class RebuildCells {
             client.arm(step + "=halt");
         }
         ChildProcess command = rig.cluster().admin("recover", "--apply");
-        victim.process().awaitExit(BackupRig.PATIENCE);
+        victim.process().awaitExit(BackupRig.TIMEOUT);
         rig.fired();
         rig.heal();
-        assertThat(command.awaitExit(BackupRig.PATIENCE)).as(command.tail(60)).isEqualTo(DONE);
+        assertThat(command.awaitExit(BackupRig.TIMEOUT)).as(command.tail(60)).isEqualTo(DONE);
     }
 
     static void empty(BackupRig rig) throws Exception {

@@ -80,7 +80,7 @@ final class RecoveryPage {
             for (String line : block.group(2).lines().map(each -> each.replaceFirst("#.*", "").strip()).toList()) {
                 assertThat(line).as("a command that this test can run").startsWith(ADMIN);
                 ChildProcess command = rig.cluster().admin(line.substring(ADMIN.length()).split(" +", -1));
-                assertThat(command.awaitExit(BackupRig.PATIENCE)).as(line + "\n" + command.tail(60)).isZero();
+                assertThat(command.awaitExit(BackupRig.TIMEOUT)).as(line + "\n" + command.tail(60)).isZero();
             }
         }
     }

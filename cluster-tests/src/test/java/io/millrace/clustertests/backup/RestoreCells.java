@@ -139,7 +139,7 @@ final class RestoreCells {
             floor.goOn(rig);
             if (Set.copyOf(shards).size() == shards.size()) {
                 ChildProcess rebalance = rig.cluster().admin("rebalance", "start");
-                assertThat(rebalance.awaitExit(BackupRig.PATIENCE)).as(rebalance.tail(40)).isZero();
+                assertThat(rebalance.awaitExit(BackupRig.TIMEOUT)).as(rebalance.tail(40)).isZero();
                 assertThat(rig.sql().number("SELECT uniqExact(_shard_num) FROM shop.latest_all"))
                         .isEqualTo(shards.size());
             }
@@ -217,7 +217,7 @@ final class RestoreCells {
         awaitNoJob(rig);
         long copies = step.startsWith("load.7") ? 2 : 1;
         for (Node node : rig.nodes()) {
-            Await.until(node + " has each row " + copies + " times", BackupRig.PATIENCE,
+            Await.until(node + " has each row " + copies + " times", BackupRig.TIMEOUT,
                     () -> Shop.numbers(node.sql(), "SELECT copies, count() FROM"
                             + " (SELECT count() AS copies FROM cluster(default, default.added) GROUP BY key) GROUP BY copies")
                             .toList()
@@ -247,7 +247,7 @@ final class RestoreCells {
     }
 
     private static void awaitNoJob(BackupRig rig) throws InterruptedException {
-        Await.until("the job has ended", BackupRig.PATIENCE,
+        Await.until("the job has ended", BackupRig.TIMEOUT,
                 () -> rig.sql()
                         .number("SELECT countIf(status IN ('CREATING_BACKUP', 'RESTORING')) FROM system.backups") == 0);
     }

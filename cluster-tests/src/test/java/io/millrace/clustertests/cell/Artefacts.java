@@ -18,7 +18,7 @@ final class Artefacts {
 
     static void keep(Rig rig) {
         Path logs = rig.cluster().directory().resolve("logs");
-        attempt("producer's record", () -> rig.book().write(logs.resolve("produced.tsv")));
+        attempt("producer's record", () -> rig.registry().write(logs.resolve("produced.tsv")));
         attempt("znodes", () -> {
             StringBuilder text = new StringBuilder();
             try (ZooKeeper zooKeeper = new ZooKeeper(rig.cluster().zooKeeperConnect(), SESSION_MS, event -> {

@@ -66,11 +66,11 @@ public final class Calm {
             throw new AssertionError(String.join("\n  ", violations));
         }
         rig.producer().resume();
-        return new Checked(rig.book().count(), rows, files, drainMs);
+        return new Checked(rig.registry().count(), rows, files, drainMs);
     }
 
     private static void awaitRows(Rig rig) throws InterruptedException {
-        long wanted = rig.book().count();
+        long wanted = rig.registry().count();
         List<String> counts = new ArrayList<>();
         Await.until("every node has " + wanted + " rows and each topic partition has one owner", DRAIN_TIMEOUT, () -> {
             counts.clear();
@@ -88,7 +88,7 @@ public final class Calm {
     private static long compare(Rig rig, Node node, String table, String body, List<String> violations)
             throws IOException, InterruptedException {
         TableComparison comparison = TableComparison.of(node.sql().within(READ_TIMEOUT), table,
-                new TableComparison.Columns("partition", "offset", "sequence", body), rig.book());
+                new TableComparison.Columns("partition", "offset", "sequence", body), rig.registry());
         if (!comparison.isEqual()) {
             violations.add(node + " " + table + ": " + comparison);
         }

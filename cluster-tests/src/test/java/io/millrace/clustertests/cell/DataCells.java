@@ -40,7 +40,7 @@ final class DataCells {
         Node victim = owner(rig, name, random.nextInt(PARTITIONS));
         // the failpoint is to be met by these messages, and not by the load
         rig.producer().quiesce(TIMEOUT);
-        Await.until("the load is committed", TIMEOUT, () -> Accounts.committed(rig) >= rig.book().count());
+        Await.until("the load is committed", TIMEOUT, () -> Accounts.committed(rig) >= rig.registry().count());
         sendToAll(rig, name, odd);
         awaitRows(rig, name, odd);
         String failpoint = PLACES.get(random.nextInt(PLACES.size()));

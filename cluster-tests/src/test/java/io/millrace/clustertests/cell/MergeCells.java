@@ -109,7 +109,7 @@ final class MergeCells {
         rig.stopMerges();
         rig.awaitProgress(executor);
         rig.settle();
-        long wanted = rig.book().count();
+        long wanted = rig.registry().count();
         try (ConstantReaders readers = new ConstantReaders(survivors, Rig.TABLE, _ -> false, rig::violated)) {
             readers.awaitAnswers();
             survivors.forEach(node -> Rig.arm(node, FETCH_BEGINS + "=pause:60000@every"));
@@ -155,8 +155,8 @@ final class MergeCells {
         String table = "halves_" + random.nextInt(1_000_000);
         createHalves(rig, victim, table);
         boolean isCommitted = failpoint.equals(DROP_COMMITTED);
-        ProducerRecordBook book = new ProducerRecordBook(DROP_TOPIC_PARTITIONS);
-        try (RecordingProducer producer = new RecordingProducer(rig.cluster().bootstrap(), table, book,
+        ProducerRecordBook registry = new ProducerRecordBook(DROP_TOPIC_PARTITIONS);
+        try (RecordingProducer producer = new RecordingProducer(rig.cluster().bootstrap(), table, registry,
                 new Random(random.nextLong()),
                 Long.MAX_VALUE, DROP_RATE);
                 ConstantReaders readers = new ConstantReaders(rig.nodes(), table, row -> isCommitted && row % 2 == 1,
@@ -167,7 +167,7 @@ final class MergeCells {
             readers.awaitAnswers();
             dieIn(rig, victim, "ALTER TABLE " + table + " DROP PARTITION 1", failpoint);
             producer.quiesce(TIMEOUT);
-            long sent = book.count();
+            long sent = registry.count();
             long total = sent + DROP_MESSAGES;
             producer.allow(total);
             producer.resume();

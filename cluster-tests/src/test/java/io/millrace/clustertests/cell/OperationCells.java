@@ -56,7 +56,7 @@ final class OperationCells {
     private static void emptied(Rig rig, RandomGenerator random) throws Exception {
         // what it alone has would be gone: others must have fetched everything
         rig.settle();
-        long wanted = rig.book().count();
+        long wanted = rig.registry().count();
         Node victim = rig.nodes().get(random.nextInt(rig.nodes().size()));
         victim.process().kill();
         Cluster.deleteTree(victim.data());
@@ -199,7 +199,7 @@ final class OperationCells {
             rig.fired();
         }
         for (Node spare : spares) {
-            long wanted = rig.book().count();
+            long wanted = rig.registry().count();
             Await.until(spare + " has all rows", TIMEOUT, () -> Rig.rows(spare) >= wanted, () -> spare.explain(20));
         }
         rig.awaitOwners(rig.nodes());

@@ -44,7 +44,7 @@ public final class Rig implements AutoCloseable {
     private static final Duration OWNER_TIMEOUT = Duration.ofMinutes(3);
 
     private final Cluster cluster;
-    private final ProducerRecordBook book = new ProducerRecordBook(PARTITIONS);
+    private final ProducerRecordBook registry = new ProducerRecordBook(PARTITIONS);
     private final RecordingProducer producer;
     private final long startNs = System.nanoTime();
     /** Nodes that must be up when all is calm. */
@@ -58,7 +58,7 @@ public final class Rig implements AutoCloseable {
     public Rig(Cluster cluster, long seed, double ratePerSecond) throws IOException, InterruptedException {
         this.cluster = cluster;
         nodes.addAll(cluster.nodes());
-        producer = new RecordingProducer(cluster.bootstrap(), TOPIC, book, new Random(seed), Long.MAX_VALUE,
+        producer = new RecordingProducer(cluster.bootstrap(), TOPIC, registry, new Random(seed), Long.MAX_VALUE,
                 ratePerSecond);
     }
 
@@ -99,8 +99,8 @@ public final class Rig implements AutoCloseable {
         return cluster;
     }
 
-    public ProducerRecordBook book() {
-        return book;
+    public ProducerRecordBook registry() {
+        return registry;
     }
 
     public RecordingProducer producer() {
@@ -157,7 +157,7 @@ public final class Rig implements AutoCloseable {
 
     public void say(String text) {
         System.out.println(String.format(Locale.ROOT, "%7.1f s  %8d acknowledged  %s",
-                (System.nanoTime() - startNs) / 1e9, book.count(), text));
+                (System.nanoTime() - startNs) / 1e9, registry.count(), text));
     }
 
     // ---- who and what ----
@@ -357,7 +357,7 @@ public final class Rig implements AutoCloseable {
     void settle() throws IOException, InterruptedException {
         stopMerges();
         producer.quiesce(QUIESCE_TIMEOUT);
-        long wanted = book.count();
+        long wanted = registry.count();
         for (Node node : nodes) {
             Await.until(node + " has what the others have", HANDOVER_TIMEOUT,
                     () -> rows(node) >= wanted && node.sql().number("SELECT count() FROM " + OFFSETS) >= wanted,

@@ -25,7 +25,7 @@ final class BulkPart {
     /** Waits until the node has it as a cold part, and returns the name of its object. */
     static String awaitCold(Node node) throws IOException, InterruptedException {
         String from = " FROM system.parts WHERE active AND partition = 'bulk' AND disk_name != 'default'";
-        Await.until("the bulk is cold on " + node, ColdRig.PATIENCE,
+        Await.until("the bulk is cold on " + node, ColdRig.TIMEOUT,
                 () -> node.sql().number("SELECT count()" + from + " AND bytes_on_disk > " + BYTES) == 1);
         String url = node.sql().value("SELECT path" + from);
         return url.substring(url.lastIndexOf('/') + 1);

@@ -75,7 +75,7 @@ final class Churn implements AutoCloseable {
 
     /** Waits until a mutation and a drop have been acknowledged since the last call. */
     void awaitWork() throws InterruptedException {
-        Await.until("a mutation and a drop", ColdRig.PATIENCE, () -> droppedCount > seenCount,
+        Await.until("a mutation and a drop", ColdRig.TIMEOUT, () -> droppedCount > seenCount,
                 () -> "the last failure: " + lastFailure);
         seenCount = droppedCount;
     }

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 
 /** Two replicas of the {@link Warehouse} under a stream and a {@link Churn}, each with its own proxy to S3. Owned by the test's thread. */
 final class ColdRig implements SeriesRig, AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** The time rules cold parts out. The shelf does not, because parts keep no range of it. */
     static final String HOT = "shelf = 'hot' AND time > now()";
     private static final int MESSAGES_PER_SECOND = 20;
@@ -42,7 +42,7 @@ final class ColdRig implements SeriesRig, AutoCloseable {
     private final LakeReader lake;
     private final ColdBucket bucket;
     private final Map<Node, S3Proxy> proxies = new LinkedHashMap<>();
-    private final ProducerRecordBook book = new ProducerRecordBook(Warehouse.TOPIC_PARTITIONS);
+    private final ProducerRecordBook registry = new ProducerRecordBook(Warehouse.TOPIC_PARTITIONS);
     private final RecordingProducer producer;
     private final Churn churn;
     private boolean isThoroughNext;
@@ -62,8 +62,8 @@ final class ColdRig implements SeriesRig, AutoCloseable {
         }
         cluster.startAll();
         Topics.create(cluster.bootstrap(), Warehouse.TOPIC, Warehouse.TOPIC_PARTITIONS);
-        Warehouse.create(nodes().getFirst().sql().within(PATIENCE));
-        producer = new RecordingProducer(cluster.bootstrap(), Warehouse.TOPIC, book, new Random(seed), Long.MAX_VALUE,
+        Warehouse.create(nodes().getFirst().sql().within(TIMEOUT));
+        producer = new RecordingProducer(cluster.bootstrap(), Warehouse.TOPIC, registry, new Random(seed), Long.MAX_VALUE,
                 MESSAGES_PER_SECOND);
         churn = new Churn(nodes());
     }
@@ -75,7 +75,7 @@ final class ColdRig implements SeriesRig, AutoCloseable {
     void startLoad() throws IOException, InterruptedException {
         producer.allow(Churn.TOUCHED_MESSAGES);
         producer.start();
-        Await.until("the first messages are sent", PATIENCE, () -> book.count() == Churn.TOUCHED_MESSAGES);
+        Await.until("the first messages are sent", TIMEOUT, () -> registry.count() == Churn.TOUCHED_MESSAGES);
         awaitMessages();
         resumeStream();
         churn.start();
@@ -118,7 +118,7 @@ final class ColdRig implements SeriesRig, AutoCloseable {
     /** Waits until a proxy has hit a request, and returns its node. */
     Node awaitHit() throws InterruptedException {
         Predicate<Node> isHit = node -> !proxy(node).hits().isEmpty();
-        Await.until("a request to S3 is hit", PATIENCE, () -> nodes().stream().anyMatch(isHit));
+        Await.until("a request to S3 is hit", TIMEOUT, () -> nodes().stream().anyMatch(isHit));
         return nodes().stream().filter(isHit).findFirst().orElseThrow();
     }
 
@@ -147,16 +147,16 @@ final class ColdRig implements SeriesRig, AutoCloseable {
 
     /** Returns when each node has all messages. */
     void pauseStream() throws InterruptedException {
-        producer.quiesce(PATIENCE);
+        producer.quiesce(TIMEOUT);
         awaitMessages();
     }
 
     /** Of a stream that is paused. */
     void sendOneMessage() throws InterruptedException {
-        long count = book.count() + 1;
+        long count = registry.count() + 1;
         producer.allow(count);
         producer.resume();
-        Await.until("one message is sent", PATIENCE, () -> book.count() == count);
+        Await.until("one message is sent", TIMEOUT, () -> registry.count() == count);
     }
 
     void resumeStream() {
@@ -166,9 +166,9 @@ final class ColdRig implements SeriesRig, AutoCloseable {
 
     /** Waits until each node shows hot rows that are sent from now on. The query needs no cold part. */
     void awaitIngestion() throws InterruptedException {
-        long sent = book.count();
+        long sent = registry.count();
         for (Node node : nodes()) {
-            Await.until(node + " has hot rows beyond " + sent, PATIENCE,
+            Await.until(node + " has hot rows beyond " + sent, TIMEOUT,
                     () -> node.sql().number("SELECT max(sequence) FROM events WHERE " + HOT) > sent);
         }
     }
@@ -176,7 +176,7 @@ final class ColdRig implements SeriesRig, AutoCloseable {
     /** Waits until the node has a cold part that it does not have now. */
     void awaitNewColdPart(Node node) throws IOException, InterruptedException {
         Set<String> before = bucket.namedBy(node);
-        Await.until(node + " has a new cold part", PATIENCE, () -> !before.containsAll(bucket.namedBy(node)));
+        Await.until(node + " has a new cold part", TIMEOUT, () -> !before.containsAll(bucket.namedBy(node)));
     }
 
     /** Waits until each node has fetched all parts and tails that it knows of. */
@@ -193,7 +193,7 @@ final class ColdRig implements SeriesRig, AutoCloseable {
     }
 
     private static void awaitNone(Node node, String query) throws InterruptedException {
-        Await.nothingWrong(node + " has no rows for " + query, PATIENCE,
+        Await.nothingWrong(node + " has no rows for " + query, TIMEOUT,
                 () -> Optional.of(node.sql().run(query)).filter(rows -> !rows.isEmpty()));
     }
 
@@ -205,7 +205,7 @@ final class ColdRig implements SeriesRig, AutoCloseable {
 
     /** Returns when the lake shows all that the node has. */
     void flushLake(Node node) throws IOException, InterruptedException {
-        node.sql().within(PATIENCE).run("SYSTEM FLUSH OUTBOX lake");
+        node.sql().within(TIMEOUT).run("SYSTEM FLUSH OUTBOX lake");
     }
 
     @Override
@@ -228,9 +228,9 @@ final class ColdRig implements SeriesRig, AutoCloseable {
         }
         churn.pause();
         pauseStream();
-        comparedRowCount += book.count() * nodes().size();
+        comparedRowCount += registry.count() * nodes().size();
         for (Node node : nodes()) {
-            Await.nothingWrong(node + " has each mutation and drop once", PATIENCE, () -> churn.judge(node.sql()));
+            Await.nothingWrong(node + " has each mutation and drop once", TIMEOUT, () -> churn.judge(node.sql()));
         }
         if (isThoroughNext) {
             isThoroughNext = false;
@@ -243,7 +243,7 @@ final class ColdRig implements SeriesRig, AutoCloseable {
 
     private void compareLake() throws IOException, InterruptedException {
         flushLake(nodes().getFirst());
-        TableComparison rows = lake.compare(bucket.s3(), Warehouse.LAKE_FOLDER, Warehouse.COLUMNS, book);
+        TableComparison rows = lake.compare(bucket.s3(), Warehouse.LAKE_FOLDER, Warehouse.COLUMNS, registry);
         assertThat(rows.isEqual()).as("the lake has " + rows).isTrue();
         comparedRowCount += rows.rowCount();
     }
@@ -263,9 +263,9 @@ final class ColdRig implements SeriesRig, AutoCloseable {
     private void awaitMessages() throws InterruptedException {
         producer.check();
         for (Node node : nodes()) {
-            Await.nothingWrong(node + " has each message once", PATIENCE, () -> {
+            Await.nothingWrong(node + " has each message once", TIMEOUT, () -> {
                 node.sql().run("SYSTEM DROP FILESYSTEM CACHE");
-                TableComparison rows = TableComparison.of(node.sql(), Warehouse.MESSAGES, Warehouse.COLUMNS, book);
+                TableComparison rows = TableComparison.of(node.sql(), Warehouse.MESSAGES, Warehouse.COLUMNS, registry);
                 assertThat(rows.isOnlyBehind()).as(node + " has " + rows).isTrue();
                 return rows.isEqual() ? Optional.empty() : Optional.of(rows.toString());
             });

@@ -82,7 +82,7 @@ final class LakeCells {
     private static void lateCommit(ColdRig rig) throws Exception {
         S3Proxy proxy = rig.proxy(awaitLastCommit(rig, Fate.RESET, false));
         Request first = proxy.hits().getFirst();
-        Await.until("the sender begins another commit", ColdRig.PATIENCE,
+        Await.until("the sender begins another commit", ColdRig.TIMEOUT,
                 () -> rig.nodes()
                         .stream()
                         .flatMap(node -> rig.proxy(node).hits().stream())

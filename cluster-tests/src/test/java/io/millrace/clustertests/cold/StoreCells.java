@@ -94,7 +94,7 @@ final class StoreCells {
             rig.awaitIngestion();
             rig.awaitNewColdPart(node);
             node.sql().run("SYSTEM DROP FILESYSTEM CACHE");
-            assertThat(node.sql().within(ColdRig.PATIENCE).number(COLD_QUERY)).isPositive();
+            assertThat(node.sql().within(ColdRig.TIMEOUT).number(COLD_QUERY)).isPositive();
             rig.flushLake(node);
         }
         for (Node node : rig.nodes()) {
@@ -109,9 +109,9 @@ final class StoreCells {
         S3Proxy proxy = rig.proxy(rig.awaitHit());
         Request put = proxy.hits().getFirst();
         String key = put.target().substring(SeaweedFs.BUCKET.length() + 2);
-        Await.until(key + " is written", ColdRig.PATIENCE, () -> rig.bucket().objects().contains(key));
+        Await.until(key + " is written", ColdRig.TIMEOUT, () -> rig.bucket().objects().contains(key));
         // A merge or a drop takes the part.
-        Await.until(key + " is deleted", ColdRig.PATIENCE, () -> !rig.bucket().objects().contains(key));
+        Await.until(key + " is deleted", ColdRig.TIMEOUT, () -> !rig.bucket().objects().contains(key));
         assertThat(proxy.deliver(put)).as("the status of the late PUT").isEqualTo(200);
         rig.fired();
     }

@@ -90,7 +90,7 @@ final class TierCells {
         Node other = rig.other(zombie);
         HeldSteps.release(List.of(other), step);
         zombie.process().suspend();
-        Await.until(other + " is the sweeper", ColdRig.PATIENCE,
+        Await.until(other + " is the sweeper", ColdRig.TIMEOUT,
                 () -> other.sql().number("SELECT count() FROM system.disks WHERE is_sweeper") > 0);
         rig.awaitNewColdPart(other);
         zombie.process().resume();
@@ -129,7 +129,7 @@ final class TierCells {
     private static void lostZooKeeper(ColdRig rig) throws Exception {
         Node first = rig.nodes().getFirst();
         rig.awaitNewColdPart(first);
-        Await.until("the cluster has a marker", ColdRig.PATIENCE, () -> !rig.bucket().markers().isEmpty());
+        Await.until("the cluster has a marker", ColdRig.TIMEOUT, () -> !rig.bucket().markers().isEmpty());
         List<String> formerMarkers = rig.bucket().markers();
         LostZooKeeper.empty(rig.cluster());
         rig.fired();
@@ -138,7 +138,7 @@ final class TierCells {
         Set<String> kept = rig.bucket().objects();
         rig.churn().awaitWork();
         rig.awaitIngestion();
-        Await.until("the former id holds deletions back", ColdRig.PATIENCE, () -> first.sql()
+        Await.until("the former id holds deletions back", ColdRig.TIMEOUT, () -> first.sql()
                 .number("SELECT count() FROM clusterAllReplicas(default, system.disks) WHERE deletion_held_by != ''") > 0);
         String formerFolder = formerMarkers.getFirst().replaceFirst("users/.*", "");
         assertThat(rig.bucket().objects())

@@ -55,12 +55,12 @@ class ExactlyOnceIT {
                         + " rate=" + Math.round(RATE) + "/s");
         long startNs = System.nanoTime();
         createTables(cluster);
-        ProducerRecordBook book = new ProducerRecordBook(PARTITIONS);
+        ProducerRecordBook registry = new ProducerRecordBook(PARTITIONS);
         List<FaultPlan> plans = FaultPlan.draw(SEED, MESSAGES, PARTITIONS, KILLS, BLACKOUTS, PAUSES);
-        try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "exact", book, new Random(SEED),
+        try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "exact", registry, new Random(SEED),
                 MESSAGES, RATE)) {
             producer.start();
-            Faults faults = new Faults(cluster, producer, book, "exact_queue", "exact");
+            Faults faults = new Faults(cluster, producer, registry, "exact_queue", "exact");
             try {
                 for (FaultPlan plan : plans) {
                     faults.fire(plan);
@@ -68,19 +68,19 @@ class ExactlyOnceIT {
                 producer.allow(MESSAGES);
                 Await.until("all messages acknowledged", Duration.ofSeconds(180 + (long) (MESSAGES / RATE)), () -> {
                     producer.check();
-                    return book.count() == MESSAGES;
-                }, () -> book.count() + " are");
+                    return registry.count() == MESSAGES;
+                }, () -> registry.count() + " are");
                 assertThat(faults.firedCount()).as("faults fired").isEqualTo(plans.size());
                 awaitRows(cluster);
                 faults.say("all nodes have the rows");
             } catch (AssertionError failed) {
                 // what differs says more than what took too long
-                compareAfter(failed, cluster, book);
+                compareAfter(failed, cluster, registry);
                 throw failed;
             } finally {
-                book.write(cluster.directory().resolve("logs/produced.tsv"));
+                registry.write(cluster.directory().resolve("logs/produced.tsv"));
             }
-            compare(cluster, book);
+            compare(cluster, registry);
             System.out.println(String.format(Locale.ROOT,
                     "exactly once: seed %d, %d faults fired, %d messages compared on %d nodes, nothing lost, nothing twice, in %.0f s",
                     SEED, faults.firedCount(), MESSAGES, NODES, (System.nanoTime() - startNs) / 1e9));
@@ -127,20 +127,20 @@ class ExactlyOnceIT {
         }, () -> "they have " + counts);
     }
 
-    private static void compareAfter(AssertionError failed, Cluster cluster, ProducerRecordBook book) {
+    private static void compareAfter(AssertionError failed, Cluster cluster, ProducerRecordBook registry) {
         System.out.println("failed: " + failed.getMessage());
         try {
-            compare(cluster, book);
+            compare(cluster, registry);
         } catch (Exception | AssertionError alsoFailed) {
             failed.addSuppressed(alsoFailed);
         }
     }
 
-    private static void compare(Cluster cluster, ProducerRecordBook book) throws Exception {
+    private static void compare(Cluster cluster, ProducerRecordBook registry) throws Exception {
         List<String> differences = new ArrayList<>();
         for (Node node : cluster.nodes()) {
-            compare(node, "exact", "body", book, differences);
-            compare(node, "offsets", "", book, differences);
+            compare(node, "exact", "body", registry, differences);
+            compare(node, "offsets", "", registry, differences);
         }
         assertThat(differences).isEmpty();
         int files = IdenticalReplicas.check(cluster.nodes(), "default", "exact");
@@ -151,10 +151,10 @@ class ExactlyOnceIT {
         System.out.println("exactly once: " + files + " part files are the same on all nodes");
     }
 
-    private static void compare(Node node, String table, String body, ProducerRecordBook book, List<String> differences)
+    private static void compare(Node node, String table, String body, ProducerRecordBook registry, List<String> differences)
             throws IOException, InterruptedException {
         TableComparison comparison = TableComparison.of(node.sql().within(Duration.ofMinutes(5)), table,
-                new TableComparison.Columns("partition", "offset", "sequence", body), book);
+                new TableComparison.Columns("partition", "offset", "sequence", body), registry);
         System.out.println("  " + node + " " + table + ": " + comparison);
         if (!comparison.isEqual()) {
             differences.add(node + " " + table + ": " + comparison);

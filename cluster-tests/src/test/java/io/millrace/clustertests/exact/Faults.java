@@ -22,16 +22,16 @@ final class Faults {
 
     private final Cluster cluster;
     private final RecordingProducer producer;
-    private final ProducerRecordBook book;
+    private final ProducerRecordBook registry;
     private final String queue;
     private final String table;
     private final long startNs = System.nanoTime();
     private int firedCount;
 
-    Faults(Cluster cluster, RecordingProducer producer, ProducerRecordBook book, String queue, String table) {
+    Faults(Cluster cluster, RecordingProducer producer, ProducerRecordBook registry, String queue, String table) {
         this.cluster = cluster;
         this.producer = producer;
-        this.book = book;
+        this.registry = registry;
         this.queue = queue;
         this.table = table;
     }
@@ -44,8 +44,8 @@ final class Faults {
         producer.allow(plan.limitCount());
         Await.until(plan.afterCount() + " messages acknowledged", PROGRESS_TIMEOUT, () -> {
             producer.check();
-            return book.count() >= plan.afterCount();
-        }, () -> book.count() + " are");
+            return registry.count() >= plan.afterCount();
+        }, () -> registry.count() + " are");
         Thread.sleep(plan.delayMs());
         Node owner = owner(plan.topicPartition(), null);
         switch (plan.kind()) {
@@ -131,6 +131,6 @@ final class Faults {
     void say(String text) {
         System.out.println(
                 String.format(Locale.ROOT, "%7.1f s  %7d acknowledged  %s", (System.nanoTime() - startNs) / 1e9,
-                        book.count(), text));
+                        registry.count(), text));
     }
 }

@@ -53,20 +53,20 @@ final class Clicks {
     }
 
     /** What is wrong in the table, its projection and its new columns, once the stream has paused. */
-    static Optional<String> judge(SqlClient sql, ProducerRecordBook book, int mutationCount)
+    static Optional<String> judge(SqlClient sql, ProducerRecordBook registry, int mutationCount)
             throws IOException, InterruptedException {
-        TableComparison rows = TableComparison.of(sql, "clicks_all", COLUMNS, book);
+        TableComparison rows = TableComparison.of(sql, "clicks_all", COLUMNS, registry);
         assertThat(rows.isOnlyBehind()).as("clicks has " + rows).isTrue();
         if (!rows.isEqual()) {
             return Optional.of(rows.toString());
         }
         Map<String, String> answers = new LinkedHashMap<>();
         answers.put("SELECT lane, count(), sum(position) FROM clicks_all GROUP BY lane ORDER BY lane"
-                + " SETTINGS force_optimize_projection = 1", lanes(book));
+                + " SETTINGS force_optimize_projection = 1", lanes(registry));
         answers.put("SELECT touched, count() FROM clicks_all WHERE touched > 0 GROUP BY touched",
                 mutationCount + "\t" + TOUCHED + "\n");
-        for (long from = 0; from < book.count(); from += MESSAGES_PER_FIELD) {
-            long count = Math.min(MESSAGES_PER_FIELD, book.count() - from);
+        for (long from = 0; from < registry.count(); from += MESSAGES_PER_FIELD) {
+            long count = Math.min(MESSAGES_PER_FIELD, registry.count() - from);
             answers.put("SELECT count(%1$s), countIf(%1$s = sequence), min(%1$s) FROM clicks_all"
                     .formatted("field" + from / MESSAGES_PER_FIELD), count + "\t" + count + "\t" + from + "\n");
         }
@@ -79,10 +79,10 @@ final class Clicks {
         return Optional.empty();
     }
 
-    private static String lanes(ProducerRecordBook book) {
+    private static String lanes(ProducerRecordBook registry) {
         StringBuilder rows = new StringBuilder();
         for (int lane = 0; lane < PARTITIONS; lane++) {
-            long end = book.endOffset(lane);
+            long end = registry.endOffset(lane);
             rows.append(lane + "\t" + end + "\t" + end * (end - 1) / 2 + "\n");
         }
         return rows.toString();

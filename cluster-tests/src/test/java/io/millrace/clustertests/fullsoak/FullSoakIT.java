@@ -162,7 +162,7 @@ final class FullSoakIT {
         load.resumeStreams();
         String made = "SELECT name FROM system.backups WHERE status = 'BACKUP_CREATED' AND start_time > toDateTime("
                 + site.sql().value("SELECT toUnixTimestamp(now()) + 5") + ") ORDER BY start_time LIMIT 1 FORMAT TSVRaw";
-        Await.until("the schedule makes a backup", Site.PATIENCE, () -> !site.sql().run(made).isEmpty());
+        Await.until("the schedule makes a backup", Site.TIMEOUT, () -> !site.sql().run(made).isEmpty());
         String backup = site.sql().run(made).strip();
         say("restoring " + backup + " into an empty cluster");
         site.replaceCluster();

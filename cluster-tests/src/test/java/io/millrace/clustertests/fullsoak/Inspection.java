@@ -40,9 +40,9 @@ final class Inspection {
             await(node + " has each INSERT and mutation once", () -> load.clerk().judge(sql));
             await(node + " has each click once", () -> {
                 sql.run("SYSTEM DROP FILESYSTEM CACHE");
-                return Clicks.judge(sql, load.book(), load.mutationCount());
+                return Clicks.judge(sql, load.registry(), load.mutationCount());
             });
-            await(node + " keeps the rights", () -> Team.judge(node, load.book()));
+            await(node + " keeps the rights", () -> Team.judge(node, load.registry()));
             comparedRowCount += load.messageCount();
         }
     }
@@ -50,11 +50,11 @@ final class Inspection {
     /** As readers other than Millrace find them. */
     void compareOutputs() throws IOException, InterruptedException {
         await("the topic has each click once",
-                () -> judge(Topics.compare(site.cluster().bootstrap(), Clicks.OUT_TOPIC, load.book())));
+                () -> judge(Topics.compare(site.cluster().bootstrap(), Clicks.OUT_TOPIC, load.registry())));
         site.sql().run("SYSTEM FLUSH OUTBOX shop.lake ON CLUSTER default");
-        assertThat(judge(lake.compare(site.s3(), Clicks.LAKE_FOLDER, Clicks.COLUMNS, load.book()))).as("the lake")
+        assertThat(judge(lake.compare(site.s3(), Clicks.LAKE_FOLDER, Clicks.COLUMNS, load.registry()))).as("the lake")
                 .isEmpty();
-        comparedRowCount += 2 * load.book().count();
+        comparedRowCount += 2 * load.registry().count();
     }
 
     private static Optional<String> judge(TableComparison rows) {
@@ -87,6 +87,6 @@ final class Inspection {
     }
 
     private static void await(String what, Await.Judge judge) throws InterruptedException {
-        Await.nothingWrong(what, Site.PATIENCE, judge);
+        Await.nothingWrong(what, Site.TIMEOUT, judge);
     }
 }

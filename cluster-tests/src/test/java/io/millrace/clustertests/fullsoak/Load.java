@@ -22,7 +22,7 @@ final class Load implements AutoCloseable {
 
     private final Site site;
     private final ChangeHistory history = new ChangeHistory();
-    private final ProducerRecordBook book = new ProducerRecordBook(Clicks.PARTITIONS);
+    private final ProducerRecordBook registry = new ProducerRecordBook(Clicks.PARTITIONS);
     private final ChangeProducer changes;
     private final RecordingProducer clicks;
     private final Clerk clerk;
@@ -40,7 +40,7 @@ final class Load implements AutoCloseable {
         owner().run("ALTER TABLE changes MODIFY SETTING kafka_flush_interval_ms = 5000");
         Clicks.create(owner());
         changes = new ChangeProducer(bootstrap, history, seed, violations);
-        clicks = new RecordingProducer(bootstrap, Clicks.TOPIC, book, new Random(seed), Long.MAX_VALUE,
+        clicks = new RecordingProducer(bootstrap, Clicks.TOPIC, registry, new Random(seed), Long.MAX_VALUE,
                 CLICKS_PER_SECOND, Clicks::field);
         clicks.allow(Long.MAX_VALUE);
         clicks.start();
@@ -48,15 +48,15 @@ final class Load implements AutoCloseable {
     }
 
     private SqlClient owner() {
-        return Team.as(Team.OWNER, site.nodes().getFirst()).within(Site.PATIENCE);
+        return Team.as(Team.OWNER, site.nodes().getFirst()).within(Site.TIMEOUT);
     }
 
     ChangeHistory history() {
         return history;
     }
 
-    ProducerRecordBook book() {
-        return book;
+    ProducerRecordBook registry() {
+        return registry;
     }
 
     Clerk clerk() {
@@ -68,18 +68,18 @@ final class Load implements AutoCloseable {
     }
 
     long messageCount() {
-        return book.count() + history.ends().stream().mapToLong(Long::longValue).sum();
+        return registry.count() + history.ends().stream().mapToLong(Long::longValue).sum();
     }
 
     Dashboards.Floor ends() {
         return new Dashboards.Floor(history.ends(),
-                IntStream.range(0, Clicks.PARTITIONS).mapToObj(book::endOffset).toList());
+                IntStream.range(0, Clicks.PARTITIONS).mapToObj(registry::endOffset).toList());
     }
 
     /** Changes the oldest clicks, which are soon in S3. It does not wait, so that faults can meet the mutation. */
     void mutate() throws IOException, InterruptedException {
         String touched = "sequence < " + Clicks.TOUCHED;
-        Await.until("the first clicks are stored", Site.PATIENCE,
+        Await.until("the first clicks are stored", Site.TIMEOUT,
                 () -> owner().number("SELECT count() FROM clicks_all WHERE " + touched) == Clicks.TOUCHED);
         owner().run("ALTER TABLE clicks ON CLUSTER default UPDATE touched = touched + 1 WHERE " + touched);
         mutationCount++;
@@ -88,7 +88,7 @@ final class Load implements AutoCloseable {
     /** Returns when the broker has all that is in the records. */
     void pauseStreams() throws InterruptedException {
         changes.pause();
-        clicks.quiesce(Site.PATIENCE);
+        clicks.quiesce(Site.TIMEOUT);
         clicks.check();
     }
 

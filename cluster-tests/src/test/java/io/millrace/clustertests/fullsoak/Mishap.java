@@ -42,7 +42,7 @@ enum Mishap {
                 kill(site.shards().stream().filter(shard -> shard.contains(victim)).findFirst().orElseThrow());
             case ALL_NODES_KILLED -> kill(site.nodes());
             case NODE_RESTARTED -> {
-                victim.process().stop(Site.PATIENCE);
+                victim.process().stop(Site.TIMEOUT);
                 victim.process().start();
             }
             case NODE_FROZEN -> victim.process().suspend();

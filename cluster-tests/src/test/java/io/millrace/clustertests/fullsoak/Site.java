@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** The nodes as the manual secures them, each with its own proxy to S3. Owned by the test's thread. */
 final class Site implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
     static final String SECOND_SHARD = "02";
     static final int KEPT_ENTRIES = 100;
     static final int KEPT_HASHES = 100;
@@ -142,7 +142,7 @@ final class Site implements AutoCloseable {
 
     /** The administrator at the first node. */
     SqlClient sql() {
-        return nodes().getFirst().sql().within(PATIENCE);
+        return nodes().getFirst().sql().within(TIMEOUT);
     }
 
     /** Runs {@code millrace admin}, which must succeed. */
@@ -151,12 +151,12 @@ final class Site implements AutoCloseable {
                 keys.resolve("authority.crt").toString(), "--password-file", keys.resolve("password").toString()));
         all.addAll(List.of(arguments.split(" ")));
         ChildProcess command = cluster.admin(all.toArray(String[]::new));
-        assertThat(command.awaitExit(PATIENCE)).as(() -> command.tail(40)).isZero();
+        assertThat(command.awaitExit(TIMEOUT)).as(() -> command.tail(40)).isZero();
     }
 
     void awaitMembers() throws InterruptedException {
         for (Node node : nodes()) {
-            Await.until(node + " knows all nodes", PATIENCE,
+            Await.until(node + " knows all nodes", TIMEOUT,
                     () -> node.sql().number("SELECT count() FROM system.clusters") == nodes().size());
         }
     }

@@ -45,9 +45,9 @@ final class Team {
     }
 
     /** What is wrong with the rights on this node, once the stream has paused. */
-    static Optional<String> judge(Node node, ProducerRecordBook book) throws IOException, InterruptedException {
+    static Optional<String> judge(Node node, ProducerRecordBook registry) throws IOException, InterruptedException {
         String own = as(TENANT, node).run("SELECT lane, count() FROM clicks_all GROUP BY lane");
-        if (!own.equals("0\t" + book.endOffset(0) + "\n")) {
+        if (!own.equals("0\t" + registry.endOffset(0) + "\n")) {
             return Optional.of("the tenant sees " + own);
         }
         try {

@@ -100,8 +100,8 @@ class SmallInsertsIT {
         Await.until("each topic partition has one owner", TIMEOUT,
                 () -> Ownership.isOneToOne(Ownership.of(nodes, "default", "queue"), NODES));
         long rows = (long) BLOCKS * BLOCK_ROWS;
-        ProducerRecordBook book = new ProducerRecordBook(NODES);
-        try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "blocks", book, new Random(1),
+        ProducerRecordBook registry = new ProducerRecordBook(NODES);
+        try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "blocks", registry, new Random(1),
                 rows,
                 (double) RATE * BLOCK_ROWS)) {
             producer.allow(rows);
@@ -109,7 +109,7 @@ class SmallInsertsIT {
         }
         for (Node node : nodes) {
             TableComparison comparison = TableComparison.of(node.sql(), "blocks",
-                    new TableComparison.Columns("partition", "offset", "sequence", "body"), book);
+                    new TableComparison.Columns("partition", "offset", "sequence", "body"), registry);
             assertThat(comparison.isEqual()).as("%s: %s", node, comparison).isTrue();
         }
     }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param folder of the disk in the bucket, with a last {@code /}
  */
 public record ColdBucket(SeaweedFs s3, String folder) {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** The keys of all objects but those by which clusters know of each other. */
     public Set<String> objects() {
@@ -46,7 +46,7 @@ public record ColdBucket(SeaweedFs s3, String folder) {
      */
     public void awaitExact(List<Node> nodes) throws InterruptedException {
         List<String> wrong = new ArrayList<>();
-        Await.until("the bucket holds just what the logs name", PATIENCE, () -> {
+        Await.until("the bucket holds just what the logs name", TIMEOUT, () -> {
             wrong.clear();
             Set<String> named = new TreeSet<>();
             for (Node node : nodes) {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** Replicas hold the same parts as the same bytes. */
 public final class IdenticalReplicas {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private IdenticalReplicas() {}
 
@@ -39,7 +39,7 @@ public final class IdenticalReplicas {
      *             saying what differs
      */
     public static int check(List<Node> nodes, String database, String table) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             Map<String, State> before = awaitSameStates(nodes, database, table);
             try {
@@ -75,7 +75,7 @@ public final class IdenticalReplicas {
     private static Map<String, State> awaitSameStates(List<Node> nodes, String database, String table)
             throws InterruptedException {
         Map<String, State> states = new LinkedHashMap<>();
-        Await.until("all replicas of " + table + " have applied the same entries and all parts", PATIENCE, () -> {
+        Await.until("all replicas of " + table + " have applied the same entries and all parts", TIMEOUT, () -> {
             states.putAll(states(nodes, database, table));
             return states.values().stream().map(State::appliedIndex).distinct().count() == 1
                     && states.values()
@@ -131,7 +131,7 @@ public final class IdenticalReplicas {
     /** Waits until a node keeps no part files but those of its active parts, and none half written. */
     public static void checkNothingElse(Node node) throws InterruptedException {
         Set<String> superfluous = new TreeSet<>();
-        Await.until(node + " has removed all files that belong to no part", PATIENCE, () -> {
+        Await.until(node + " has removed all files that belong to no part", TIMEOUT, () -> {
             superfluous.clear();
             Path store = node.data().resolve("store");
             superfluous.addAll(fileNames(store.resolve("parts")));

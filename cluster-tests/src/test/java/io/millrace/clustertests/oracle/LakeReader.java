@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** Reads Iceberg tables in S3 with pyiceberg, which finds the version by its hint. Without pyiceberg, the test is skipped. For one thread. */
 public final class LakeReader {
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private final Path python = Path.of(System.getProperty("millrace.tests.python", "../target/pyiceberg/bin/python"));
     private final Path rows;
@@ -28,7 +28,7 @@ public final class LakeReader {
 
     /** Reads the whole table in this folder of the bucket. The columns must include the body. */
     public TableComparison compare(SeaweedFs s3, String folder, TableComparison.Columns columns,
-            ProducerRecordBook book)
+            ProducerRecordBook registry)
             throws IOException, InterruptedException {
         ProcessBuilder command = new ProcessBuilder(python.toString(), "src/test/python/print_lake.py",
                 "s3://" + SeaweedFs.BUCKET + "/" + folder,
@@ -38,14 +38,14 @@ public final class LakeReader {
         command.environment().putAll(Map.of("AWS_EC2_METADATA_DISABLED", "true", "NO_PROXY", "127.0.0.1"));
         Process reader = command.redirectOutput(rows.toFile()).redirectError(errors.toFile()).start();
         try {
-            if (!reader.waitFor(PATIENCE) || reader.exitValue() != 0) {
+            if (!reader.waitFor(TIMEOUT) || reader.exitValue() != 0) {
                 throw new AssertionError("pyiceberg has not read " + folder + ":\n" + Files.readString(errors));
             }
         } finally {
             reader.destroyForcibly();
         }
         try (InputStream in = Files.newInputStream(rows)) {
-            return TableComparison.of(in, true, book);
+            return TableComparison.of(in, true, registry);
         }
     }
 }

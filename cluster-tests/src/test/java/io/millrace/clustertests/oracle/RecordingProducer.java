@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class RecordingProducer implements AutoCloseable {
     private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyz0123456789 \"\\\t\n/'äß漢\uD83D\uDE00";
     private static final int MAX_BODY_LETTERS = 120;
-    private static final int PATIENCE_MS = 120_000;
+    private static final int TIMEOUT_MS = 120_000;
 
     private final String topic;
-    private final ProducerRecordBook book;
+    private final ProducerRecordBook registry;
     private final RandomGenerator random;
     private final double ratePerSecond;
     private final LongFunction<String> moreFields;
@@ -40,18 +40,18 @@ public final class RecordingProducer implements AutoCloseable {
     private final AtomicLong sentCount = new AtomicLong();
     private final AtomicLong answeredCount = new AtomicLong();
 
-    public RecordingProducer(String bootstrap, String topic, ProducerRecordBook book, RandomGenerator random,
+    public RecordingProducer(String bootstrap, String topic, ProducerRecordBook registry, RandomGenerator random,
             long total,
             double ratePerSecond) {
-        this(bootstrap, topic, book, random, total, ratePerSecond, _ -> "");
+        this(bootstrap, topic, registry, random, total, ratePerSecond, _ -> "");
     }
 
     /** @param moreFields by sequence number, JSON members with a comma before each */
-    public RecordingProducer(String bootstrap, String topic, ProducerRecordBook book, RandomGenerator random,
+    public RecordingProducer(String bootstrap, String topic, ProducerRecordBook registry, RandomGenerator random,
             long total, double ratePerSecond, LongFunction<String> moreFields) {
         this.moreFields = moreFields;
         this.topic = topic;
-        this.book = book;
+        this.registry = registry;
         this.random = random;
         this.total = total;
         this.ratePerSecond = ratePerSecond;
@@ -66,8 +66,8 @@ public final class RecordingProducer implements AutoCloseable {
         settings.put(ProducerConfig.ACKS_CONFIG, "all");
         settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
-        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, PATIENCE_MS);
-        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, PATIENCE_MS);
+        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT_MS);
+        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
         settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 32 << 20);
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 64L << 20);
         return settings;
@@ -104,7 +104,7 @@ public final class RecordingProducer implements AutoCloseable {
     public void check() {
         Exception failed = failure.get();
         if (failed != null) {
-            throw new AssertionError("the producer failed after " + book.count() + " messages", failed);
+            throw new AssertionError("the producer failed after " + registry.count() + " messages", failed);
         }
     }
 
@@ -142,7 +142,7 @@ public final class RecordingProducer implements AutoCloseable {
     }
 
     private void send(long sequence) {
-        int partition = random.nextInt(book.partitions());
+        int partition = random.nextInt(registry.partitions());
         String body = body(random);
         CRC32C crc = new CRC32C();
         crc.update(body.getBytes(StandardCharsets.UTF_8));
@@ -153,11 +153,11 @@ public final class RecordingProducer implements AutoCloseable {
         var _ = producer.send(new ProducerRecord<>(topic, partition, null, message), (metadata, failed) -> {
             try {
                 if (failed instanceof TimeoutException || failed instanceof DisconnectException) {
-                    book.addUnknown(partition, sequence, (int) crc.getValue());
+                    registry.addUnknown(partition, sequence, (int) crc.getValue());
                 } else if (failed != null) {
                     failure.compareAndSet(null, failed);
                 } else {
-                    book.add(partition, metadata.offset(), sequence, (int) crc.getValue());
+                    registry.add(partition, metadata.offset(), sequence, (int) crc.getValue());
                 }
             } catch (RuntimeException wrong) {
                 failure.compareAndSet(null, wrong);

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 public final class TableComparison {
     private static final int SHOWN = 20;
 
-    private final ProducerRecordBook book;
+    private final ProducerRecordBook registry;
     private final List<BitSet> seen = new ArrayList<>();
     private final Set<Long> unknownSeen = new HashSet<>();
     private final List<String> findings = new ArrayList<>();
@@ -26,9 +26,9 @@ public final class TableComparison {
     private long lostCount;
     private long unknownCount;
 
-    private TableComparison(ProducerRecordBook book) {
-        this.book = book;
-        for (int i = 0; i < book.partitions(); i++) {
+    private TableComparison(ProducerRecordBook registry) {
+        this.registry = registry;
+        for (int i = 0; i < registry.partitions(); i++) {
             seen.add(new BitSet());
         }
     }
@@ -37,18 +37,18 @@ public final class TableComparison {
     public record Columns(String partition, String offset, String sequence, String body) {}
 
     /** Reads the whole table. */
-    public static TableComparison of(SqlClient sql, String table, Columns columns, ProducerRecordBook book)
+    public static TableComparison of(SqlClient sql, String table, Columns columns, ProducerRecordBook registry)
             throws IOException, InterruptedException {
         String query = "SELECT " + columns.partition() + ", " + columns.offset() + ", " + columns.sequence()
                 + (columns.body().isEmpty() ? "" : ", " + columns.body()) + " FROM " + table + " FORMAT TabSeparated";
         try (InputStream in = sql.open(query)) {
-            return of(in, !columns.body().isEmpty(), book);
+            return of(in, !columns.body().isEmpty(), registry);
         }
     }
 
     /** Compares rows of partition, offset, sequence number and perhaps body, as TabSeparated. */
-    static TableComparison of(InputStream rows, boolean hasBody, ProducerRecordBook book) throws IOException {
-        TableComparison comparison = new TableComparison(book);
+    static TableComparison of(InputStream rows, boolean hasBody, ProducerRecordBook registry) throws IOException {
+        TableComparison comparison = new TableComparison(registry);
         comparison.read(new TabSeparatedReader(rows), hasBody);
         comparison.findLost();
         return comparison;
@@ -61,8 +61,8 @@ public final class TableComparison {
             long offset = rows.nextNumber(false);
             long sequence = rows.nextNumber(!hasBody);
             rowCount++;
-            boolean isKnown = partition < book.partitions() && book.sequence(partition, offset) >= 0;
-            if (!isKnown && book.mayBe(partition, sequence) && unknownSeen.add(sequence)) {
+            boolean isKnown = partition < registry.partitions() && registry.sequence(partition, offset) >= 0;
+            if (!isKnown && registry.mayBe(partition, sequence) && unknownSeen.add(sequence)) {
                 unknownCount++;
             } else if (!isKnown) {
                 strangerCount++;
@@ -73,29 +73,29 @@ public final class TableComparison {
             } else {
                 seen.get(partition).set((int) offset);
             }
-            boolean isCorrupt = isKnown && book.sequence(partition, offset) != sequence;
+            boolean isCorrupt = isKnown && registry.sequence(partition, offset) != sequence;
             if (hasBody) {
                 rows.next(true);
                 crc.reset();
                 crc.update(rows.bytes(), 0, rows.length());
-                isCorrupt |= isKnown && (int) crc.getValue() != book.crc(partition, offset);
+                isCorrupt |= isKnown && (int) crc.getValue() != registry.crc(partition, offset);
             }
             if (isCorrupt) {
                 corruptCount++;
                 note("corrupt", partition, offset,
-                        "sequence=" + sequence + " expected=" + book.sequence(partition, offset));
+                        "sequence=" + sequence + " expected=" + registry.sequence(partition, offset));
             }
         }
     }
 
     private void findLost() {
-        for (int partition = 0; partition < book.partitions(); partition++) {
-            long end = book.endOffset(partition);
+        for (int partition = 0; partition < registry.partitions(); partition++) {
+            long end = registry.endOffset(partition);
             for (int offset = seen.get(partition).nextClearBit(0); offset < end; offset = seen.get(partition)
                     .nextClearBit(offset + 1)) {
-                if (book.sequence(partition, offset) >= 0) {
+                if (registry.sequence(partition, offset) >= 0) {
                     lostCount++;
-                    note("lost-write", partition, offset, "sequence=" + book.sequence(partition, offset));
+                    note("lost-write", partition, offset, "sequence=" + registry.sequence(partition, offset));
                 }
             }
         }

@@ -17,19 +17,19 @@ class TableComparisonTest {
     private static final String ROW_01 = "0\t1\t11\ta\\tb\\\\c\\n\\'ä\"\n";
     private static final String ROW_10 = "1\t0\t12\ta\\tb\\\\c\\n\\'ä\"\n";
 
-    private static ProducerRecordBook book() {
+    private static ProducerRecordBook registry() {
         CRC32C crc = new CRC32C();
         crc.update(BODY.getBytes(StandardCharsets.UTF_8));
-        ProducerRecordBook book = new ProducerRecordBook(2);
-        book.add(0, 1, 11, (int) crc.getValue());
-        book.add(0, 0, 10, (int) crc.getValue());
-        book.add(1, 0, 12, (int) crc.getValue());
-        return book;
+        ProducerRecordBook registry = new ProducerRecordBook(2);
+        registry.add(0, 1, 11, (int) crc.getValue());
+        registry.add(0, 0, 10, (int) crc.getValue());
+        registry.add(1, 0, 12, (int) crc.getValue());
+        return registry;
     }
 
     private static TableComparison compare(String... rows) throws IOException {
         return TableComparison.of(
-                new ByteArrayInputStream(String.join("", rows).getBytes(StandardCharsets.UTF_8)), true, book());
+                new ByteArrayInputStream(String.join("", rows).getBytes(StandardCharsets.UTF_8)), true, registry());
     }
 
     @Test
@@ -40,7 +40,7 @@ class TableComparisonTest {
     @Test
     void oneLostAndOneDuplicateDoNotCancelOut() throws IOException {
         TableComparison comparison = compare(ROW_00, ROW_00, ROW_10);
-        assertThat(comparison.rowCount()).isEqualTo(book().count());
+        assertThat(comparison.rowCount()).isEqualTo(registry().count());
         assertThat(comparison.isEqual()).isFalse();
         assertThat(comparison.toString()).contains("1 lost-write, 1 duplicate, 0 corrupt, 0 strangers")
                 .contains("lost-write partition=0 offset=1 sequence=11")
@@ -72,16 +72,16 @@ class TableComparisonTest {
 
     @Test
     void aMessageOfUnknownFateMayBeThereOnce() throws IOException {
-        ProducerRecordBook book = book();
-        book.addUnknown(1, 13, 0);
+        ProducerRecordBook registry = registry();
+        registry.addUnknown(1, 13, 0);
         String row = "1\t1\t13\tx\n";
         String all = ROW_00 + ROW_01 + ROW_10;
         for (String rows : List.of(all, all + row)) {
-            assertThat(TableComparison.of(new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8)), true, book)
+            assertThat(TableComparison.of(new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8)), true, registry)
                     .isEqual()).isTrue();
         }
         for (String rows : List.of(all + row + "1\t2\t13\tx\n", all + "0\t2\t13\tx\n")) {
-            assertThat(TableComparison.of(new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8)), true, book)
+            assertThat(TableComparison.of(new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8)), true, registry)
                     .isEqual()).isFalse();
         }
     }
@@ -94,7 +94,7 @@ class TableComparisonTest {
 
     @Test
     void theBrokerNeverGivesAnOffsetTwice() {
-        ProducerRecordBook book = book();
-        assertThatThrownBy(() -> book.add(0, 1, 15, 0)).isInstanceOf(IllegalStateException.class);
+        ProducerRecordBook registry = registry();
+        assertThatThrownBy(() -> registry.add(0, 1, 15, 0)).isInstanceOf(IllegalStateException.class);
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Stops the threads of nodes at a failpoint. */
 public final class HeldSteps {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private HeldSteps() {}
 
@@ -17,7 +17,7 @@ public final class HeldSteps {
     public static void hold(List<Node> nodes, String step) {
         for (Node node : nodes) {
             try (FailpointClient client = new FailpointClient(node.ports().rpc())) {
-                client.arm(step + "=pause:" + PATIENCE.toMillis() + "@every");
+                client.arm(step + "=pause:" + TIMEOUT.toMillis() + "@every");
             }
         }
     }
@@ -25,7 +25,7 @@ public final class HeldSteps {
     /** Waits until a thread stands still at the step, and returns its node. */
     public static Node awaitHeld(List<Node> nodes, String step) throws InterruptedException {
         List<Node> held = new ArrayList<>();
-        Await.until("one of " + nodes + " reaches " + step, PATIENCE, () -> {
+        Await.until("one of " + nodes + " reaches " + step, TIMEOUT, () -> {
             for (Node node : nodes) {
                 try (FailpointClient client = new FailpointClient(node.ports().rpc())) {
                     if (client.state(step).held() > 0) {

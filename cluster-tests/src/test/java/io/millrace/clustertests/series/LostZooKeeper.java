@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Takes its data from the only ZooKeeper server of a cluster, and recovers it as an operator does. */
 public final class LostZooKeeper {
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private LostZooKeeper() {}
 
@@ -38,7 +38,7 @@ public final class LostZooKeeper {
     /** One node is enough for the operator to notice. */
     public static void awaitRescueMode(Cluster cluster) throws InterruptedException {
         Node first = cluster.nodes().getFirst();
-        Await.until(first + " is in rescue mode", PATIENCE,
+        Await.until(first + " is in rescue mode", TIMEOUT,
                 () -> first.sql()
                         .within(Duration.ofSeconds(3))
                         .run("SELECT message FROM system.warnings")
@@ -50,6 +50,6 @@ public final class LostZooKeeper {
         awaitRescueMode(cluster);
         ChildProcess command = cluster
                 .admin(Stream.concat(Stream.of("recover", "--apply"), Stream.of(options)).toArray(String[]::new));
-        assertThat(command.awaitExit(PATIENCE)).as(command.tail(60)).isZero();
+        assertThat(command.awaitExit(TIMEOUT)).as(command.tail(60)).isZero();
     }
 }

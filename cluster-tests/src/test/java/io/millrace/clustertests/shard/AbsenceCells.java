@@ -48,7 +48,7 @@ final class AbsenceCells {
         assertThatThrownBy(() -> sql.run("INSERT INTO counters_all SELECT number, 100 FROM numbers(100)"))
                 .isInstanceOf(SqlException.class)
                 .hasMessageContaining("02");
-        Await.until("a consumer says which shard it waits for", ShardRig.PATIENCE,
+        Await.until("a consumer says which shard it waits for", ShardRig.TIMEOUT,
                 () -> sql.number("SELECT countIf(state_reason LIKE '%shard 02%')"
                         + " FROM clusterAllReplicas(default, system.kafka_consumers)"
                         + " SETTINGS skip_unavailable_shards = 1") > 0);
@@ -59,7 +59,7 @@ final class AbsenceCells {
 
     private static void replicaAway(ShardRig rig) throws Exception {
         Node away = rig.shard("01").getLast();
-        rig.cluster().run(ShardRig.PATIENCE, "admin", "--port", Integer.toString(away.ports().rpc()), "drain");
+        rig.cluster().run(ShardRig.TIMEOUT, "admin", "--port", Integer.toString(away.ports().rpc()), "drain");
         away.process().kill();
         rig.fired();
         rig.awaitProgress();
@@ -83,7 +83,7 @@ final class AbsenceCells {
     /** A later mutation that all have done shows that nothing of the first is still to come. */
     private static void requireCountedOnce(SqlClient sql) throws Exception {
         sql.run("ALTER TABLE counters ON CLUSTER default UPDATE n = n * 10 WHERE 1 SETTINGS mutations_sync = 2");
-        Await.until("each row is updated once", ShardRig.PATIENCE,
+        Await.until("each row is updated once", ShardRig.TIMEOUT,
                 () -> sql.run("SELECT n, count() FROM counters_all GROUP BY n").equals("10\t" + ROWS + "\n"));
         sql.run("DROP TABLE counters_all");
         sql.run("DROP TABLE counters SYNC");

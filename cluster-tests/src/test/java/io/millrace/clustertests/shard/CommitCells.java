@@ -56,7 +56,7 @@ final class CommitCells {
         for (SeriesCell.Fault<ShardRig> action : meanwhile) {
             action.fire(rig);
         }
-        Await.until(fault + " happens", ShardRig.PATIENCE,
+        Await.until(fault + " happens", ShardRig.TIMEOUT,
                 () -> networks.stream().mapToLong(NodeNetwork::zooKeeperFiredCount).sum() > before);
         networks.forEach(NodeNetwork::forgetMulti);
         rig.fired();

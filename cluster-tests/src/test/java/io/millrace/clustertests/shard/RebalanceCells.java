@@ -90,7 +90,7 @@ final class RebalanceCells {
 
     /** Nobody starts it again: it must go on by itself. */
     private static void finish(ShardRig rig, int shardCount) throws Exception {
-        Await.until("the rebalance ends", ShardRig.PATIENCE,
+        Await.until("the rebalance ends", ShardRig.TIMEOUT,
                 () -> NodeMetrics.page(rig.first())
                         .lines()
                         .anyMatch(line -> line.matches("millrace_rebalance_running.* 0([.]0)?")),

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * Owned by the test's thread.
  */
 final class ShardRig implements SeriesRig, AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int KILLED = 137;
     private static final String NODE_YAML = """
             test:
@@ -96,7 +96,7 @@ final class ShardRig implements SeriesRig, AutoCloseable {
     /** Waits until every topic partition has brought rows that it had not before. */
     void awaitNewRows() throws InterruptedException {
         String newer = "SELECT uniqExact(partition) FROM events WHERE offset >= " + history.ends() + "[partition + 1]";
-        Await.until("all topic partitions are read", PATIENCE,
+        Await.until("all topic partitions are read", TIMEOUT,
                 () -> first().sql().number(newer) == ChangeHistory.PARTITIONS);
     }
 
@@ -104,7 +104,7 @@ final class ShardRig implements SeriesRig, AutoCloseable {
     void upgrade() throws IOException, InterruptedException {
         for (Node old : cluster.nodes()) {
             awaitNewRows();
-            old.process().stop(PATIENCE);
+            old.process().stop(TIMEOUT);
             Node node = cluster.with(Distribution.find(), old);
             node.process().start();
             node.awaitReady(Cluster.START_TIMEOUT);
@@ -115,8 +115,8 @@ final class ShardRig implements SeriesRig, AutoCloseable {
     /** Of a shard that was emptied. */
     void dismiss(String shard) throws IOException, InterruptedException {
         for (Node node : shards.remove(shard)) {
-            node.process().stop(PATIENCE);
-            Await.until(node + " is dropped", PATIENCE,
+            node.process().stop(TIMEOUT);
+            Await.until(node + " is dropped", TIMEOUT,
                     () -> first().sql().run("SYSTEM DROP REPLICA '" + node.name() + "'").isEmpty());
         }
         awaitShards(shards.size());
@@ -126,7 +126,7 @@ final class ShardRig implements SeriesRig, AutoCloseable {
     void awaitShards(int count) throws InterruptedException {
         for (Node node : nodes()) {
             node.awaitReady(Cluster.START_TIMEOUT);
-            Await.until(node + " knows " + count + " shards", PATIENCE,
+            Await.until(node + " knows " + count + " shards", TIMEOUT,
                     () -> node.sql().number("SELECT uniqExact(shard_num) FROM system.clusters") == count);
         }
     }
@@ -138,7 +138,7 @@ final class ShardRig implements SeriesRig, AutoCloseable {
         all.addAll(List.of(arguments));
         ChildProcess command = cluster.tool(all.toArray(String[]::new));
         command.start();
-        command.awaitExit(PATIENCE);
+        command.awaitExit(TIMEOUT);
         return command;
     }
 
@@ -161,7 +161,7 @@ final class ShardRig implements SeriesRig, AutoCloseable {
     /** Waits until the reader has had whole answers, with newer messages of all topic partitions. */
     void awaitProgress() throws InterruptedException {
         List<Long> sent = history.ends();
-        Await.until("the reader sees the offsets " + sent, PATIENCE, () -> !violations.isEmpty() || isSeen(sent),
+        Await.until("the reader sees the offsets " + sent, TIMEOUT, () -> !violations.isEmpty() || isSeen(sent),
                 () -> "it has seen " + reader.floor() + "; its last error: " + reader.lastError());
         requireNoViolation();
     }
@@ -195,7 +195,7 @@ final class ShardRig implements SeriesRig, AutoCloseable {
         producer.pause();
         awaitProgress();
         for (Node node : nodes()) {
-            Await.until(node + " answers", PATIENCE, () -> !reader.read(node, history.ends()).isEmpty());
+            Await.until(node + " answers", TIMEOUT, () -> !reader.read(node, history.ends()).isEmpty());
         }
         requireNoViolation();
         for (Target target : Pipelines.TARGETS) {

@@ -21,7 +21,7 @@ final class Calm {
     private static final long MS = 1_000_000;
     private static final long LOOK_EVERY_NS = 150 * MS;
     /** Longer than every back-off, session and restart together. */
-    private static final long PATIENCE_NS = 90_000 * MS;
+    private static final long TIMEOUT_NS = 90_000 * MS;
 
     private final World world;
     private final Fibers fibers;
@@ -38,7 +38,7 @@ final class Calm {
     void start() {
         world.ambush().lift();
         world.nodes().forEach(node -> node.disk().empty());
-        deadlineNs = fibers.nowNs() + PATIENCE_NS;
+        deadlineNs = fibers.nowNs() + TIMEOUT_NS;
         look();
     }
 
@@ -52,7 +52,7 @@ final class Calm {
         if (!open.isEmpty()) {
             settledLooks = 0;
             if (fibers.nowNs() > deadlineNs) {
-                world.report(new Violation(Kind.STUCK, PATIENCE_NS / MS / 1000 + " s after the last fault: " + open));
+                world.report(new Violation(Kind.STUCK, TIMEOUT_NS / MS / 1000 + " s after the last fault: " + open));
                 return;
             }
             fibers.after(LOOK_EVERY_NS, this::look);
@@ -190,7 +190,7 @@ final class Calm {
     private void restartAll() {
         world.trace("--- all nodes are restarted");
         settledLooks = 0;
-        deadlineNs = fibers.nowNs() + PATIENCE_NS;
+        deadlineNs = fibers.nowNs() + TIMEOUT_NS;
         for (SimulatedNode node : world.nodes()) {
             if (world.plan().seed() % 2 == 0) {
                 node.kill();

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 final class MergeWork {
     static final String DROP_REASON = "statement";
     private static final long MS = 1_000_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final MergeSettings OFF = new MergeSettings(100, 0, 0, 0, 0);
     private static final MergeSettings EAGER = new MergeSettings(100, 1 << 30, 1, 0, 0);
 
@@ -113,23 +113,23 @@ final class MergeWork {
     }
 
     private boolean optimize(TableMerges table) {
-        return table.optimize(new OptimizeRequest(Optional.empty(), dice.oneIn(2), MergeRule.KEEP_ALL, PATIENCE),
+        return table.optimize(new OptimizeRequest(Optional.empty(), dice.oneIn(2), MergeRule.KEEP_ALL, TIMEOUT),
                 Allowance.unlimited());
     }
 
     private boolean drop(TableMerges table) {
         int every = dice.between(1, 4);
-        return !table.drop(part -> part.partId().low() % every == 0, DROP_REASON, PATIENCE).isEmpty();
+        return !table.drop(part -> part.partId().low() % every == 0, DROP_REASON, TIMEOUT).isEmpty();
     }
 
     private boolean mutate(TableMerges table) {
         String program = dice.oneIn(8) ? "" : new RowChange(dice.oneIn(2), dice.between(1, 9), dice.oneIn(5)).program();
         long id = table.mutations()
                 .submit(new MutationCommand(List.of(program), dice.oneIn(5) ? List.of("p1") : List.of(), 0, false,
-                        program), PATIENCE);
+                        program), TIMEOUT);
         if (plan.has(FaultKind.MUTATION_KILLED) && dice.oneIn(3)) {
             world.fibers().delay(dice.spread(1, 1_000) * MS);
-            if (table.mutations().kill(id, PATIENCE)) {
+            if (table.mutations().kill(id, TIMEOUT)) {
                 world.fired(FaultKind.MUTATION_KILLED);
             }
         }

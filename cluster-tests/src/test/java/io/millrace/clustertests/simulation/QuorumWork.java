@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  */
 final class QuorumWork {
     private static final long MS = 1_000_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** The inserted parts that one disk has of one table. It keeps them while its node is down. */
     private static final class Holding {
@@ -54,7 +54,7 @@ final class QuorumWork {
     private final boolean isOn;
     private final int size;
     /** By table path and node. */
-    private final Map<String, Map<String, Holding>> holdings = new TreeMap<>();
+    private final Map<String, Map<String, Holding>> directGrants = new TreeMap<>();
     private final Set<PartId> acknowledged = new HashSet<>();
     private long judgedTransactions;
     private boolean isWiped;
@@ -64,12 +64,12 @@ final class QuorumWork {
         this.dice = world.dice("quorum");
         this.isOn = world.plan().has(FaultKind.QUORUM);
         this.size = dice.oneIn(3) ? dice.between(2, world.plan().nodes()) : 2;
-        Tables.PATHS.forEach(path -> holdings.put(path, new TreeMap<>()));
+        Tables.PATHS.forEach(path -> directGrants.put(path, new TreeMap<>()));
     }
 
     void opened(NodeProcess process, TableReplica replica) {
         if (isOn) {
-            holdings.get(replica.path().path()).put(process.node(), new Holding(process.process(), replica));
+            directGrants.get(replica.path().path()).put(process.node(), new Holding(process.process(), replica));
         }
     }
 
@@ -84,7 +84,7 @@ final class QuorumWork {
 
     QuorumInsert insert(NodeProcess process, PreparedParts parts, Quorum quorum) {
         return new QuorumInsert(parts,
-                () -> holdings.values().stream().map(byNode -> byNode.get(process.node()).quorum).toList(),
+                () -> directGrants.values().stream().map(byNode -> byNode.get(process.node()).quorum).toList(),
                 () -> quorum);
     }
 
@@ -101,7 +101,7 @@ final class QuorumWork {
             }
         }
         try {
-            pending.awaitCopies(PATIENCE);
+            pending.awaitCopies(TIMEOUT);
         } catch (RetriableException | UserException e) {
             return Oracle.Outcome.UNKNOWN;
         }
@@ -111,7 +111,7 @@ final class QuorumWork {
 
     /** The offsets that a consumer then copies to Kafka promise all earlier messages too. */
     void awaitCopies(NodeProcess process, QuorumInsert pending, List<SourceRange> committed) {
-        pending.awaitCopies(PATIENCE);
+        pending.awaitCopies(TIMEOUT);
         if (isOn) {
             List<PartId> parts = new ArrayList<>();
             for (TableModel model : world.auditor().tables()) {
@@ -177,7 +177,7 @@ final class QuorumWork {
         }
         for (TableModel model : world.auditor().tables()) {
             boolean isChanged = judgedTransactions != world.auditor().transactionCount();
-            for (Holding holding : holdings.get(model.path()).values()) {
+            for (Holding holding : directGrants.get(model.path()).values()) {
                 long changeCount = holding.replica.storage().index().changeCount();
                 if (changeCount != holding.changeCount && !holding.process.isDead()
                         && holding.replica.view().phase() != ReplicaPhase.CLOSED) {
@@ -209,7 +209,7 @@ final class QuorumWork {
     }
 
     private List<String> holders(TableModel model, TableModel.Part part) {
-        return holdings.get(model.path())
+        return directGrants.get(model.path())
                 .entrySet()
                 .stream()
                 .filter(each -> each.getValue().inserts.containsAll(part.inserts()))
@@ -250,7 +250,7 @@ final class QuorumWork {
     /** From now on one copy of acknowledged rows is enough. */
     void wiped(SimulatedNode victim) {
         isWiped = true;
-        holdings.values().forEach(byNode -> byNode.remove(victim.name()));
+        directGrants.values().forEach(byNode -> byNode.remove(victim.name()));
     }
 
     /** The verdict expects every committed row, and a replica to clone from. Where the acknowledged rows are is not asked. */

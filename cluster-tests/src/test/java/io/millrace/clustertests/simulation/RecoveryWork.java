@@ -39,7 +39,7 @@ final class RecoveryWork {
 
     private final World world;
     private final Dice dice;
-    private final Duration patience;
+    private final Duration maxWait;
     private final Set<SimulatedNode> notFetching = new HashSet<>();
     private int stepFaultCount;
     private @Nullable SimulatedNode wiped;
@@ -49,12 +49,12 @@ final class RecoveryWork {
     RecoveryWork(World world) {
         this.world = world;
         this.dice = world.dice("recovery");
-        this.patience = Duration.ofMillis(dice.spread(100, 5_000));
+        this.maxWait = Duration.ofMillis(dice.spread(100, 5_000));
     }
 
     LostPartRepair startOn(NodeProcess process, ReplicaContext context) {
         return new LostPartRepair(context, process.replicas(), process.merges(),
-                (table, ranges, _, taker) -> replay(table, ranges, taker), patience, Meters.NONE);
+                (table, ranges, _, taker) -> replay(table, ranges, taker), maxWait, Meters.NONE);
     }
 
     private boolean replay(UUID table, List<SourceRange> ranges, Predicate<InsertRows> taker) {

@@ -42,9 +42,9 @@ import java.util.stream.Collectors;
 
 /** The sharded tables of one process, and its inserts and moves, as the database would run them. On the fibers of that process. */
 final class ShardProcess {
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final List<MergeEffect> EFFECTS = List.of(MergeEffect.values());
-    private static final MoveLimits LIMITS = new MoveLimits(PATIENCE, Duration.ofSeconds(2), 2_000, 60);
+    private static final MoveLimits LIMITS = new MoveLimits(TIMEOUT, Duration.ofSeconds(2), 2_000, 60);
 
     private final ShardWork work;
     private final String shard;
@@ -136,7 +136,7 @@ final class ShardProcess {
     }
 
     private Oracle.Outcome commit(PreparedParts parts) {
-        Deadline deadline = Deadline.after(context.ticker(), PATIENCE);
+        Deadline deadline = Deadline.after(context.ticker(), TIMEOUT);
         while (true) {
             Oracle.Outcome late;
             try {

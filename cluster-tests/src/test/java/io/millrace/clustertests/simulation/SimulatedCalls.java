@@ -110,8 +110,8 @@ final class SimulatedCalls {
         }
 
         @Override
-        public void end(CallOutcome farewell) {
-            send(wire -> wire.end(farewell));
+        public void end(CallOutcome outcome) {
+            send(wire -> wire.end(outcome));
             open.remove(connection);
         }
 

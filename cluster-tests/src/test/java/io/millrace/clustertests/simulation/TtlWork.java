@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class TtlWork {
     private static final String DROP_REASON = "TTL";
     private static final long MS = 1_000_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** Ids serve as time. Each version spares another third of the old rows. */
     private record Rule(int version, long nowId) {
@@ -98,7 +98,7 @@ final class TtlWork {
         TableModel model = world.auditor().table(target.path().path());
         Rule rule = new Rule(version, nowId);
         merges.drop(part -> model.ever(part.partId()).rows().stream().allMatch(row -> rule.isExpired(row.id())),
-                () -> confirm(rule), DROP_REASON, PATIENCE);
+                () -> confirm(rule), DROP_REASON, TIMEOUT);
         for (PartRecord part : process.table(target).storage().partSet()) {
             if (world.isChaos()
                     && model.ever(part.partId()).rows().stream().anyMatch(row -> rule.isExpired(row.id()))) {
@@ -120,8 +120,8 @@ final class TtlWork {
         int next = ++version;
         for (Tables.Target target : Tables.TARGETS) {
             TableMerges merges = process.merges().find(target.id()).orElseThrow();
-            merges.sync(PATIENCE); // stands for the write to the DDL log
-            merges.revokeConfirmations(PATIENCE);
+            merges.sync(TIMEOUT); // stands for the write to the DDL log
+            merges.revokeConfirmations(TIMEOUT);
         }
         acknowledgedVersion = Math.max(acknowledgedVersion, next);
     }

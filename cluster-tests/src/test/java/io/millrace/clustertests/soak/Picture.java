@@ -55,7 +55,7 @@ final class Picture implements AutoCloseable {
     private String line(ZooKeeper zooKeeper) throws InterruptedException {
         long seconds = (System.nanoTime() - startNs) / 1_000_000_000;
         StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%3d:%02d  %-34s %9d sent  lag", seconds / 60,
-                seconds % 60, phase, rig.book().count()));
+                seconds % 60, phase, rig.registry().count()));
         for (int partition = 0; partition < Rig.PARTITIONS; partition++) {
             line.append(' ').append(lag(zooKeeper, partition));
         }
@@ -93,7 +93,7 @@ final class Picture implements AutoCloseable {
             long next = JSON.readTree(new String(data, StandardCharsets.UTF_8).lines().findFirst().orElse("{}"))
                     .path("nextOffset")
                     .asLong();
-            return Long.toString(Math.max(0, rig.book().endOffset(partition) - next));
+            return Long.toString(Math.max(0, rig.registry().endOffset(partition) - next));
         } catch (KeeperException | IOException unknown) {
             return "?";
         }

@@ -161,9 +161,9 @@ class UpgradeIT {
     }
 
     /** Waits until this share of the messages is sent, and every node has stored it. */
-    private void awaitIngestion(RecordingProducer producer, ProducerRecordBook book, double share) throws Exception {
-        send(producer, book, share);
-        long sentCount = book.count();
+    private void awaitIngestion(RecordingProducer producer, ProducerRecordBook registry, double share) throws Exception {
+        send(producer, registry, share);
+        long sentCount = registry.count();
         for (Node node : cluster.nodes()) {
             Await.until(node + " has the messages that were sent", DRAIN_TIMEOUT,
                     () -> node.sql().number("SELECT count() FROM stored") >= sentCount);
@@ -223,13 +223,13 @@ class UpgradeIT {
     }
 
     /** Waits until this share of the messages is sent. A fifth more follows during the next steps, so some are left for the last. */
-    private static void send(RecordingProducer producer, ProducerRecordBook book, double share)
+    private static void send(RecordingProducer producer, ProducerRecordBook registry, double share)
             throws InterruptedException {
         producer.allow(Math.min(MESSAGES, (long) (MESSAGES * (share + 0.2))));
-        Await.until("part of the messages is sent", DRAIN_TIMEOUT, () -> book.count() >= MESSAGES * share);
+        Await.until("part of the messages is sent", DRAIN_TIMEOUT, () -> registry.count() >= MESSAGES * share);
     }
 
-    private void upgradeNodeByNode(RecordingProducer producer, ProducerRecordBook book) throws Exception {
+    private void upgradeNodeByNode(RecordingProducer producer, ProducerRecordBook registry) throws Exception {
         restart(0, newer, "is upgraded");
         makeTables("mixed");
         demandLevel8Refused("format level 7");
@@ -238,12 +238,12 @@ class UpgradeIT {
         useFeatures();
         awaitFeatures();
         awaitOldPartsMerged();
-        awaitIngestion(producer, book, 0.35);
+        awaitIngestion(producer, registry, 0.35);
         restart(0, older, "is back at the older release");
         makeTables("back");
         awaitLevel7();
         awaitFeatures();
-        send(producer, book, 0.5);
+        send(producer, registry, 0.5);
         restart(0, newer, "is upgraded again");
         assertThat(proposedStatements()).singleElement().asString().doesNotContain(EXACT_VALUES);
         stop(1);
@@ -251,18 +251,18 @@ class UpgradeIT {
         restart(1, newer, "is upgraded");
     }
 
-    private void upgradeWithAllStopped(RecordingProducer producer, ProducerRecordBook book) throws Exception {
+    private void upgradeWithAllStopped(RecordingProducer producer, ProducerRecordBook registry) throws Exception {
         demandRefusedStart(0, newer, "cannot run beside", "stop all nodes", "to release 0.3 first");
         restart(0, older, "is back at the older release");
         makeTables("back");
-        send(producer, book, 0.3);
+        send(producer, registry, 0.3);
         stop(0);
         stop(1);
         restart(0, newer, "is upgraded, and alone");
         useFeatures();
         Node first = cluster.nodes().getFirst();
         runOnFirst(LEVEL_7);
-        long sentCount = book.count();
+        long sentCount = registry.count();
         Await.until(first + " ingests alone", DRAIN_TIMEOUT,
                 () -> first.sql().number("SELECT count() FROM stored") >= sentCount);
         demandRefusedStart(1, older, "/cluster/id", "upgrade the node");
@@ -285,15 +285,15 @@ class UpgradeIT {
         writeOldParts(first);
         run(first, "CREATE TABLE changed (a UInt8, b UInt8) ENGINE = MergeTree PARTITION BY a ORDER BY a");
         run(first, "INSERT INTO changed VALUES (1, 10), (2, 20), (3, 30)");
-        ProducerRecordBook book = new ProducerRecordBook(PARTITIONS);
-        try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "upgrade", book, new Random(1),
+        ProducerRecordBook registry = new ProducerRecordBook(PARTITIONS);
+        try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "upgrade", registry, new Random(1),
                 MESSAGES, RATE)) {
             producer.start();
-            send(producer, book, 0.1);
+            send(producer, registry, 0.1);
             if (IS_RETIRED) {
-                upgradeWithAllStopped(producer, book);
+                upgradeWithAllStopped(producer, registry);
             } else {
-                upgradeNodeByNode(producer, book);
+                upgradeNodeByNode(producer, registry);
             }
             makeTables("upgraded");
             runOnFirst(LEVEL_8);
@@ -305,22 +305,22 @@ class UpgradeIT {
             awaitOldPartsMerged();
             Await.until("a proposal has " + EXACT_VALUES, DRAIN_TIMEOUT,
                     () -> proposedStatements().getFirst().contains(EXACT_VALUES));
-            send(producer, book, 1);
+            send(producer, registry, 1);
             producer.check();
         }
-        compare(book);
+        compare(registry);
         run(cluster.nodes().getFirst(), "ALTER TABLE stored MATERIALIZE PROJECTION counts SETTINGS mutations_sync = 2");
         awaitRows("SELECT count() FROM stored WHERE partition < 100 SETTINGS force_optimize_projection = 1",
                 List.of(List.of(Long.toString(MESSAGES))));
     }
 
-    private void compare(ProducerRecordBook book) throws Exception {
+    private void compare(ProducerRecordBook registry) throws Exception {
         List<String> differences = new ArrayList<>();
         for (Node node : cluster.nodes()) {
             Await.until(node + " has all rows", DRAIN_TIMEOUT,
                     () -> node.sql().number("SELECT count() FROM stored") >= MESSAGES);
             TableComparison comparison = TableComparison.of(node.sql().within(Duration.ofMinutes(5)), "stored",
-                    new TableComparison.Columns("partition", "offset", "sequence", "body"), book);
+                    new TableComparison.Columns("partition", "offset", "sequence", "body"), registry);
             System.out.println("upgrade: " + node + " " + comparison);
             if (!comparison.isEqual()) {
                 differences.add(node + ": " + comparison);

@@ -152,7 +152,7 @@ public final class WriterFence {
      *
      * @throws RetriableException the fence is not raised yet
      */
-    public FenceToken pledge() {
+    public FenceToken fenceToken() {
         rescue.requireOff();
         int seen = version.get();
         if (seen == NOT_RAISED) {
@@ -166,9 +166,9 @@ public final class WriterFence {
      *
      * @throws SupersededException another instance of this node has started
      */
-    public FenceToken renewedPledge() {
+    public FenceToken renewedFenceToken() {
         refresh();
-        return pledge();
+        return fenceToken();
     }
 
     public String node() {

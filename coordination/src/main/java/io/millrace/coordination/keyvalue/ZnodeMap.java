@@ -39,7 +39,7 @@ public final class ZnodeMap {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZnodeMap.class);
     private static final ValueFormat FORMAT = new ValueFormat("keeper-row", 1);
-    private static final Duration READ_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
     private static final int DELETES_PER_MULTI = 2_000;
 
     private final Znodes znodes;
@@ -179,7 +179,7 @@ public final class ZnodeMap {
     private <T> T current(Supplier<T> reads) {
         // Another thread may raise the fence at any time.
         return Retry.every(Duration.ofMillis(10))
-                .call(Deadline.after(fence.ticker(), READ_PATIENCE),
+                .call(Deadline.after(fence.ticker(), READ_TIMEOUT),
                         List.of(RetriableException.class, UnknownOutcomeException.class),
                         () -> fence.readSettled(() -> {
                             fence.writeOnce(List.of());

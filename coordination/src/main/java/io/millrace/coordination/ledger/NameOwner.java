@@ -20,8 +20,8 @@ record NameOwner(String cluster, List<String> others) {
     /** No cluster has claimed the names yet. */
     static final NameOwner NOBODY = new NameOwner("", List.of());
 
-    boolean isDecidedFor(String asking) {
-        return !cluster.isEmpty() || others.contains(asking);
+    boolean isDecidedFor(String scope) {
+        return !cluster.isEmpty() || others.contains(scope);
     }
 
     NameOwner ownedBy(String owner) {

@@ -137,8 +137,8 @@ public final class ClusterQueueRunner implements AutoCloseable {
      *
      * @param goesOn polled during the wait; may throw
      */
-    public Optional<String> awaitBacklog(Duration patience, BooleanSupplier goesOn) {
-        Deadline deadline = Deadline.after(orders.fence().ticker(), patience);
+    public Optional<String> awaitBacklog(Duration maxWait, BooleanSupplier goesOn) {
+        Deadline deadline = Deadline.after(orders.fence().ticker(), maxWait);
         Retry retry = Retry.doubling(Duration.ofMillis(2), BUSY);
         Optional<String> why = backlog();
         while (why.isPresent() && goesOn.getAsBoolean() && retry.pause(deadline)) {

@@ -12,8 +12,8 @@ final class RoundRobinTest {
 
     @Test
     void everyItemHasItsTurn() {
-        RoundRobin rota = new RoundRobin(4);
-        List<List<Integer>> rounds = Stream.generate(() -> rota.next(ITEMS, _ -> false)).limit(3).toList();
+        RoundRobin roundRobin = new RoundRobin(4);
+        List<List<Integer>> rounds = Stream.generate(() -> roundRobin.next(ITEMS, _ -> false)).limit(3).toList();
         assertThat(rounds).allMatch(round -> round.size() <= 4);
         assertThat(rounds.stream().flatMap(List::stream)).containsExactlyInAnyOrderElementsOf(ITEMS);
     }

@@ -42,18 +42,18 @@ public final class EventProducer {
      * @param ratePerSecond events a second, 0 for as many as go
      * @param compression of the client: none, lz4, zstd, snappy, gzip
      * @param expectedFile where the producer's record goes, if anywhere
-     * @param patience the timeout for the acknowledgement of one event
+     * @param maxWait the timeout for the acknowledgement of one event
      */
     public record Plan(String bootstrap, String topic, int partitions, long from, long count, long ratePerSecond,
             String compression,
             @Nullable Path expectedFile,
-            Duration patience) {
-        private static final Duration PATIENCE = Duration.ofMinutes(2);
+            Duration maxWait) {
+        private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
         /** With the Kafka client's default delivery timeout, two minutes. */
         public Plan(String bootstrap, String topic, int partitions, long from, long count, long ratePerSecond,
                 String compression, @Nullable Path expectedFile) {
-            this(bootstrap, topic, partitions, from, count, ratePerSecond, compression, expectedFile, PATIENCE);
+            this(bootstrap, topic, partitions, from, count, ratePerSecond, compression, expectedFile, TIMEOUT);
         }
 
         public Plan {
@@ -153,7 +153,7 @@ public final class EventProducer {
     }
 
     private Map<String, Object> settings() {
-        int patienceMs = (int) plan.patience().toMillis();
+        int timeoutMs = (int) plan.maxWait().toMillis();
         Map<String, Object> settings = new HashMap<>();
         settings.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, plan.bootstrap());
         settings.put(ProducerConfig.CLIENT_ID_CONFIG, "millrace-produce");
@@ -163,9 +163,9 @@ public final class EventProducer {
         settings.put(ProducerConfig.LINGER_MS_CONFIG, LINGER_MS);
         settings.put(ProducerConfig.BATCH_SIZE_CONFIG, 256 << 10);
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 32L << 20);
-        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, patienceMs);
-        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, patienceMs);
-        settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, Math.min(30_000, patienceMs - LINGER_MS));
+        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, timeoutMs);
+        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, timeoutMs);
+        settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, Math.min(30_000, timeoutMs - LINGER_MS));
         return settings;
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What people see of the demo when they hurt it, and when they end it. */
 class DemoIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     Path directory;
@@ -39,7 +39,7 @@ class DemoIT {
 
     /** The group of the first line that says so. */
     private String await(Process demo, String pattern) throws IOException, InterruptedException {
-        long endNs = System.nanoTime() + PATIENCE.toNanos();
+        long endNs = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             String text = Files.readString(screen());
             Matcher found = Pattern.compile(pattern).matcher(text);
@@ -66,7 +66,7 @@ class DemoIT {
             assertThat(await(demo, "node1 runs again, pid (\\d+)")).isEqualTo(Long.toString(again.pid()));
 
             demo.destroy(); // runs the same hook as Ctrl-C, which a process without a terminal may not get
-            assertThat(demo.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(demo.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(demo.exitValue()).isZero();
             assertThat(again.isAlive()).isFalse();
             assertThat(Files.readString(screen()).split("✗", -1)).as("one failure, the one of the test").hasSize(2);

@@ -39,7 +39,7 @@ public final class BackupCost {
     private static final int COLUMNS = 16;
     private static final int ROWS_PER_MEGABYTE = (1 << 20) / (COLUMNS * Long.BYTES);
     private static final int PARTITIONS = 8;
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String CHECKSUM = "SELECT count(), sum(cityHash64(*) % 1000003) FROM ";
 
     private final Options options;
@@ -181,7 +181,7 @@ public final class BackupCost {
 
     private void compareIngestion(String bootstrap) throws IOException, InterruptedException {
         FilledTopic topic = new FilledTopic(Workload.GITHUB, "github", PARTITIONS, options.messageCount, "lz4");
-        topic.fill(bootstrap, PATIENCE, System.err::println);
+        topic.fill(bootstrap, TIMEOUT, System.err::println);
         read(topic, bootstrap, "warm", node::demandAlive);
         List<Double> ratios = new ArrayList<>();
         TextTable table = TextTable
@@ -203,7 +203,7 @@ public final class BackupCost {
         command("sync");
         sql.run("CREATE DATABASE " + database);
         TopicReading reading = TopicReading.of(topic.encoded(), database, topic.topic(), bootstrap, database,
-                List.of("kafka_flush_interval_ms = 1000"), topic.rows(), PATIENCE);
+                List.of("kafka_flush_interval_ms = 1000"), topic.rows(), TIMEOUT);
         reading.prepare(sql);
         double rowsPerSecond = reading.read(sql, meanwhile).steadyRowsPerSecond();
         reading.finish(sql);

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
  */
 public final class ReplicationCost {
     private static final String DATABASE = "bench";
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Pace PACE = new Pace(250, 1000, 2);
     private static final double LEAST_SHOWN_SECONDS = 0.001;
     private static final double TARGET = 0.1;
@@ -135,7 +135,7 @@ public final class ReplicationCost {
                     cluster, options.flushIntervalMs);
             cluster.startServices(ReplicationCost::note);
             for (int i = 0; i < options.topics; i++) {
-                cost.topic(i).fill(cluster.bootstrap(), PATIENCE, ReplicationCost::note);
+                cost.topic(i).fill(cluster.bootstrap(), TIMEOUT, ReplicationCost::note);
             }
             cluster.startNodes(ReplicationCost::note);
             List<NodeSql> all = cluster.nodes().stream().map(node -> teardown.add(new NodeSql(node.http()))).toList();
@@ -234,7 +234,7 @@ public final class ReplicationCost {
             for (NodeSql each : List.copyOf(waiting)) {
                 long seen = each.numbers("SELECT count() FROM " + target).getFirst();
                 double seconds = (System.nanoTime() - startNs) / 1e9;
-                if (seen > rows || seconds > PATIENCE.toSeconds()) {
+                if (seen > rows || seconds > TIMEOUT.toSeconds()) {
                     throw new CommandException("after " + (long) seconds + " s a node shows " + seen + " of " + rows
                             + " rows");
                 }

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 
 /** A cluster in which nothing fails, in virtual time, on the calling thread. Deterministic. */
 final class GrowthSimulation {
-    private static final int CHORES_MS = 15_000;
+    private static final int MAINTENANCE_MS = 15_000;
     private static final int SECOND_MS = 1000;
     /** A prime, so that the nodes of a shard do not act at neighbouring times. */
     private static final long SCATTER = 617;
@@ -97,8 +97,8 @@ final class GrowthSimulation {
                 if (isMoment(ms, SECOND_MS, i)) {
                     node.everySecond();
                 }
-                if (isMoment(ms, CHORES_MS, i)) {
-                    node.chores();
+                if (isMoment(ms, MAINTENANCE_MS, i)) {
+                    node.maintenance();
                 }
             }
             var _ = look();

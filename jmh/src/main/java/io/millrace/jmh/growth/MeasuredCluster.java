@@ -34,7 +34,7 @@ record MeasuredCluster(int nodes, int topicPartitions, long blocks, double block
     private static final int SETTLE_MS = 5000;
     private static final int POLL_MS = 500;
     private static final int MESSAGES_PER_SECOND = 1000;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** Starts that many nodes, lets them idle, then ingest for some seconds, and ends them. */
     static MeasuredCluster run(int nodes, int topicPartitions, int flushMs, int seconds, Distribution distribution,
@@ -44,7 +44,7 @@ record MeasuredCluster(int nodes, int topicPartitions, long blocks, double block
             LocalCluster cluster = teardown.add(LocalCluster.in(scratch.directory())
                     .nodes(nodes)
                     .nodeHeapMb(HEAP_MB)
-                    .startTimeout(PATIENCE)
+                    .startTimeout(TIMEOUT)
                     .classPath(distribution.mainJar().toString())
                     .build());
             cluster.startServices(progress);
@@ -100,7 +100,7 @@ record MeasuredCluster(int nodes, int topicPartitions, long blocks, double block
     /** Until each node gives that number, or all of them in sum. */
     private static void await(LocalCluster cluster, String query, boolean isOfEach, long wanted)
             throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             long sum = 0;
             long least = Long.MAX_VALUE;
@@ -115,7 +115,7 @@ record MeasuredCluster(int nodes, int topicPartitions, long blocks, double block
                 return;
             }
             if (System.nanoTime() > deadlineNs) {
-                throw new CommandException("not " + wanted + " within " + PATIENCE.toSeconds() + " s, but " + least
+                throw new CommandException("not " + wanted + " within " + TIMEOUT.toSeconds() + " s, but " + least
                         + " at least and " + sum + " in all: " + query);
             }
             Thread.sleep(POLL_MS);

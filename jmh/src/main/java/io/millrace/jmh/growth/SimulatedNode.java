@@ -80,7 +80,7 @@ final class SimulatedNode {
     private final LogReader reader;
     private final ReplicaRegistry registry;
     private final BlockWindow window;
-    private final Hold chores;
+    private final Hold maintenance;
     private final Map<LedgerKey, Versioned<LedgerState>> owned = new LinkedHashMap<>();
     private boolean isWoken = true;
     /** The number of parts being fetched; {@code arrivals} counts those that have arrived and are not applied yet. */
@@ -112,7 +112,7 @@ final class SimulatedNode {
         ddl = new DdlLog(znodes, fence);
         var _ = ddl.watch(() -> {
         });
-        chores = new Leases(znodes, ephemerals).contend("chores-" + shard, name);
+        maintenance = new Leases(znodes, ephemerals).contend("chores-" + shard, name);
         table = new TablePath("/tables/growth/" + shard);
         var _ = new Tables(znodes).create(table, "growth", new TableSchema(1, "CREATE TABLE growth"));
         log = new TableLog(znodes, table);
@@ -183,7 +183,7 @@ final class SimulatedNode {
                 .map(each -> each.prepare(token, rows * advancing.size() / (1 + holders.size()), ranges))
                 .toList();
         CommitOutcome outcome = committer.commit(new BlockCommit(token, advances, targets,
-                () -> holders.stream().map(holder -> holder.fence.pledge().check()).toList()));
+                () -> holders.stream().map(holder -> holder.fence.fenceToken().check()).toList()));
         commitBytes = Math.max(commitBytes, znodes.lastWriteBytes());
         if (!(outcome instanceof CommitOutcome.Committed committed)) {
             throw new IllegalStateException("nothing disturbs this cluster, and yet " + outcome);
@@ -282,9 +282,9 @@ final class SimulatedNode {
     }
 
     /** Log maintenance, which runs four times a minute. */
-    void chores() {
+    void maintenance() {
         var _ = fence.readSettled(() -> true);
-        if (chores.state() == HoldState.HELD) {
+        if (maintenance.state() == HoldState.HELD) {
             OptionalLong lowest = registry.lowestAppliedOfLive();
             if (lowest.isPresent() && log.entryCount() > 2 * KEPT_ENTRIES) {
                 var _ = log.truncateBelow(lowest.getAsLong() - KEPT_ENTRIES);

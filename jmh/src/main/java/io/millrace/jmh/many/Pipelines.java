@@ -29,7 +29,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /** Pipelines on one node. Each has a topic, a group, a Kafka table, a view and a MergeTree table. Owned by one thread. */
 final class Pipelines implements AutoCloseable {
     private static final List<String> COLUMNS = List.of("id UInt64", "payload String");
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final String bootstrap;
     private final FreshNode node;
@@ -92,7 +92,7 @@ final class Pipelines implements AutoCloseable {
 
     void awaitRows(String name, Duration pause) throws IOException, InterruptedException {
         flush();
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         while (sql.numbers("SELECT count() FROM " + name).getFirst() < sent.getOrDefault(name, 0L)) {
             if (!Retry.every(pause).pauseInterruptibly(deadline)) {
                 throw new CommandException("rows of " + name + " are missing; the end of the log:\n" + node.explain());

@@ -16,7 +16,7 @@ import java.util.List;
 final class ShardedIngestion {
     private static final Workload EVENTS = Workload.GITHUB;
     private static final int PARTITIONS = 8;
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Duration POLL = Duration.ofMillis(250);
 
     /** The CPU time is that of all nodes, and of the broker. */
@@ -44,7 +44,7 @@ final class ShardedIngestion {
     }
 
     void fill() throws IOException, InterruptedException {
-        new FilledTopic(EVENTS, EVENTS.eventName(), PARTITIONS, rowCount, "lz4").fill(services.bootstrap(), PATIENCE,
+        new FilledTopic(EVENTS, EVENTS.eventName(), PARTITIONS, rowCount, "lz4").fill(services.bootstrap(), TIMEOUT,
                 System.err::println);
     }
 
@@ -83,7 +83,7 @@ final class ShardedIngestion {
             nodes.demandAlive();
             seen = nodes.sql().numbers("SELECT count() FROM " + table).getFirst();
             arrivals.add((System.nanoTime() - startNs) / 1e9, seen);
-            if (seen > rowCount || System.nanoTime() - startNs > PATIENCE.toNanos()) {
+            if (seen > rowCount || System.nanoTime() - startNs > TIMEOUT.toNanos()) {
                 throw new CommandException(table + " has " + seen + " rows of " + rowCount + " messages");
             }
         }

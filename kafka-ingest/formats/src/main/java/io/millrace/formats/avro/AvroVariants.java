@@ -33,7 +33,7 @@ final class AvroVariants {
     static AvroStep step(AvroType from, AvroSlot slot, AvroCompiler compiler, AvroColumns columns) {
         List<DataType> members = ((VariantType) slot.plainType()).members();
         DataType member = Stream.concat(ofLogicalType(from.meaning()), ofKind(from))
-                .flatMap(wish -> members.stream().filter(each -> wish.test(TypeTraits.plain(each))))
+                .flatMap(wanted -> members.stream().filter(each -> wanted.test(TypeTraits.plain(each))))
                 .findFirst()
                 .orElseThrow(() -> slot.mismatch(from));
         MemberPacker packer = new MemberPacker(member);
@@ -88,6 +88,6 @@ final class AvroVariants {
     }
 
     private static boolean isBest(AvroType from, DataType type) {
-        return ofKind(from).limit(1).anyMatch(wish -> wish.test(TypeTraits.plain(type)));
+        return ofKind(from).limit(1).anyMatch(wanted -> wanted.test(TypeTraits.plain(type)));
     }
 }

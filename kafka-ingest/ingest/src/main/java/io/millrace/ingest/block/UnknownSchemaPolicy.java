@@ -7,11 +7,11 @@ import java.time.Duration;
  * When to trust a registry that does not know the schema of a message of one topic partition. Owned by one thread.
  *
  * <p>A schema is registered before its first message is written, and an instance of a registry may lag behind that. So an answer counts
- * once the message has been in the log for {@link #PATIENCE}. A message's own timestamp does not tell this, because producers choose it.
+ * once the message has been in the log for {@link #TIMEOUT}. A message's own timestamp does not tell this, because producers choose it.
  * The end of the log does: all that is below it when a wait begins shares that wait, however many unknown ids it has.
  */
 public final class UnknownSchemaPolicy {
-    public static final Duration PATIENCE = Duration.ofSeconds(30);
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long SHORTEST_PAUSE_NS = 1_100_000_000;
     private static final long LONGEST_PAUSE_NS = 4_000_000_000L;
 
@@ -30,10 +30,10 @@ public final class UnknownSchemaPolicy {
             sinceNs = nowNs;
         }
         long waitedNs = nowNs - sinceNs;
-        if (waitedNs - answer.ageNs() >= PATIENCE.toNanos()) {
+        if (waitedNs - answer.ageNs() >= TIMEOUT.toNanos()) {
             return Duration.ZERO;
         }
         return Duration.ofNanos(
-                Math.clamp(Math.min(waitedNs / 2, PATIENCE.toNanos() - waitedNs), SHORTEST_PAUSE_NS, LONGEST_PAUSE_NS));
+                Math.clamp(Math.min(waitedNs / 2, TIMEOUT.toNanos() - waitedNs), SHORTEST_PAUSE_NS, LONGEST_PAUSE_NS));
     }
 }

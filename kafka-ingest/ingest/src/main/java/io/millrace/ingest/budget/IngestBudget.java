@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IngestBudget {
     /** When the queue has not moved for this long, the consumers that hold memory count as stuck. */
-    static final Duration PATIENCE = Duration.ofSeconds(15);
+    static final Duration TIMEOUT = Duration.ofSeconds(15);
     /** A waiter asks twice a second. One that has not for so long is busy or hangs, and loses its place. */
     static final Duration SILENCE = Duration.ofSeconds(6);
     private static final int TURNS_AT_ONCE = 6;
@@ -192,7 +192,7 @@ public final class IngestBudget {
                 if (fits(bytes)) {
                     lineMovedNs = ticker.nanoTime();
                 } else if (overdrawn == null
-                        && (heldBytes == 0 || ticker.nanoTime() - lineMovedNs >= PATIENCE.toNanos())) {
+                        && (heldBytes == 0 || ticker.nanoTime() - lineMovedNs >= TIMEOUT.toNanos())) {
                     overdrawn = this;
                 } else {
                     return false;
@@ -216,7 +216,7 @@ public final class IngestBudget {
                 long wanted = line.values().stream().mapToLong(Long::longValue).sum();
                 long larger = held.values().stream().filter(each -> each > own).mapToLong(Long::longValue).sum();
                 // The larger ones may be stuck.
-                boolean isSlow = ticker.nanoTime() - lineMovedNs >= PATIENCE.toNanos() / 3;
+                boolean isSlow = ticker.nanoTime() - lineMovedNs >= TIMEOUT.toNanos() / 3;
                 return isSlow || wanted > limitBytes() - heldBytes + larger;
             }
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The connections of one lane to one broker, and the requests that wait for one. Owned by the thread {@code kafka-link}. */
 final class ConnectionPool {
     /** A quick request waits so long before another connection is opened. */
-    static final long PATIENCE_MS = 20;
+    static final long TIMEOUT_MS = 20;
     /** Connections of a quick lane; for the others, those that are being opened. */
     static final int MAX_CONNECTIONS = 32;
     private static final long FORGOTTEN_MS = 60_000;
@@ -83,7 +83,7 @@ final class ConnectionPool {
         if (lines.stream().anyMatch(line -> line.isOpen && line.request == null)) {
             return 0; // it would have got the request, unless the broker throttles it; another connection would only evade the quota
         }
-        return lines.size() < MAX_CONNECTIONS && nowMs - waiting.element().createdMs() >= PATIENCE_MS ? 1 - opening : 0;
+        return lines.size() < MAX_CONNECTIONS && nowMs - waiting.element().createdMs() >= TIMEOUT_MS ? 1 - opening : 0;
     }
 
     /** Returns whether the connection stays. */

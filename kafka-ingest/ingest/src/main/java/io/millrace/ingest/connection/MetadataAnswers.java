@@ -20,18 +20,18 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  */
 public final class MetadataAnswers {
     /** The most credible first. */
-    private final List<Opinion> all;
+    private final List<BrokerAnswer> all;
 
-    private record Opinion(Node broker, MetadataResponse answer, long listedByCount, long epochSum) {}
+    private record BrokerAnswer(Node broker, MetadataResponse answer, long listedByCount, long epochSum) {}
 
     /** A broker that the others no longer list has been fenced. Among equals, the one that knows of more elections is newer. */
     public MetadataAnswers(Map<Node, MetadataResponse> answers) {
         this.all = answers.entrySet()
                 .stream()
-                .map(each -> new Opinion(each.getKey(), each.getValue(), listedByCount(each.getKey(), answers.values()),
+                .map(each -> new BrokerAnswer(each.getKey(), each.getValue(), listedByCount(each.getKey(), answers.values()),
                         epochSum(each.getValue())))
-                .sorted(Comparator.comparingLong(Opinion::listedByCount)
-                        .thenComparingLong(Opinion::epochSum)
+                .sorted(Comparator.comparingLong(BrokerAnswer::listedByCount)
+                        .thenComparingLong(BrokerAnswer::epochSum)
                         .reversed())
                 .toList();
     }
@@ -50,7 +50,7 @@ public final class MetadataAnswers {
 
     /** Empty if nobody has answered. */
     public Optional<Node> mostCredible() {
-        return all.stream().findFirst().map(Opinion::broker);
+        return all.stream().findFirst().map(BrokerAnswer::broker);
     }
 
     /** The cluster, as the most credible broker lists it. */
@@ -84,8 +84,8 @@ public final class MetadataAnswers {
                 .flatMap(first -> first.answer().topicMetadata().stream())
                 .forEach(topic -> topicIds.put(topic.topic(), topic.topicId()));
         Map<TopicPartition, PartitionLeader> leaders = new HashMap<>();
-        for (Opinion opinion : all) {
-            MetadataResponse answer = opinion.answer();
+        for (BrokerAnswer brokerAnswer : all) {
+            MetadataResponse answer = brokerAnswer.answer();
             for (TopicMetadata topic : answer.topicMetadata()) {
                 if (topic.topicId().equals(topicIds.get(topic.topic()))) {
                     for (var partition : topic.partitionMetadata()) {

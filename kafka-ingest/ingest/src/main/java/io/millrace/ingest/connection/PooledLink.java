@@ -133,7 +133,7 @@ public final class PooledLink implements BrokerLink, AutoCloseable {
             }
         }
         connectionCount = open;
-        List<ClientResponse> _ = network.poll(hasWaiting ? ConnectionPool.PATIENCE_MS : IDLE_MS, nowMs);
+        List<ClientResponse> _ = network.poll(hasWaiting ? ConnectionPool.TIMEOUT_MS : IDLE_MS, nowMs);
     }
 
     private void closePools() {

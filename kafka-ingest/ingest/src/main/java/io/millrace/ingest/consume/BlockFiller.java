@@ -344,7 +344,7 @@ final class BlockFiller {
         }
         String why = place(partition.topicPartition(), message)
                 + " waits, and is broken if the registry still lacks its schema after "
-                + UnknownSchemaPolicy.PATIENCE.toSeconds() + " s: " + unknown.getMessage();
+                + UnknownSchemaPolicy.TIMEOUT.toSeconds() + " s: " + unknown.getMessage();
         log.record(why);
         partition.become(PartitionPhase.DECODER_UNAVAILABLE, why);
         partition.sleepUntil(timing.inNs(pause));

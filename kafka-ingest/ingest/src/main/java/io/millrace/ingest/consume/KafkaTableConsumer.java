@@ -186,7 +186,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
 
     private void watch() {
         Tuning tuning = setup.timing().tuning();
-        long wantedMs = Math.min(tuning.hangTimeout().toMillis() / 4, tuning.stallPatience().toMillis() / 5);
+        long wantedMs = Math.min(tuning.hangTimeout().toMillis() / 4, tuning.stallTimeout().toMillis() / 5);
         Duration interval = Duration.ofMillis(Math.clamp(wantedMs, 10, LAG_INTERVAL.toMillis()));
         try {
             while (!isStopped) {

@@ -24,7 +24,7 @@ final class LagWatch implements AutoCloseable {
     private final LogProbe probe;
     private final TopicIds topicIds;
     private final InstantSource clock;
-    private final Duration patience;
+    private final Duration maxWait;
     private final Map<String, OptionalLong> retentions = new HashMap<>();
     private long retentionsSinceMs;
     private Map<Progress, Long> unchangedSinceMs = Map.of();
@@ -44,12 +44,12 @@ final class LagWatch implements AutoCloseable {
      */
     private record Measured(LogBounds log, LogProbe.First first, boolean isMessage, OptionalLong retentionMs) {}
 
-    /** A running topic partition without progress for {@code patience} counts as stalled. Takes ownership of the probe. */
-    LagWatch(LogProbe probe, TopicIds topicIds, InstantSource clock, Duration patience) {
+    /** A running topic partition without progress for {@code maxWait} counts as stalled. Takes ownership of the probe. */
+    LagWatch(LogProbe probe, TopicIds topicIds, InstantSource clock, Duration maxWait) {
         this.probe = probe;
         this.topicIds = topicIds;
         this.clock = clock;
-        this.patience = patience;
+        this.maxWait = maxWait;
     }
 
     /** @throws RuntimeException of Kafka's; the last measurements stay, and so grow older */
@@ -91,7 +91,7 @@ final class LagWatch implements AutoCloseable {
                 long sinceMs = unchangedSinceMs.getOrDefault(progress, nowMs);
                 since.put(progress, sinceMs);
                 boolean waits = shown.isPaused() || shown.phase() != PartitionPhase.RUNNING
-                        || nowMs - sinceMs > patience.toMillis();
+                        || nowMs - sinceMs > maxWait.toMillis();
                 if (waits && shown.committedOffset().isPresent()) {
                     still.add(progress);
                 }

@@ -42,7 +42,7 @@ final class LedgerIdentity {
             strangeSinceNs.putIfAbsent(tp, timing.nowNs());
             log.record(tp + ": the ledgers of group " + subscription.group()
                     + " belong to another topic of that name; if no consumer claims them within "
-                    + patience().toSeconds() + " s, they are treated as another Kafka cluster's");
+                    + maxWait().toSeconds() + " s, they are treated as another Kafka cluster's");
             partition.sleepUntil(timing.inNs(ASK_AGAIN));
             return false;
         }
@@ -51,13 +51,13 @@ final class LedgerIdentity {
     }
 
     /** Consumers that still use a ledger notice within one check that their topic was created again. */
-    private Duration patience() {
+    private Duration maxWait() {
         return timing.tuning().topicCheck().multipliedBy(2);
     }
 
     private boolean isStrangeForLong(TopicPartition tp) {
         long nowNs = timing.nowNs();
-        return nowNs - strangeSinceNs.getOrDefault(tp, nowNs) >= patience().toNanos();
+        return nowNs - strangeSinceNs.getOrDefault(tp, nowNs) >= maxWait().toNanos();
     }
 
     /**
@@ -78,7 +78,7 @@ final class LedgerIdentity {
                 + " took the ledger for it";
         if (takenIn.isEmpty() && !isStrangeForLong(partition.topicPartition())) {
             strangeSinceNs.putIfAbsent(partition.topicPartition(), timing.nowNs());
-            throw new RetriableException(either + ". This is assumed after " + patience().toSeconds() + " s");
+            throw new RetriableException(either + ". This is assumed after " + maxWait().toSeconds() + " s");
         }
         log.record(partition.key() + ": another Kafka cluster has taken the ledger, for topic id " + ledger.topicId());
         partition.countIn(partition.key().in(cluster));

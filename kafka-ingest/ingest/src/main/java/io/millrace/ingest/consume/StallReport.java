@@ -55,18 +55,18 @@ final class StallReport implements AutoCloseable {
 
     /** Takes ownership of the view. {@code rejoin} starts a rebalance. */
     StallReport(ConsumerSetup setup, OutsideView view, Runnable rejoin) {
-        Duration patience = setup.timing().tuning().stallPatience();
+        Duration maxWait = setup.timing().tuning().stallTimeout();
         this.setup = setup;
         this.timing = setup.timing();
         this.view = view;
-        this.stalls = new StallWatch(view, patience, setup.blocks().limits().maxAge());
+        this.stalls = new StallWatch(view, maxWait, setup.blocks().limits().maxAge());
         this.owners = new OwnerWatch(view, Retry.doubling(timing.tuning().topicCheck(), LONGEST_REBALANCE_PAUSE));
         this.growth = new TopicGrowth(setup.tableName());
         this.rejoin = rejoin;
     }
 
     void look(List<ConsumerStatus> consumers) {
-        Map<TopicPartition, ObservedPartition> seen = new HashMap<>(sightings());
+        Map<TopicPartition, ObservedPartition> seen = new HashMap<>(observations());
         ShardRule rule = setup.subscription().pins().rule();
         growth.look(seen.keySet(), rule);
         seen.keySet().removeIf(each -> rule.ignores(each.partition()));
@@ -99,7 +99,7 @@ final class StallReport implements AutoCloseable {
         return growth.warnings();
     }
 
-    private Map<TopicPartition, ObservedPartition> sightings() {
+    private Map<TopicPartition, ObservedPartition> observations() {
         try {
             // The first time, names are resolved and a login may be made.
             var seen = isConnected ? view.partitions() : setup.threads().callHeavy("kafka-watch", view::partitions);

@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param hangTimeout    a consumer that has not completed a round for so long is given a new client; more than the time of a revocation
  *                       and of a ledger's write together
  * @param topicCheck     how often a consumer asks whether its topics were created again, besides before each commit;
- *                       also the measure of the {@link #stallPatience}
+ *                       also the measure of the {@link #stallTimeout}
  */
 public record Tuning(long maxBlockBytes, Duration revokeDeadline, Duration brokerTimeout, Duration longestPause,
         Duration fencedPause, Duration hangTimeout, Duration topicCheck) {
@@ -24,7 +24,7 @@ public record Tuning(long maxBlockBytes, Duration revokeDeadline, Duration broke
             Duration.ofSeconds(30), Duration.ofSeconds(5), Duration.ofSeconds(120), Duration.ofSeconds(10));
 
     /** How long messages may wait without progress. With the delays of the leader monitor and the checks, it stays below a minute. */
-    Duration stallPatience() {
+    Duration stallTimeout() {
         return topicCheck.multipliedBy(5).dividedBy(2);
     }
 

@@ -28,7 +28,7 @@ final class BrokerWatch {
     private static final int MAX_WAIT_MS = 1000;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    record Wish(LogEnd log, LogSubscription alarm) {}
+    record Request(LogEnd log, LogSubscription subscription) {}
 
     /** Several tables may read one topic. */
     private record Watched(LogEnd log, FetchRequest.PartitionData question, List<LogSubscription> alarms) {}
@@ -51,7 +51,7 @@ final class BrokerWatch {
     }
 
     /** Asks once, and wakes the readers of the logs that have changed. */
-    void poll(List<Wish> added) {
+    void poll(List<Request> added) {
         logs.values().forEach(watched -> watched.alarms().removeIf(LogSubscription::isOver));
         logs.values().removeIf(watched -> watched.alarms().isEmpty());
         added.forEach(this::add);
@@ -67,8 +67,8 @@ final class BrokerWatch {
         }
     }
 
-    private void add(Wish wish) {
-        LogEnd log = wish.log();
+    private void add(Request wanted) {
+        LogEnd log = wanted.log();
         // One byte ends the wait. The broker then sends one batch, and only the new ends of the other logs.
         Watched watched = logs
                 .computeIfAbsent(log.partition(),
@@ -77,10 +77,10 @@ final class BrokerWatch {
                                         FetchRequest.INVALID_LOG_START_OFFSET, 1, log.leaderEpoch()),
                                 new ArrayList<>()));
         if (watched.log().equals(log)) {
-            watched.alarms().add(wish.alarm());
-            wish.alarm().watched();
+            watched.alarms().add(wanted.subscription());
+            wanted.subscription().watched();
         } else {
-            wish.alarm().goOff();
+            wanted.subscription().goOff();
         }
     }
 

@@ -122,7 +122,7 @@ final class FetchedPartition {
      *
      * @param leaderEpoch negative if unknown
      */
-    boolean isAhead(int leaderEpoch, long nowMs, long patienceMs) {
+    boolean isAhead(int leaderEpoch, long nowMs, long timeoutMs) {
         if (leaderEpoch < 0 || leaderEpoch >= lastEpoch) {
             aheadSinceMs = -1;
             return false;
@@ -130,7 +130,7 @@ final class FetchedPartition {
         if (aheadSinceMs < 0) {
             aheadSinceMs = nowMs;
         }
-        return nowMs - aheadSinceMs < patienceMs;
+        return nowMs - aheadSinceMs < timeoutMs;
     }
 
     /** Whether the leader came after the last message, and may lack it. */

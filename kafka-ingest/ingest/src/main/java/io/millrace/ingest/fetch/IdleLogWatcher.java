@@ -21,7 +21,7 @@ public final class IdleLogWatcher {
     private final BrokerLink link;
     private final IsolationLevel isolation;
     /** The brokers that have a thread, and what it has yet to take up. Guarded by this. */
-    private final Map<Node, List<BrokerWatch.Wish>> wishes = new HashMap<>();
+    private final Map<Node, List<BrokerWatch.Request>> wishes = new HashMap<>();
 
     public IdleLogWatcher(BrokerLink link, IsolationLevel isolation) {
         this.link = link;
@@ -30,20 +30,20 @@ public final class IdleLogWatcher {
 
     /** The caller cancels the subscription when it is no longer needed. */
     public synchronized LogSubscription watch(List<LogEnd> logs, Runnable onChange) {
-        LogSubscription alarm = new LogSubscription(logs.size(), onChange);
+        LogSubscription subscription = new LogSubscription(logs.size(), onChange);
         for (LogEnd log : logs) {
             wishes.computeIfAbsent(log.broker(), broker -> {
                 var _ = Threads.PLATFORM.start("kafka-lookout-" + broker.id(), () -> run(broker));
                 return new ArrayList<>();
-            }).add(new BrokerWatch.Wish(log, alarm));
+            }).add(new BrokerWatch.Request(log, subscription));
         }
-        return alarm;
+        return subscription;
     }
 
     private void run(Node broker) {
         BrokerWatch watch = new BrokerWatch(link, broker, isolation);
         while (true) {
-            List<BrokerWatch.Wish> added;
+            List<BrokerWatch.Request> added;
             synchronized (this) {
                 added = Objects.requireNonNull(wishes.remove(broker));
                 if (added.isEmpty() && watch.isEmpty()) {

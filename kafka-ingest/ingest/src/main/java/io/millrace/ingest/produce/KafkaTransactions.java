@@ -90,7 +90,7 @@ final class KafkaTransactions implements TopicTransactions {
     @Override
     public Optional<Progress> readProgress() {
         try {
-            OffsetAndMetadata found = group.committed(Set.of(progressKey), ProducerProperties.TRANSACTION_PATIENCE)
+            OffsetAndMetadata found = group.committed(Set.of(progressKey), ProducerProperties.TRANSACTION_TIMEOUT)
                     .get(progressKey);
             return found == null ? Optional.empty() : Optional.of(new Progress(found.offset(), found.metadata()));
         } catch (KafkaException e) {

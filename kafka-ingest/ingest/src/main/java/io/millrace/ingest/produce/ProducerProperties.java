@@ -22,7 +22,7 @@ final class ProducerProperties {
     private static final int MOST_IN_FLIGHT_IN_ORDER = 5;
 
     /** For each request to the coordinators of transactions and groups. */
-    static final Duration TRANSACTION_PATIENCE = Duration.ofSeconds(15);
+    static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(15);
     /** Enough for a large block on a slow link. After a crash, the next writer ends the transaction sooner. */
     private static final int TRANSACTION_TIMEOUT_MS = 300_000;
 
@@ -62,7 +62,7 @@ final class ProducerProperties {
         Map<String, Object> properties = isForLarge ? ofLarge(config, clientId) : of(config, clientId);
         properties.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, id);
         properties.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, TRANSACTION_TIMEOUT_MS);
-        properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, TRANSACTION_PATIENCE.toMillis());
+        properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, TRANSACTION_TIMEOUT.toMillis());
         if (!isIdempotent(properties)) {
             properties.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, "true");
             properties.put(ProducerConfig.ACKS_CONFIG, "all");

@@ -17,7 +17,7 @@ final class IdlePolicy {
     private static final long LONG_NS = Duration.ofSeconds(20).toNanos();
 
     private final BrokerFetcher fetcher;
-    private final IdleLogWatcher lookout;
+    private final IdleLogWatcher logWatcher;
     private final StaggeredStart turns;
     private final Runnable onChange;
     /** A replica that is cut off from its cluster reports neither messages nor errors, so no subscription would fire. */
@@ -26,13 +26,13 @@ final class IdlePolicy {
     private long notBeforeNs = System.nanoTime();
     private long firstMessageNs;
     private long lastMessageNs = System.nanoTime() - LONG_NS;
-    private @Nullable LogSubscription alarm;
+    private @Nullable LogSubscription subscription;
     private boolean isResting = true;
     private OptionalLong turnNs = OptionalLong.empty();
 
-    IdlePolicy(BrokerFetcher fetcher, IdleLogWatcher lookout, StaggeredStart turns, Runnable onChange, Predicate<LogEnd> isOutOfSync) {
+    IdlePolicy(BrokerFetcher fetcher, IdleLogWatcher logWatcher, StaggeredStart turns, Runnable onChange, Predicate<LogEnd> isOutOfSync) {
         this.fetcher = fetcher;
-        this.lookout = lookout;
+        this.logWatcher = logWatcher;
         this.turns = turns;
         this.onChange = onChange;
         this.isOutOfSync = isOutOfSync;
@@ -45,15 +45,15 @@ final class IdlePolicy {
 
     /** Call it when there is nothing to take. The fetcher goes on until the idle log watcher has taken over, so no message is late. */
     void beginIfDue() {
-        if (alarm == null && System.nanoTime() - notBeforeNs >= 0) {
+        if (subscription == null && System.nanoTime() - notBeforeNs >= 0) {
             fetcher.ends().filter(logs -> logs.stream().noneMatch(isOutOfSync)).ifPresent(logs -> {
                 watched = logs;
-                alarm = lookout.watch(logs, onChange);
+                subscription = logWatcher.watch(logs, onChange);
             });
         }
-        if (alarm != null && alarm.isOver()) {
+        if (subscription != null && subscription.isOver()) {
             end();
-        } else if (alarm != null && alarm.isSet()) {
+        } else if (subscription != null && subscription.isSet()) {
             fetcher.close();
             isResting = true;
         }
@@ -62,7 +62,7 @@ final class IdlePolicy {
     /** Ends the idle state if there is work and the staggered start time has come. */
     void endIfDue(boolean hasOtherWork) {
         if (turnNs.isEmpty()
-                && (hasOtherWork || (alarm != null && alarm.isOver()) || watched.stream().anyMatch(isOutOfSync))) {
+                && (hasOtherWork || (subscription != null && subscription.isOver()) || watched.stream().anyMatch(isOutOfSync))) {
             turnNs = OptionalLong.of(turns.take(System.nanoTime()));
         }
         if (turnInNs() <= 0) {
@@ -92,9 +92,9 @@ final class IdlePolicy {
         notBeforeNs = nowNs + Math.max(pauseNs, notBeforeNs - nowNs);
         isResting = false;
         turnNs = OptionalLong.empty();
-        if (alarm != null) {
-            alarm.cancel();
-            alarm = null;
+        if (subscription != null) {
+            subscription.cancel();
+            subscription = null;
         }
     }
 }

@@ -33,7 +33,7 @@ final class KafkaOutsideView implements OutsideView {
 
     @Override
     public Map<TopicPartition, ObservedPartition> partitions() {
-        return subscriptionAt(survey.get()).sightings();
+        return subscriptionAt(survey.get()).observations();
     }
 
     private synchronized LeaderMonitor.Subscription subscriptionAt(LeaderMonitor current) {

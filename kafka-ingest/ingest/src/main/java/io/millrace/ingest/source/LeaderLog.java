@@ -46,8 +46,8 @@ public record LeaderLog(LogBounds bounds, int leaderEpoch, boolean isUndisputed)
                 .flatMap(id -> Stream.ofNullable(first.brokersById().get(id)))
                 .toList();
         BrokerPoll canvass = new BrokerPoll(brokers, timeout);
-        MetadataAnswers opinions = canvass.metadata(replicas, question);
-        PartitionLeader leader = opinions.leaders().get(partition);
+        MetadataAnswers brokerAnswers = canvass.metadata(replicas, question);
+        PartitionLeader leader = brokerAnswers.leaders().get(partition);
         if (leader != null) {
             Map<TopicPartition, PartitionLeader> asked = Map.of(partition, leader);
 
@@ -55,7 +55,7 @@ public record LeaderLog(LogBounds bounds, int leaderEpoch, boolean isUndisputed)
             Long end = canvass.offsets(asked, ListOffsetsRequest.LATEST_TIMESTAMP, isolation).get(partition);
             if (start != null && end != null) {
                 return new LeaderLog(new LogBounds(start, end), leader.epoch(),
-                        replicas.stream().allMatch(each -> opinions.includes(each.id())));
+                        replicas.stream().allMatch(each -> brokerAnswers.includes(each.id())));
             }
         }
         brokers.preferAnother();

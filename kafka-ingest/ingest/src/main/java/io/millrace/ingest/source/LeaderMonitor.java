@@ -64,7 +64,7 @@ final class LeaderMonitor {
     final class Subscription implements AutoCloseable {
         private final List<String> names;
         private final Optional<Predicate<String>> pattern;
-        private volatile Map<TopicPartition, ObservedPartition> sightings = Map.of();
+        private volatile Map<TopicPartition, ObservedPartition> observations = Map.of();
 
         private Subscription(List<String> listed) {
             this.names = listed.stream().filter(each -> !TopicPattern.isPattern(each)).toList();
@@ -73,8 +73,8 @@ final class LeaderMonitor {
         }
 
         /** Of the last round; empty before the first. */
-        Map<TopicPartition, ObservedPartition> sightings() {
-            return sightings;
+        Map<TopicPartition, ObservedPartition> observations() {
+            return observations;
         }
 
         private Stream<String> topicsAmong(Set<String> all) {
@@ -169,7 +169,7 @@ final class LeaderMonitor {
         Map<TopicPartition, Long> ends = isAnswered
                 ? canvass.offsets(wanted, ListOffsetsRequest.LATEST_TIMESTAMP, isolation)
                 : Map.of();
-        shares.forEach((each, share) -> each.sightings = share.stream()
+        shares.forEach((each, share) -> each.observations = share.stream()
                 .collect(Collectors.toMap(partition -> partition,
                         partition -> new ObservedPartition(leader(partition).flatMap(PartitionLeader::node),
                                 ends.getOrDefault(partition, ObservedPartition.NO_END)))));

@@ -32,10 +32,10 @@ final class SharedBrokers implements AutoCloseable {
     private final Shared shared;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private record Shared(PooledLink link, Map<IsolationLevel, IdleLogWatcher> lookouts, Map<IsolationLevel, LeaderMonitor> surveys,
+    private record Shared(PooledLink link, Map<IsolationLevel, IdleLogWatcher> logWatchers, Map<IsolationLevel, LeaderMonitor> surveys,
             StaggeredStart turns, int shareCount) {
         Shared plus(int shares) {
-            return new Shared(link, lookouts, surveys, turns, shareCount + shares);
+            return new Shared(link, logWatchers, surveys, turns, shareCount + shares);
         }
     }
 
@@ -80,8 +80,8 @@ final class SharedBrokers implements AutoCloseable {
         return shared.turns();
     }
 
-    IdleLogWatcher lookout(IsolationLevel isolation) {
-        return shared.lookouts().computeIfAbsent(isolation, _ -> new IdleLogWatcher(link(), isolation));
+    IdleLogWatcher logWatcher(IsolationLevel isolation) {
+        return shared.logWatchers().computeIfAbsent(isolation, _ -> new IdleLogWatcher(link(), isolation));
     }
 
     /** @throws KafkaException no name of the bootstrap list can be resolved */

@@ -57,7 +57,7 @@ final class SharingRecordSource implements FetchingSource {
         SideChannel side = shared.sideChannel(isolation);
         this.fetcher = new BrokerFetcher(config, side);
         this.offsets = new OffsetLookup(brokers, isolation);
-        this.rest = new IdlePolicy(fetcher, shared.lookout(isolation), shared.turns(), this::raise,
+        this.rest = new IdlePolicy(fetcher, shared.logWatcher(isolation), shared.turns(), this::raise,
                 log -> member().isOutOfSync(log.partition(), log.broker().id())
                         || side.leader(log.partition()).filter(log::isOlderThan).isPresent());
     }

@@ -27,17 +27,17 @@ public final class StallWatch {
     private static final int OWNERLESS_LOOKS = 2;
 
     private final OutsideView view;
-    private final long patienceMs;
-    private final long commitPatienceMs;
+    private final long timeoutMs;
+    private final long commitTimeoutMs;
     private final Map<TopicPartition, PartitionClocks> clocks = new HashMap<>();
     /** By consumer, when it last made progress in a backlog. */
     private final Map<Integer, Long> busyMs = new HashMap<>();
 
-    /** Messages may wait for {@code patience} without progress. A block that a rebalance drops takes a second flush interval. */
-    public StallWatch(OutsideView view, Duration patience, Duration flushInterval) {
+    /** Messages may wait for {@code maxWait} without progress. A block that a rebalance drops takes a second flush interval. */
+    public StallWatch(OutsideView view, Duration maxWait, Duration flushInterval) {
         this.view = view;
-        this.patienceMs = patience.toMillis();
-        this.commitPatienceMs = patience.plus(flushInterval.multipliedBy(2)).toMillis();
+        this.timeoutMs = maxWait.toMillis();
+        this.commitTimeoutMs = maxWait.plus(flushInterval.multipliedBy(2)).toMillis();
     }
 
     /**
@@ -49,17 +49,17 @@ public final class StallWatch {
     public List<Stall> look(Map<TopicPartition, ObservedPartition> seen, Map<TopicPartition, ConsumedPartition> held, long nowMs) {
         clocks.keySet().retainAll(seen.keySet());
         Map<TopicPartition, Long> ofGroup = askGroup(seen, held);
-        seen.forEach((partition, sighting) -> advance(clocksOf(partition), sighting.endOffsetExclusive(),
+        seen.forEach((partition, observed) -> advance(clocksOf(partition), observed.endOffsetExclusive(),
                 held.get(partition),
                 ofGroup.getOrDefault(partition, -1L), nowMs));
         List<Stall> stalls = new ArrayList<>();
         Map<TopicPartition, ObservedPartition> unread = new HashMap<>();
-        seen.forEach((partition, sighting) -> {
+        seen.forEach((partition, observed) -> {
             ConsumedPartition here = held.get(partition);
             if (here != null) {
-                judge(partition, sighting, here, nowMs).ifPresent(stalls::add);
-            } else if (clocksOf(partition).unreadForMs(nowMs) >= patienceMs) {
-                unread.put(partition, sighting);
+                judge(partition, observed, here, nowMs).ifPresent(stalls::add);
+            } else if (clocksOf(partition).unreadForMs(nowMs) >= timeoutMs) {
+                unread.put(partition, observed);
             }
         });
         if (!unread.isEmpty()) {
@@ -76,10 +76,10 @@ public final class StallWatch {
 
     private Map<TopicPartition, Long> askGroup(Map<TopicPartition, ObservedPartition> seen, Map<TopicPartition, ConsumedPartition> held) {
         Set<TopicPartition> asked = new HashSet<>();
-        seen.forEach((partition, sighting) -> {
+        seen.forEach((partition, observed) -> {
             ConsumedPartition here = held.get(partition);
             if ((here == null || here.committedOffset() < 0)
-                    && clocksOf(partition).isBehind(sighting.endOffsetExclusive())) {
+                    && clocksOf(partition).isBehind(observed.endOffsetExclusive())) {
                 asked.add(partition);
             }
         });
@@ -95,7 +95,7 @@ public final class StallWatch {
         if (here == null || here.committedOffset() < 0) {
             clock.reachedInGroup(groupOffset);
         } else {
-            boolean hasBacklog = here.readOffset() < end || clock.unreadForMs(nowMs) >= patienceMs / 2;
+            boolean hasBacklog = here.readOffset() < end || clock.unreadForMs(nowMs) >= timeoutMs / 2;
             boolean isKnown = clock.committedOffset() >= 0;
             if (clock.reachedHere(here.committedOffset(), here.readOffset()) && hasBacklog && isKnown) {
                 busyMs.put(here.consumerIndex(), nowMs);
@@ -107,28 +107,28 @@ public final class StallWatch {
         clock.run(isDoubtful || clock.isBehind(end), nowMs);
     }
 
-    private Optional<Stall> judge(TopicPartition partition, ObservedPartition sighting, ConsumedPartition here, long nowMs) {
+    private Optional<Stall> judge(TopicPartition partition, ObservedPartition observed, ConsumedPartition here, long nowMs) {
         PartitionClocks clock = clocksOf(partition);
-        if (clock.uncommittedForMs(nowMs) >= commitPatienceMs) {
-            return Optional.of(stall(partition, sighting, clock.uncommittedForMs(nowMs),
+        if (clock.uncommittedForMs(nowMs) >= commitTimeoutMs) {
+            return Optional.of(stall(partition, observed, clock.uncommittedForMs(nowMs),
                     "what was read is not being committed; see the exceptions"));
         }
         Long busy = busyMs.get(here.consumerIndex());
         boolean waitsItsTurn = here.isRunning() && !here.isThoughtDone()
-                && sighting.endOffsetExclusive() != ObservedPartition.NO_END
-                && busy != null && nowMs - busy < patienceMs;
+                && observed.endOffsetExclusive() != ObservedPartition.NO_END
+                && busy != null && nowMs - busy < timeoutMs;
         long unreadMs = clock.unreadForMs(nowMs);
-        return unreadMs < patienceMs * (waitsItsTurn ? TURN_FACTOR : 1) ? Optional.empty()
-                : Optional.of(stall(partition, sighting, unreadMs, whyUnread(sighting, here)));
+        return unreadMs < timeoutMs * (waitsItsTurn ? TURN_FACTOR : 1) ? Optional.empty()
+                : Optional.of(stall(partition, observed, unreadMs, whyUnread(observed, here)));
     }
 
-    private static String whyUnread(ObservedPartition sighting, ConsumedPartition here) {
+    private static String whyUnread(ObservedPartition observed, ConsumedPartition here) {
         if (!here.isRunning()) {
             return "it waits in the state " + here.waitsIn() + "; see the exceptions";
         }
-        return sighting.leader()
+        return observed.leader()
                 .map(node -> "broker " + node.id() + " at " + node.host() + ":" + node.port())
-                .map(leader -> sighting.endOffsetExclusive() == ObservedPartition.NO_END
+                .map(leader -> observed.endOffsetExclusive() == ObservedPartition.NO_END
                         ? "its leader, " + leader + ", does not tell where it ends"
                         : "the consumer does not read what its leader, " + leader + ", has")
                 .orElse("it has no leader");
@@ -164,8 +164,8 @@ public final class StallWatch {
         return stalls;
     }
 
-    private Stall stall(TopicPartition partition, ObservedPartition sighting, long forMs, String cause) {
-        return new Stall(partition, clocksOf(partition).committedOffset(), sighting.endOffsetExclusive(),
+    private Stall stall(TopicPartition partition, ObservedPartition observed, long forMs, String cause) {
+        return new Stall(partition, clocksOf(partition).committedOffset(), observed.endOffsetExclusive(),
                 Duration.ofMillis(forMs), cause);
     }
 }

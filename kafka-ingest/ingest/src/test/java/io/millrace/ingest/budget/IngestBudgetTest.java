@@ -68,7 +68,7 @@ final class IngestBudgetTest {
         assertThat(c.tryTurn(100)).isFalse();
         assertThat(a.isAskedToGiveBack()).isTrue();
         assertThat(b.isAskedToGiveBack()).isFalse();
-        ticker.sleep(IngestBudget.PATIENCE.dividedBy(2));
+        ticker.sleep(IngestBudget.TIMEOUT.dividedBy(2));
         assertThat(c.tryTurn(100)).isFalse();
         assertThat(b.isAskedToGiveBack()).isTrue();
     }
@@ -87,7 +87,7 @@ final class IngestBudgetTest {
         a.hold(600);
         assertThat(b.tryTurn(100)).isFalse();
         assertThat(c.tryTurn(100)).isFalse();
-        ticker.sleep(IngestBudget.PATIENCE);
+        ticker.sleep(IngestBudget.TIMEOUT);
         assertThat(b.tryTurn(100)).isTrue();
         assertThat(c.tryTurn(100)).isFalse();
         b.hold(0);

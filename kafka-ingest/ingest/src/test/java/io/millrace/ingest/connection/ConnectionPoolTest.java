@@ -48,7 +48,7 @@ final class ConnectionPoolTest {
     private void work() {
         for (int i = 0; i < 10; i++) {
             pool.doWork(nowMs);
-            nowMs += ConnectionPool.PATIENCE_MS;
+            nowMs += ConnectionPool.TIMEOUT_MS;
         }
     }
 

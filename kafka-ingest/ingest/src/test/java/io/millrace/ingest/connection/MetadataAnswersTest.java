@@ -31,18 +31,18 @@ final class MetadataAnswersTest {
     @Test
     void theHighestEpochNamesTheLeader() {
         List<Node> both = List.of(FIRST, SECOND);
-        MetadataAnswers opinions = new MetadataAnswers(
+        MetadataAnswers brokerAnswers = new MetadataAnswers(
                 Map.of(FIRST, answer(both, ID, FIRST, 4), SECOND, answer(both, ID, SECOND, 5)));
-        assertThat(opinions.leaders()).isEqualTo(Map.of(A, new PartitionLeader(ID, 5, Optional.of(SECOND))));
-        assertThat(opinions.mostCredible()).hasValue(SECOND);
+        assertThat(brokerAnswers.leaders()).isEqualTo(Map.of(A, new PartitionLeader(ID, 5, Optional.of(SECOND))));
+        assertThat(brokerAnswers.mostCredible()).hasValue(SECOND);
     }
 
     @Test
     void aFencedBrokerIsNotBelievedAboutATopicThatWasCreatedAgain() {
         Uuid newId = new Uuid(2, 2);
-        MetadataAnswers opinions = new MetadataAnswers(Map.of(FIRST, answer(List.of(FIRST, SECOND), ID, FIRST, 9), SECOND,
+        MetadataAnswers brokerAnswers = new MetadataAnswers(Map.of(FIRST, answer(List.of(FIRST, SECOND), ID, FIRST, 9), SECOND,
                 answer(List.of(SECOND), newId, SECOND, 0)));
-        assertThat(opinions.leaders()).isEqualTo(Map.of(A, new PartitionLeader(newId, 0, Optional.of(SECOND))));
-        assertThat(opinions.brokers()).containsExactly(SECOND);
+        assertThat(brokerAnswers.leaders()).isEqualTo(Map.of(A, new PartitionLeader(newId, 0, Optional.of(SECOND))));
+        assertThat(brokerAnswers.brokers()).containsExactly(SECOND);
     }
 }

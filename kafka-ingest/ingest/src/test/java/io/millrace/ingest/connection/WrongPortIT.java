@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WrongPortIT {
     private static final String TLS_ALERT = "15030300020250";
     private static final String HTTP = "485454502f312e3120343030";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Map<String, Object> properties = new HashMap<>(
@@ -49,7 +49,7 @@ final class WrongPortIT {
     private CompletableFuture<Void> answer(String hex) {
         return CompletableFuture.runAsync(() -> {
             try (Socket client = server.accept()) {
-                client.setSoTimeout((int) PATIENCE.toMillis());
+                client.setSoTimeout((int) TIMEOUT.toMillis());
                 assertThat(client.getInputStream().read()).isNotNegative();
                 client.getOutputStream().write(HexFormat.of().parseHex(hex), 0, Integer.BYTES);
                 assertThat(client.getInputStream().readAllBytes()).isNotEmpty();
@@ -62,7 +62,7 @@ final class WrongPortIT {
     private void askShared() {
         try (PooledLink link = new PooledLink(new AdminClientConfig(properties))) {
             assertThatThrownBy(() -> link.ask(new Node(1, "127.0.0.1", server.getLocalPort()), Lane.QUESTIONS, "test",
-                    MetadataRequest.Builder.allTopics(), PATIENCE)).isInstanceOf(KafkaException.class);
+                    MetadataRequest.Builder.allTopics(), TIMEOUT)).isInstanceOf(KafkaException.class);
         }
     }
 

@@ -79,11 +79,11 @@ final class BackupTables {
         // As in ClickHouse, the entries are the files that this backup stores itself.
         BackupJob.Amount entries = isBackup ? counts.copied() : counts.expected();
         BackupJob.Amount read = isBackup ? BackupJob.Amount.NONE : counts.copied();
-        List<List<String>> settings = new TreeMap<>(start.wish().settings()).entrySet()
+        List<List<String>> settings = new TreeMap<>(start.wanted().settings()).entrySet()
                 .stream()
                 .map(setting -> List.of(setting.getKey(), setting.getValue()))
                 .toList();
-        return Stream.of(job.id(), start.wish().place(), start.wish().base(), start.queryId(), job.status().name(),
+        return Stream.of(job.id(), start.wanted().place(), start.wanted().base(), start.queryId(), job.status().name(),
                 job.error(),
                 Instant.ofEpochMilli(start.atMs()), Instant.ofEpochMilli(job.endedAtMs()), counts.expected().files(),
                 counts.expected().bytes(), entries.files(), entries.bytes(), entries.bytes(), read.files(),

@@ -31,7 +31,7 @@ final class BackupRelay implements AutoCloseable {
     private static final int MESSAGE_BYTES = 256 << 10;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
     /** The timeout of a relayed read. A dead node is detected much sooner. */
-    private static final Duration PATIENCE = Duration.ofHours(1);
+    private static final Duration TIMEOUT = Duration.ofHours(1);
 
     private final ReaderHandle reader;
     private final PeerCalls calls;
@@ -52,7 +52,7 @@ final class BackupRelay implements AutoCloseable {
     /** Until the caller closes the call. */
     static void serve(PeerCall call, Function<String, BackupReader> readers, Ticker ticker) {
         while (true) {
-            call.poll(Deadline.after(ticker, PATIENCE))
+            call.poll(Deadline.after(ticker, TIMEOUT))
                     .map(Request.CODEC::decode)
                     .ifPresent(request -> send(call, readers.apply(request.reader), request.file, request.storedBytes));
         }
@@ -126,7 +126,7 @@ final class BackupRelay implements AutoCloseable {
         }
 
         private byte[] next() {
-            return reaching(() -> call.receive(Deadline.after(ticker, PATIENCE)));
+            return reaching(() -> call.receive(Deadline.after(ticker, TIMEOUT)));
         }
 
         @Override

@@ -64,8 +64,8 @@ public record BackupJob(@Stored(inline = true) Start start, Status status, Strin
      * @param base empty without one
      * @param settings as they were written, but for the password
      */
-    public record Wish(String id, Kind kind, String place, String base, Map<String, String> settings) {
-        public Wish {
+    public record Request(String id, Kind kind, String place, String base, Map<String, String> settings) {
+        public Request {
             settings = Map.copyOf(settings);
         }
     }
@@ -75,7 +75,7 @@ public record BackupJob(@Stored(inline = true) Start start, Status status, Strin
      *
      * @param instanceId the run of the node's process
      */
-    public record Start(@Stored(inline = true) Wish wish, String queryId, String user, String node, String instanceId,
+    public record Start(@Stored(inline = true) Request wanted, String queryId, String user, String node, String instanceId,
             @Stored("startedAtMs") long atMs) {}
 
     /** Files and their bytes. */
@@ -93,15 +93,15 @@ public record BackupJob(@Stored(inline = true) Start start, Status status, Strin
     }
 
     public static BackupJob begun(Start start) {
-        return new BackupJob(start, start.wish().kind().running, "", Counts.NONE, List.of(), "", 0);
+        return new BackupJob(start, start.wanted().kind().running, "", Counts.NONE, List.of(), "", 0);
     }
 
     public String id() {
-        return start.wish().id();
+        return start.wanted().id();
     }
 
     public Kind kind() {
-        return start.wish().kind();
+        return start.wanted().kind();
     }
 
     public boolean isRunning() {

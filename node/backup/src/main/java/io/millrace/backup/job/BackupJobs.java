@@ -32,7 +32,7 @@ public final class BackupJobs implements AutoCloseable {
     static final int MAX_RUNNING = 16;
     static final Duration SAVE_EVERY = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final JobHistory history;
     private final WriterFence fence;
@@ -71,8 +71,8 @@ public final class BackupJobs implements AutoCloseable {
      * @param countsAsGood whether its success, if it has parts, is that of {@link JobHistory#lastGoodAtMs}
      * @throws UserException the id is taken, another RESTORE is running, or the node has too many jobs
      */
-    public Run begin(BackupJob.Wish wish, QueryContext context, boolean countsAsGood) {
-        Run run = new Run(new BackupJob.Start(wish, StatementWatch.shortened(context.queryId()), context.currentUser(),
+    public Run begin(BackupJob.Request wanted, QueryContext context, boolean countsAsGood) {
+        Run run = new Run(new BackupJob.Start(wanted, StatementWatch.shortened(context.queryId()), context.currentUser(),
                 fence.node(),
                 fence.instanceId(), clock.millis()), context, countsAsGood);
         admit(run);
@@ -89,7 +89,7 @@ public final class BackupJobs implements AutoCloseable {
                 throw e;
             }
         }
-        LOG.info("{} '{}' has begun: {}", wish.kind(), wish.id(), wish.place());
+        LOG.info("{} '{}' has begun: {}", wanted.kind(), wanted.id(), wanted.place());
         return run;
     }
 
@@ -147,12 +147,12 @@ public final class BackupJobs implements AutoCloseable {
             isClosed = true;
         }
         runs().forEach(run -> run.context.cancel());
-        Deadline deadline = Deadline.after(fence.ticker(), CLOSE_PATIENCE);
+        Deadline deadline = Deadline.after(fence.ticker(), CLOSE_TIMEOUT);
         try {
             for (long seen = ends.count(); runs().stream().anyMatch(run -> !run.isOver); seen = ends.count()) {
                 if (!ends.awaitBeyond(seen, Duration.ofNanos(deadline.remainingNs()))) {
                     LOG.warn("A backup or restore has not ended within {} s, and is left behind",
-                            CLOSE_PATIENCE.toSeconds());
+                            CLOSE_TIMEOUT.toSeconds());
                     runs().forEach(run -> Optional.ofNullable(run.thread).ifPresent(Task::interrupt));
                     break;
                 }

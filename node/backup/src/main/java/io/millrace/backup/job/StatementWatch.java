@@ -68,7 +68,7 @@ public final class StatementWatch implements BackupWatch {
 
     /** The job as it runs now. */
     synchronized BackupJob snapshot(BackupJob.Start start) {
-        return new BackupJob(start, start.wish().kind().running, phase, counts, List.copyOf(notices), "", 0);
+        return new BackupJob(start, start.wanted().kind().running, phase, counts, List.copyOf(notices), "", 0);
     }
 
     /** For the history. */

@@ -54,8 +54,8 @@ public final class Addition implements AutoCloseable {
         // First, so that the transaction fails if rows move while the participants look at their parts.
         sharded.forEach((table, obeyed) -> ops.addAll(placementOps(table, obeyed)));
         holders.send(new LoadMessage.Offer());
-        for (LoadMessage.Pledged holder : holders.answers(LoadMessage.Pledged.class).values()) {
-            ops.add(holder.pledge().check());
+        for (LoadMessage.TokenGiven holder : holders.answers(LoadMessage.TokenGiven.class).values()) {
+            ops.add(holder.fenceToken().check());
             holder.logs().forEach(log -> ops.addAll(log.plan(storage.context().znodes())));
         }
         keys.forEach(put -> ops.addAll(put.plan(false)));

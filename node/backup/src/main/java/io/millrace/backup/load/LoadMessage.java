@@ -58,7 +58,7 @@ sealed interface LoadMessage {
     /** Step 5. Answered by {@link Done}; the call goes on. */
     record Copy(List<Twin> twins) implements LoadMessage {}
 
-    /** Step 6. Answered by {@link Pledged}; the call goes on. */
+    /** Step 6. Answered by {@link TokenGiven}; the call goes on. */
     record Offer() implements LoadMessage {}
 
     /** Step 7. Answered by {@link Done}. */
@@ -70,5 +70,5 @@ sealed interface LoadMessage {
 
     record Done(List<Outcome> tables) implements LoadMessage {}
 
-    record Pledged(FenceToken pledge, List<JointCommit.Entries> logs) implements LoadMessage {}
+    record TokenGiven(FenceToken fenceToken, List<JointCommit.Entries> logs) implements LoadMessage {}
 }

@@ -46,7 +46,7 @@ import java.util.UUID;
 final class LoadService implements LoadReport {
     /** A coordinator that is gone is found by the call itself. One that lives may wait for the copies of other shards. */
     private static final Duration SILENCE = Duration.ofDays(7);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final LiveTables tables;
     private final TableServices services;
@@ -111,7 +111,7 @@ final class LoadService implements LoadReport {
     private Outcome load(LoadMessage.Task task, SavedRows saved) {
         LoadTarget staged = targetOf(task.staged());
         LoadTarget target = new LoadTarget(staged.name(), staged.replica(), staged.recipe(),
-                task.target().map(table -> open(table).landing()).orElse(staged.landing()));
+                task.target().map(table -> open(table).targetDisk()).orElse(staged.targetDisk()));
         try (PartLoad load = new PartLoad(target, storage.merging().merges().newAllowance(), this)) {
             saved.forEachPart(task, load::add);
             PartLoad.Loaded loaded = load.finish();
@@ -143,9 +143,9 @@ final class LoadService implements LoadReport {
             storage.context().failpoints().reach(LoadFailpoints.AFTER_COPIES);
             answer(List.of());
             while (receive() instanceof LoadMessage.Offer) {
-                LoadMessage.Pledged pledged = pledge(List.copyOf(handovers.values()));
-                storage.context().failpoints().reach(LoadFailpoints.BEFORE_PLEDGE);
-                call.send(pledged);
+                LoadMessage.TokenGiven tokenGiven = fenceToken(List.copyOf(handovers.values()));
+                storage.context().failpoints().reach(LoadFailpoints.BEFORE_FENCE_TOKEN);
+                call.send(tokenGiven);
             }
             storage.context().failpoints().reach(LoadFailpoints.BEFORE_APPLY);
             List<Outcome> applied = handovers.entrySet()
@@ -159,14 +159,14 @@ final class LoadService implements LoadReport {
         }
     }
 
-    private LoadMessage.Pledged pledge(List<PendingHandover> handovers) {
+    private LoadMessage.TokenGiven fenceToken(List<PendingHandover> handovers) {
         return Retry.doubling(Duration.ofMillis(5), Duration.ofMillis(200))
-                .call(Deadline.after(storage.ticker(), PATIENCE), List.of(RetriableException.class), () -> {
+                .call(Deadline.after(storage.ticker(), TIMEOUT), List.of(RetriableException.class), () -> {
                     allowance.checkRunning();
                     // The token comes first: if a table closes later, the check of its parts raises the fence above this token.
-                    FenceToken pledge = storage.context().fence().renewedPledge();
+                    FenceToken fenceToken = storage.context().fence().renewedFenceToken();
                     List<JointCommit.Entries> logs = handovers.stream().map(PendingHandover::entries).toList();
-                    return new LoadMessage.Pledged(pledge, logs);
+                    return new LoadMessage.TokenGiven(fenceToken, logs);
                 }, (last, _) -> last);
     }
 
@@ -177,7 +177,7 @@ final class LoadService implements LoadReport {
             return Outbox.stage(owner.get(), engine.outboxLayout(), storage);
         }
         PartitionTable open = open(table);
-        return new LoadTarget(open.name(), open.replica(), open.recipe(), open.landing());
+        return new LoadTarget(open.name(), open.replica(), open.recipe(), open.targetDisk());
     }
 
     private PartitionTable open(UUID table) {

@@ -54,7 +54,7 @@ import java.util.stream.Collectors;
  * tables must be dropped, and nothing else has changed.
  */
 public final class RowLoader {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final LiveTables tables;
     private final TableServices services;
@@ -156,7 +156,7 @@ public final class RowLoader {
     /** For writes that are harmless to repeat. */
     private void repeating(RestoredTable table, Runnable write) {
         var _ = Retry.doubling(Duration.ofMillis(5), Duration.ofSeconds(1))
-                .call(Deadline.after(storage.ticker(), PATIENCE),
+                .call(Deadline.after(storage.ticker(), TIMEOUT),
                         List.of(RetriableException.class, UnknownOutcomeException.class, ZnodeConflictException.class),
                         () -> {
                             write.run();

@@ -44,7 +44,7 @@ record LostPolicies(RestoreRequest request, RestoreSource source, Directory pres
         String author = request.author().user();
         Stream<Grants> stored = after.grantees()
                 .filter(grantee -> !grantee.name().equals(author))
-                .map(grantee -> grantee.holdings().grants());
+                .map(grantee -> grantee.directGrants().grants());
         Stream<Grants> configured = request.config()
                 .users()
                 .values()

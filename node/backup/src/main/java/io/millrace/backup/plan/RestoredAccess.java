@@ -202,8 +202,8 @@ record RestoredAccess(RestoreRequest request, RestoreSource source, Directory pr
     }
 
     private DirectGrants knownRoles(Grantee grantee, Directory after) {
-        DirectGrants known = grantee.holdings();
-        for (String role : grantee.holdings().roles().keySet()) {
+        DirectGrants known = grantee.directGrants();
+        for (String role : grantee.directGrants().roles().keySet()) {
             if (after.roles().get(role).isEmpty()) {
                 tellOfMissing(grantee, "role " + role, SavedSystemTable.ROLES, ErrorCode.UNKNOWN_ROLE);
                 known = known.withRole(role, null);
@@ -242,7 +242,7 @@ record RestoredAccess(RestoreRequest request, RestoreSource source, Directory pr
         // What a replaced one loses is revoked, which takes the same option.
         Stream.concat(Stream.of(grantee), present.grantee(grantee.name()).stream())
                 .flatMap(
-                        each -> each.holdings().grants().minus(author().rights().grants().grantable()).lines().stream())
+                        each -> each.directGrants().grants().minus(author().rights().grants().grantable()).lines().stream())
                 .filter(line -> !line.isRevoke())
                 .findFirst()
                 .ifPresent(line -> {
@@ -253,9 +253,9 @@ record RestoredAccess(RestoreRequest request, RestoreSource source, Directory pr
 
     private static AccessEntity withId(AccessEntity entity, UUID id) {
         return switch (entity) {
-            case StoredUser e -> new StoredUser(id, e.name(), e.holdings(), e.methods(), e.hosts(), e.defaultRoles(),
+            case StoredUser e -> new StoredUser(id, e.name(), e.directGrants(), e.methods(), e.hosts(), e.defaultRoles(),
                     e.defaultDatabase(), e.grantees(), e.settings());
-            case Role e -> new Role(id, e.name(), e.holdings(), e.settings());
+            case Role e -> new Role(id, e.name(), e.directGrants(), e.settings());
             case RowPolicy e -> new RowPolicy(id, e.name(), e.database(), e.table(), e.isRestrictive(), e.condition(),
                     e.definer(), e.to());
             case SettingsProfile e -> new SettingsProfile(id, e.name(), e.settings(), e.to());

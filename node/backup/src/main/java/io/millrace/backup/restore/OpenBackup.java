@@ -98,7 +98,7 @@ final class OpenBackup implements RestoreSource {
     @Override
     public Map<String, ColdAmount> coldParts(RestoredTable table) {
         UUID saved = table.saved().uuid();
-        return !new StorageNames(table.result(), policies).landing().keepsCold() ? Map.of()
+        return !new StorageNames(table.result(), policies).targetDisk().keepsCold() ? Map.of()
                 : manifest.table(saved)
                         .rows()
                         .stream()

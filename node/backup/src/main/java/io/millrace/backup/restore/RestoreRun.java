@@ -64,9 +64,9 @@ final class RestoreRun {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
     /** How long a shard may not answer, or concurrent statements may cause conflicts, before the RESTORE fails. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** The shorter timeout for the time before staging, when no work would be lost. */
-    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(3);
 
     private static final int EARLY_NOTICES = 8;
     private static final String OF_BACKUP = "backup";
@@ -88,18 +88,18 @@ final class RestoreRun {
     private final List<String> shards;
     private Set<UUID> held = Set.of();
 
-    RestoreRun(Services services, Restores.Wish wish, BackupReader reader, QueryContext context, BackupWatch watch) {
+    RestoreRun(Services services, Restores.Request wanted, BackupReader reader, QueryContext context, BackupWatch watch) {
         this.services = services;
         this.storage = services.ofTables().storage();
         storage.rescue().requireOff();
         services.log().requireLevel();
-        this.settings = wish.settings();
-        this.timeout = wish.timeout();
-        this.request = new RestoreRequest(UUID.randomUUID(), wish.elements(), settings,
+        this.settings = wanted.settings();
+        this.timeout = wanted.timeout();
+        this.request = new RestoreRequest(UUID.randomUUID(), wanted.elements(), settings,
                 context.settings().get(QuerySettings.MAX_TABLE_SIZE_TO_DROP),
                 context.settings().get(QuerySettings.MAX_PARTITION_SIZE_TO_DROP), context.principal(),
                 services.tables().principals().config());
-        this.needs = new PlanNeeds(context.principal(), reader.manifest(), wish.statementNeeds());
+        this.needs = new PlanNeeds(context.principal(), reader.manifest(), wanted.statementNeeds());
         this.dropsAtOnce = context.settings().get(QuerySettings.DATABASE_ATOMIC_WAIT_FOR_DROP_AND_DETACH_SYNCHRONOUSLY);
         this.reader = reader;
         this.watch = watch;
@@ -255,10 +255,10 @@ final class RestoreRun {
             if (tryToPublish(plan, staging, ops, keepsReplaced)) {
                 return kafka;
             }
-            deadline = deadline.or(() -> Optional.of(Deadline.after(storage.ticker(), PATIENCE)));
+            deadline = deadline.or(() -> Optional.of(Deadline.after(storage.ticker(), TIMEOUT)));
             if (!retry.pause(deadline.get())) {
                 throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "Nothing was restored, because other statements or"
-                        + " commits came first for " + PATIENCE.toSeconds() + " s. Run it again");
+                        + " commits came first for " + TIMEOUT.toSeconds() + " s. Run it again");
             }
         }
     }
@@ -311,7 +311,7 @@ final class RestoreRun {
         }
         RestorePlanner planner = new RestorePlanner(request, source, present);
         PresentRows rows = survey(question(planner.tablesToCount(), planner.hasPartitions(), false),
-                isStaged ? PATIENCE : FIRST_PATIENCE);
+                isStaged ? TIMEOUT : FIRST_TIMEOUT);
         return planner.plan(shards, isStaged ? rows.withRoom() : rows, storage.macros(), services.tables()
                 .collections()
                 .values()
@@ -346,9 +346,9 @@ final class RestoreRun {
         return new RowSurvey.Question(tables.stream().map(TableEntry::uuid).toList(), isByPartition, isWhole);
     }
 
-    private PresentRows survey(RowSurvey.Question question, Duration patience) {
+    private PresentRows survey(RowSurvey.Question question, Duration maxWait) {
         return Retry.doubling(PAUSE, LONGEST_PAUSE)
-                .call(Deadline.after(storage.ticker(), patience),
+                .call(Deadline.after(storage.ticker(), maxWait),
                         List.of(RetriableException.class),
                         () -> services.survey()
                                 .ask(storage.topologies().current().shards(), question, watch::checkCancelled),

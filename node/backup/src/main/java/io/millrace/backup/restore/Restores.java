@@ -33,20 +33,20 @@ public final class Restores {
      * @param timeout for each wait for ZooKeeper or for other nodes
      * @param statementNeeds throws unless the author may run the statement on that catalog
      */
-    public record Wish(List<BackupElement> elements, RestoreSettings settings, Duration timeout,
+    public record Request(List<BackupElement> elements, RestoreSettings settings, Duration timeout,
             BiConsumer<DdlStatement, Catalog> statementNeeds) {
-        public Wish {
+        public Request {
             elements = List.copyOf(elements);
         }
     }
 
     /** What {@link #run} would do, or why it would not. Changes nothing. */
-    public List<PlanLine> plan(Wish wish, BackupReader reader, QueryContext context, BackupWatch watch) {
-        return new RestoreRun(services, wish, reader, context, watch).dryRun();
+    public List<PlanLine> plan(Request wanted, BackupReader reader, QueryContext context, BackupWatch watch) {
+        return new RestoreRun(services, wanted, reader, context, watch).dryRun();
     }
 
     /** @throws UserException nothing was restored, unless the message says otherwise */
-    public void run(Wish wish, BackupReader reader, QueryContext context, BackupWatch watch) {
-        new RestoreRun(services, wish, reader, context, watch).run();
+    public void run(Request wanted, BackupReader reader, QueryContext context, BackupWatch watch) {
+        new RestoreRun(services, wanted, reader, context, watch).run();
     }
 }

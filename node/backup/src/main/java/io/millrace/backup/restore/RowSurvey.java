@@ -33,10 +33,10 @@ import java.util.stream.Collectors;
 
 /** Asks all live nodes what they have of some tables, and answers such calls. Changes nothing. Any thread. */
 final class RowSurvey {
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
     static final Service<Question, PresentRows.OfNode> SERVICE = new Service<>("restore-survey-2",
             JsonCodec.of("restore-survey", 2, Question.class),
-            JsonCodec.of("restore-survey", 2, PresentRows.OfNode.class), PATIENCE);
+            JsonCodec.of("restore-survey", 2, PresentRows.OfNode.class), TIMEOUT);
     private static final String ALL_PARTITIONS = "";
 
     private final LiveTables tables;
@@ -109,7 +109,7 @@ final class RowSurvey {
             ReplicaCatchUp.await(engine.rows(), storage);
         } else {
             storage.replicas().find(table.uuid()).ifPresent(RowSurvey::requireLog);
-            var _ = storage.merging().merges().find(table.uuid()).map(merges -> merges.sync(PATIENCE));
+            var _ = storage.merging().merges().find(table.uuid()).map(merges -> merges.sync(TIMEOUT));
         }
         return storage.replicas()
                 .find(table.uuid())

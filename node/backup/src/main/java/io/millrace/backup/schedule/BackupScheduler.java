@@ -24,7 +24,7 @@ public final class BackupScheduler implements AutoCloseable {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(200);
     private static final Duration DROP_RETRY = Duration.ofMinutes(10);
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Supplier<Optional<BackupSchedule>> config;
     private final ReplicaContext node;
@@ -105,7 +105,7 @@ public final class BackupScheduler implements AutoCloseable {
     @Override
     public void close() {
         loop.signalStop();
-        Deadline deadline = Deadline.after(node.ticker(), CLOSE_PATIENCE);
+        Deadline deadline = Deadline.after(node.ticker(), CLOSE_TIMEOUT);
         do {
             site.cancel(); // again and again: a statement may be just beginning
         } while (!loop.stop(SHORTEST_PAUSE) && !deadline.isPassed() && !Thread.currentThread().isInterrupted());

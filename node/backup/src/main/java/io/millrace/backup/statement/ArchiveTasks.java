@@ -48,7 +48,7 @@ public record ArchiveTasks(Archives archives, WrittenPlaces places, JobStarter s
         // The schedule has an age of its own, and a tenant's backups must not silence the operator's alert.
         boolean countsAsGood = !settings.isStructureOnly() && !context.principal().isNode()
                 && context.principal().may(Need.global(Privilege.BACKUP));
-        return starter.run(JobStarter.wish(BackupJob.Kind.BACKUP, settings.job(), named, statement.clause()),
+        return starter.run(JobStarter.wanted(BackupJob.Kind.BACKUP, settings.job(), named, statement.clause()),
                 settings.job().isAsync(),
                 countsAsGood, call, watch -> {
                     var _ = archives.backup(elements, named.place(), named.base(), settings, context, watch);
@@ -101,7 +101,7 @@ public record ArchiveTasks(Archives archives, WrittenPlaces places, JobStarter s
     /** The RESTORE would only fail, but it may be hours into a backup that has just expired. */
     private void refuseWhileRestored(BackupPlace place) {
         for (BackupJob job : starter.jobs().all()) {
-            if (job.status() == BackupJob.Status.RESTORING && job.start().wish().place().equals(place.text())
+            if (job.status() == BackupJob.Status.RESTORING && job.start().wanted().place().equals(place.text())
                     && (place.isShared() || job.start().node().equals(starter.storage().nodeName()))) {
                 throw new UserException(ErrorCode.CONCURRENT_ACCESS_NOT_SUPPORTED,
                         place.text() + " cannot be dropped while the RESTORE '" + job.id() + "' reads it");

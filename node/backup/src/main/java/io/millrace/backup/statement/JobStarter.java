@@ -28,27 +28,27 @@ public record JobStarter(BackupJobs jobs, StorageServices storage) {
     private static final List<String> COLUMNS = List.of("id String", "status " + BackupJob.Status.TYPE);
 
     /** @param countsAsGood whether success resets the age of the last good backup */
-    QueryResult run(BackupJob.Wish wish, boolean isAsync, boolean countsAsGood, StatementCall call,
+    QueryResult run(BackupJob.Request wanted, boolean isAsync, boolean countsAsGood, StatementCall call,
             Consumer<BackupWatch> work) {
-        requireLevel(wish.kind().name());
-        BackupJob.Status status = isAsync ? wish.kind().running : wish.kind().done;
-        Block answer = TypedRows.block(COLUMNS, List.of(List.of(wish.id(), status.name())));
+        requireLevel(wanted.kind().name());
+        BackupJob.Status status = isAsync ? wanted.kind().running : wanted.kind().done;
+        Block answer = TypedRows.block(COLUMNS, List.of(List.of(wanted.id(), status.name())));
         if (isAsync) {
             return call.rowsThenGoOn(answer, () -> {
-                BackupJobs.Run run = jobs.begin(wish, call.context(), countsAsGood);
+                BackupJobs.Run run = jobs.begin(wanted, call.context(), countsAsGood);
                 return atEnd -> run.start(work, atEnd);
             });
         }
-        jobs.begin(wish, call.context(), countsAsGood).run(work);
+        jobs.begin(wanted, call.context(), countsAsGood).run(work);
         return call.rows(answer);
     }
 
-    static BackupJob.Wish wish(BackupJob.Kind kind, JobSettings job, WrittenPlaces.Named named, BackupClause clause) {
+    static BackupJob.Request wanted(BackupJob.Kind kind, JobSettings job, WrittenPlaces.Named named, BackupClause clause) {
         Map<String, String> shown = SecretText.shown(Settings.texts(clause.settings()));
         shown.remove(BackupClause.PASSWORD);
         shown.remove("id");
         shown.replaceAll((_, value) -> StatementWatch.shortened(value));
-        return new BackupJob.Wish(job.id().orElseGet(() -> UUID.randomUUID().toString()), kind, named.place().text(),
+        return new BackupJob.Request(job.id().orElseGet(() -> UUID.randomUUID().toString()), kind, named.place().text(),
                 named.base().map(BackupPlace::text).orElse(""), shown);
     }
 

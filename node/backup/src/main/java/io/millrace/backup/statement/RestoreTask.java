@@ -33,7 +33,7 @@ public record RestoreTask(Restores restores, BackupReaders readers, WrittenPlace
         QueryContext context = call.context();
         RestoreSettings settings = RestoreSettings.of(statement.clause().settings());
         WrittenPlaces.Named named = places.backup(statement.clause(), Privilege.READ, context);
-        Restores.Wish wish = new Restores.Wish(
+        Restores.Request wanted = new Restores.Request(
                 statement.elements().stream().map(element -> element.inDatabase(context.currentDatabase())).toList(),
                 settings, ddl.timeout(context), (create, catalog) -> StatementNeeds.check(create,
                         new RequestScope(context, catalog, () -> collections(catalog))));
@@ -41,7 +41,7 @@ public record RestoreTask(Restores restores, BackupReaders readers, WrittenPlace
         if (settings.isDryRun()) {
             try (BackupReader reader = open.get()) {
                 return call.texts(List.of("severity", "kind", "object", "message"),
-                        restores.plan(wish, reader, context, new StatementWatch(context))
+                        restores.plan(wanted, reader, context, new StatementWatch(context))
                                 .stream()
                                 .sorted(Comparator.comparing(PlanLine::severity).reversed())
                                 .map(line -> List.of(line.severity().name().toLowerCase(Locale.ROOT), line.kind(),
@@ -49,10 +49,10 @@ public record RestoreTask(Restores restores, BackupReaders readers, WrittenPlace
                                 .toList());
             }
         }
-        return starter.run(JobStarter.wish(BackupJob.Kind.RESTORE, settings.job(), named, statement.clause()),
+        return starter.run(JobStarter.wanted(BackupJob.Kind.RESTORE, settings.job(), named, statement.clause()),
                 settings.job().isAsync(), false, call, watch -> {
                     try (BackupReader reader = open.get()) {
-                        restores.run(wish, reader, context, watch);
+                        restores.run(wanted, reader, context, watch);
                     }
                 });
     }

@@ -20,7 +20,7 @@ import java.util.stream.Gatherers;
 /** Reads the state from ZooKeeper; in rescue mode it returns nothing. For any thread. */
 record ZooKeeperState(ReplicaContext node, Ledgers ledgers) implements UncutState {
     private static final int KEYS_PER_READ = 256;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Override
     public boolean readKeeperRows(TableEntry table, Consumer<byte[]> to) {
@@ -45,7 +45,7 @@ record ZooKeeperState(ReplicaContext node, Ledgers ledgers) implements UncutStat
 
     private <T> T read(Supplier<T> reading) {
         return Retry.every(Duration.ofMillis(200))
-                .call(Deadline.after(node.ticker(), PATIENCE), List.of(RetriableException.class),
+                .call(Deadline.after(node.ticker(), TIMEOUT), List.of(RetriableException.class),
                         reading, (last, _) -> new UserException(ErrorCode.FAILED_TO_SYNC_BACKUP_OR_RESTORE,
                                 "The backup needs ZooKeeper, which cannot be read: " + last.getMessage(), last));
     }

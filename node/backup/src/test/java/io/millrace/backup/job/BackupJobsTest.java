@@ -58,7 +58,7 @@ final class BackupJobsTest {
         }
 
         BackupJobs.Run begin(Kind kind, String id) {
-            return jobs.begin(new BackupJob.Wish(id, kind, "File('x')", "", Map.of()),
+            return jobs.begin(new BackupJob.Request(id, kind, "File('x')", "", Map.of()),
                     QueryContext.builder(Principal.of("u")).queryId("q-" + id).build(), kind == Kind.BACKUP);
         }
 
@@ -104,7 +104,7 @@ final class BackupJobsTest {
     void oneRestoreRunsAtATimeUntilItsNodeDies() {
         BackupJobs.Run first = a.begin(Kind.RESTORE, "1");
         assertThatThrownBy(() -> b.begin(Kind.RESTORE, "2")).hasMessageContainingAll("Only one RESTORE", "'q-1'");
-        assertThatThrownBy(() -> b.jobs.begin(new BackupJob.Wish("2", Kind.RESTORE, "File('x')", "", Map.of()),
+        assertThatThrownBy(() -> b.jobs.begin(new BackupJob.Request("2", Kind.RESTORE, "File('x')", "", Map.of()),
                 QueryContext.builder(Principal.of("other")).build(), false)).hasMessageContaining("another user")
                 .hasMessageNotContaining("q-1");
         b.begin(Kind.BACKUP, "beside").run(_ -> {});
@@ -180,8 +180,8 @@ final class BackupJobsTest {
 
     @Test
     void theFormatsStay() throws IOException {
-        BackupJob.Wish wish = new BackupJob.Wish("1", Kind.BACKUP, "File('b')", "File('a')", Map.of("async", "1"));
-        BackupJob job = new BackupJob(new BackupJob.Start(wish, "q", "u", "a", "a-1", 5), Status.BACKUP_CREATED, "p",
+        BackupJob.Request wanted = new BackupJob.Request("1", Kind.BACKUP, "File('b')", "File('a')", Map.of("async", "1"));
+        BackupJob job = new BackupJob(new BackupJob.Start(wanted, "q", "u", "a", "a-1", 5), Status.BACKUP_CREATED, "p",
                 new BackupJob.Counts(new BackupJob.Amount(3, 30), new BackupJob.Amount(1, 10),
                         new BackupJob.Amount(2, 20)),
                 List.of("n"), "e", 6);

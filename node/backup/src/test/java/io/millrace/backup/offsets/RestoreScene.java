@@ -52,7 +52,7 @@ final class RestoreScene implements PresentPositions {
     private final Set<String> unsure = new HashSet<>();
     private final Map<String, Long> outboxes = new HashMap<>();
     private final Map<LedgerKey, LedgerState> ledgers = new HashMap<>();
-    private final List<Wish> wishes = new ArrayList<>();
+    private final List<Request> wishes = new ArrayList<>();
     private Catalog before;
     private List<String> restoring = List.of();
     private RestoreSettings settings = RestoreSettings.of(List.of());
@@ -62,7 +62,7 @@ final class RestoreScene implements PresentPositions {
     private GroupDescription look = brokers("cluster", "id", 0, 150, Map.of(), List.of());
     private boolean isHeld;
 
-    private record Wish(String saved, String name, Action action, Optional<Set<String>> partitions) {}
+    private record Request(String saved, String name, Action action, Optional<Set<String>> partitions) {}
 
     /** The cluster is as it was at the backup, and has read on to offset 130. */
     RestoreScene(String... statements) {
@@ -158,7 +158,7 @@ final class RestoreScene implements PresentPositions {
     RestoreScene restore(String... names) {
         for (String each : names) {
             List<String> pair = List.of(each.split(">", -1));
-            wishes.add(new Wish(pair.getFirst(), pair.getLast(),
+            wishes.add(new Request(pair.getFirst(), pair.getLast(),
                     before.entry(named(pair.getLast())).isPresent() ? Action.REPLACE : Action.CREATE,
                     Optional.empty()));
         }
@@ -170,7 +170,7 @@ final class RestoreScene implements PresentPositions {
     }
 
     RestoreScene restorePartition(String name, Action action) {
-        wishes.add(new Wish(name, name, action, Optional.of(Set.of("1"))));
+        wishes.add(new Request(name, name, action, Optional.of(Set.of("1"))));
         return this;
     }
 
@@ -186,15 +186,15 @@ final class RestoreScene implements PresentPositions {
 
     OffsetDecision decide() {
         Set<QualifiedName> unchanged = wishes.stream()
-                .filter(wish -> wish.saved().equals(wish.name()) && wish.action() != Action.ADD)
-                .map(wish -> named(wish.name()))
+                .filter(wanted -> wanted.saved().equals(wanted.name()) && wanted.action() != Action.ADD)
+                .map(wanted -> named(wanted.name()))
                 .collect(Collectors.toSet());
         Catalog after = Catalogs.after(before.plus(saved.onlyTables(table -> unchanged.contains(table.name()))),
                 restoring.toArray(String[]::new));
         List<RestoredTable> tables = wishes.stream()
-                .map(wish -> new RestoredTable(Catalogs.table(saved, wish.saved()), Catalogs.table(after, wish.name()),
-                        wish.action(), before.entry(named(wish.name())), !settings.isStructureOnly(),
-                        wish.partitions(), false))
+                .map(wanted -> new RestoredTable(Catalogs.table(saved, wanted.saved()), Catalogs.table(after, wanted.name()),
+                        wanted.action(), before.entry(named(wanted.name())), !settings.isStructureOnly(),
+                        wanted.partitions(), false))
                 .toList();
         OffsetCase facts = new OffsetCase(manifest(),
                 new RestorePlan(new UUID(0, 0), tables, shardMap, Catalog.NOTHING, before, after, List.of(), List.of()),

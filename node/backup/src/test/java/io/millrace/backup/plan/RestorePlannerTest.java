@@ -373,7 +373,7 @@ class RestorePlannerTest {
         assertThat(plan("TABLE system.users").after().directory()).isEqualTo(present.directory());
         assertThat(refusal("ALL SETTINGS create_access = 'create'")).startsWith("User ann already exists");
         assertThat(plan("ALL SETTINGS create_access = 'replace'").after().directory().users().get("ann"))
-                .contains(old.with(saved.directory().users().get("ann").orElseThrow().holdings()));
+                .contains(old.with(saved.directory().users().get("ann").orElseThrow().directGrants()));
 
         present = present.with(directory("CREATE ROLE ann"));
         assertThat(refusal("ALL SETTINGS create_access = 'replace'")).contains("the backup has a user of that name");
@@ -390,7 +390,7 @@ class RestorePlannerTest {
                 .users()
                 .get("ann")
                 .orElseThrow();
-        assertThat(ann.holdings().roles()).isEmpty();
+        assertThat(ann.directGrants().roles()).isEmpty();
         assertThat(ann.id()).isNotEqualTo(saved.directory().users().get("ann").orElseThrow().id());
     }
 

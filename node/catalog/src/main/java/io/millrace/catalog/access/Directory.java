@@ -59,7 +59,7 @@ public record Directory(SharedMap<StoredUser> users, SharedMap<Role> roles, Shar
         while (!open.isEmpty()) {
             roles.get(open.pop())
                     .filter(role -> found.add(role.name()))
-                    .ifPresent(role -> open.addAll(role.holdings().roles().keySet()));
+                    .ifPresent(role -> open.addAll(role.directGrants().roles().keySet()));
         }
         return found;
     }

@@ -37,7 +37,7 @@ public final class EntityCodec {
         new StoredAs<>(PolicyDefiner.Stored.class, DefinerForm.class,
                 definer -> new DefinerForm(definer.user().name(), definer.user().id()),
                 form -> new PolicyDefiner.Stored(form.id(), form.name())),
-        new StoredAs<>(DirectGrants.class, GrantsForm.class, GrantsForm::of, GrantsForm::holdings),
+        new StoredAs<>(DirectGrants.class, GrantsForm.class, GrantsForm::of, GrantsForm::directGrants),
         new StoredAs<>(GrantLine.class, LineForm.class, LineForm::of, LineForm::line),
         new StoredAs<>(SettingsChange.Element.class, SettingForm.class, SettingForm::of, SettingForm::element),
         new StoredAs<>(QuotaInterval.class, IntervalForm.class,
@@ -53,15 +53,15 @@ public final class EntityCodec {
     public static final JsonCodec<LoginMethod> METHOD = JsonCodec.bare(LoginMethod.class, CONVERSIONS);
 
     record UserForm(UUID id, String name, @Stored(inline = true) ProfileElements settings,
-            @Stored(inline = true) DirectGrants holdings, List<LoginMethod> methods, List<Host> hosts,
+            @Stored(inline = true) DirectGrants directGrants, List<LoginMethod> methods, List<Host> hosts,
             NameSet defaultRoles, String defaultDatabase, NameSet grantees) {
         static UserForm of(StoredUser user) {
-            return new UserForm(user.id(), user.name(), user.settings(), user.holdings(), user.methods(), user.hosts(),
+            return new UserForm(user.id(), user.name(), user.settings(), user.directGrants(), user.methods(), user.hosts(),
                     user.defaultRoles(), user.defaultDatabase(), user.grantees());
         }
 
         StoredUser user() {
-            return new StoredUser(id, name, holdings, methods, hosts, defaultRoles, defaultDatabase, grantees,
+            return new StoredUser(id, name, directGrants, methods, hosts, defaultRoles, defaultDatabase, grantees,
                     settings);
         }
     }
@@ -84,12 +84,12 @@ public final class EntityCodec {
     record RoleForm(String name, boolean isAdmin) {}
 
     record GrantsForm(List<GrantLine> grants, List<RoleForm> roles) {
-        static GrantsForm of(DirectGrants holdings) {
-            return new GrantsForm(holdings.grants().lines(),
-                    holdings.roles().entrySet().stream().map(e -> new RoleForm(e.getKey(), e.getValue())).toList());
+        static GrantsForm of(DirectGrants directGrants) {
+            return new GrantsForm(directGrants.grants().lines(),
+                    directGrants.roles().entrySet().stream().map(e -> new RoleForm(e.getKey(), e.getValue())).toList());
         }
 
-        DirectGrants holdings() {
+        DirectGrants directGrants() {
             return new DirectGrants(Grants.of(grants),
                     roles.stream().collect(Collectors.toMap(RoleForm::name, RoleForm::isAdmin, (_, later) -> later)));
         }

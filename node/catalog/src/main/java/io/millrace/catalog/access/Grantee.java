@@ -2,11 +2,11 @@ package io.millrace.catalog.access;
 
 /** A user or a role. No user has the name of a role, so a name in a list is unambiguous. */
 public sealed interface Grantee extends AccessEntity permits StoredUser, Role {
-    DirectGrants holdings();
+    DirectGrants directGrants();
 
     ProfileElements settings();
 
-    Grantee with(DirectGrants holdings);
+    Grantee with(DirectGrants directGrants);
 
     Grantee with(ProfileElements settings);
 }

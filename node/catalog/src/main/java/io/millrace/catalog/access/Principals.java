@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 public final class Principals {
     /** Tokens and SET ROLE can make any number of principals. */
     private static final int MAX_REMEMBERED = 10_000;
-    private static final Duration CATCH_UP_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CATCH_UP_PAUSE = Duration.ofMillis(10);
 
     private final Supplier<Directory> directory;
@@ -145,7 +145,7 @@ public final class Principals {
 
     /** Those that SET ROLE may choose from. */
     public Set<String> grantedRoles(Principal principal) {
-        return known().resolution().holdings(principal.identity()).roles().keySet();
+        return known().resolution().directGrants(principal.identity()).roles().keySet();
     }
 
     /** False while the directory may still have passwords and grants that were taken away in the node's absence. Never blocks. */
@@ -158,7 +158,7 @@ public final class Principals {
         if (isCurrent()) {
             return;
         }
-        Deadline deadline = Deadline.after(ticker, CATCH_UP_PATIENCE);
+        Deadline deadline = Deadline.after(ticker, CATCH_UP_TIMEOUT);
         while (!isCurrent()) {
             if (deadline.isPassed() || !deadline.sleep(CATCH_UP_PAUSE)) {
                 throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "This node is catching up with the cluster's"

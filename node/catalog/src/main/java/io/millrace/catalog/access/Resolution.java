@@ -48,7 +48,7 @@ public final class Resolution {
             identity = new Identity.Stored(user.id(), user.name(), stored.tokenRoles());
             defaults = user.defaultRoles();
         }
-        DirectGrants own = holdings(identity);
+        DirectGrants own = directGrants(identity);
         Set<String> byDefault = new TreeSet<>(own.roles().keySet());
         byDefault.removeIf(Predicate.not(defaults::contains));
         if (identity instanceof Identity.Stored stored) {
@@ -61,7 +61,7 @@ public final class Resolution {
         Grants grants = own.grants();
         Set<String> administered = administered(own).filter(current::contains).collect(Collectors.toSet());
         for (String name : enabled) {
-            DirectGrants held = directory.roles().get(name).orElseThrow().holdings();
+            DirectGrants held = directory.roles().get(name).orElseThrow().directGrants();
             grants = grants.plus(held.grants());
             administered(held).forEach(administered::add);
         }
@@ -85,11 +85,11 @@ public final class Resolution {
     }
 
     /** With only those roles that exist. */
-    DirectGrants holdings(Identity identity) {
+    DirectGrants directGrants(Identity identity) {
         return switch (identity) {
             case Identity.Node _ -> DirectGrants.NONE.with(Grants.ALL);
             case Identity.Configured user -> plus(DirectGrants.NONE.with(user.grants()), user.roles());
-            case Identity.Stored user -> plus(require(user).holdings(), user.tokenRoles());
+            case Identity.Stored user -> plus(require(user).directGrants(), user.tokenRoles());
             case Identity.Token user -> plus(DirectGrants.NONE, user.roles());
         };
     }
@@ -107,8 +107,8 @@ public final class Resolution {
                         identity.name() + ": User has been dropped"));
     }
 
-    private static Stream<String> administered(DirectGrants holdings) {
-        return holdings.roles().entrySet().stream().filter(Map.Entry::getValue).map(Map.Entry::getKey);
+    private static Stream<String> administered(DirectGrants directGrants) {
+        return directGrants.roles().entrySet().stream().filter(Map.Entry::getValue).map(Map.Entry::getKey);
     }
 
     private RowFilters filters(String user, Set<String> roles, Grants grants, boolean isUnrestricted) {

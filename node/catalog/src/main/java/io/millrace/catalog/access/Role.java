@@ -5,7 +5,7 @@ import java.util.UUID;
 
 /** Grants and settings under a name, as CREATE ROLE makes them. */
 @Stored("ROLE")
-public record Role(UUID id, String name, @Stored(inline = true, last = true) DirectGrants holdings,
+public record Role(UUID id, String name, @Stored(inline = true, last = true) DirectGrants directGrants,
         @Stored(inline = true) ProfileElements settings) implements Grantee {
     @Override
     public Role with(DirectGrants next) {
@@ -14,6 +14,6 @@ public record Role(UUID id, String name, @Stored(inline = true, last = true) Dir
 
     @Override
     public Role with(ProfileElements next) {
-        return new Role(id, name, holdings, next);
+        return new Role(id, name, directGrants, next);
     }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * @param grantees        whom it may pass its rights on to
  */
 @Stored("USER")
-public record StoredUser(UUID id, String name, DirectGrants holdings, List<LoginMethod> methods, List<Host> hosts,
+public record StoredUser(UUID id, String name, DirectGrants directGrants, List<LoginMethod> methods, List<Host> hosts,
         NameSet defaultRoles, String defaultDatabase, NameSet grantees, ProfileElements settings) implements Grantee {
     public StoredUser {
         methods = List.copyOf(methods);
@@ -40,14 +40,14 @@ public record StoredUser(UUID id, String name, DirectGrants holdings, List<Login
 
     @Override
     public StoredUser with(ProfileElements next) {
-        return new StoredUser(id, name, holdings, methods, hosts, defaultRoles, defaultDatabase, grantees, next);
+        return new StoredUser(id, name, directGrants, methods, hosts, defaultRoles, defaultDatabase, grantees, next);
     }
 
     public StoredUser withDefaultRoles(NameSet next) {
-        return new StoredUser(id, name, holdings, methods, hosts, next, defaultDatabase, grantees, settings);
+        return new StoredUser(id, name, directGrants, methods, hosts, next, defaultDatabase, grantees, settings);
     }
 
     public StoredUser withGrantees(NameSet next) {
-        return new StoredUser(id, name, holdings, methods, hosts, defaultRoles, defaultDatabase, next, settings);
+        return new StoredUser(id, name, directGrants, methods, hosts, defaultRoles, defaultDatabase, next, settings);
     }
 }

@@ -8,19 +8,19 @@ import java.util.function.Supplier;
  * in errors, so a view without a definer must not be described with more rights than that user has.
  */
 public final class Invoker {
-    private static final ScopedValue<Principal> ASKER = ScopedValue.newInstance();
+    private static final ScopedValue<Principal> INITIATOR = ScopedValue.newInstance();
 
     private Invoker() {}
 
-    public static <T> T during(Principal asker, Supplier<T> work) {
-        return ScopedValue.where(ASKER, asker.isUnrestricted() ? Principal.NODE : asker).call(work::get);
+    public static <T> T during(Principal initiator, Supplier<T> work) {
+        return ScopedValue.where(INITIATOR, initiator.isUnrestricted() ? Principal.NODE : initiator).call(work::get);
     }
 
-    public static void run(Principal asker, Runnable work) {
-        ScopedValue.where(ASKER, asker.isUnrestricted() ? Principal.NODE : asker).run(work);
+    public static void run(Principal initiator, Runnable work) {
+        ScopedValue.where(INITIATOR, initiator.isUnrestricted() ? Principal.NODE : initiator).run(work);
     }
 
     static Principal current() {
-        return ASKER.orElse(Principal.NODE);
+        return INITIATOR.orElse(Principal.NODE);
     }
 }

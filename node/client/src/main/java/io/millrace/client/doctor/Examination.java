@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 final class Examination {
     private static final Pattern DENIAL = Pattern
             .compile("(?s)Code: 497\\..*? the grant (.+?)(?:\\. \\(ACCESS_DENIED\\).*)?");
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /** A node that is not ready may keep each statement waiting. */
-    private static final Duration PATIENCE_UNLESS_READY = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT_UNLESS_READY = Duration.ofSeconds(5);
     /** {@code system.metric_log} gets a row each second. */
     private static final long SAMPLE_AGE_MS = 1500;
     private static final String ALL_TABLES = "SHOW TABLES ON *.*";
@@ -88,7 +88,7 @@ final class Examination {
         isInRescueMode = NodeChecks.isInRescueMode(reasons);
         report.accept("Node", NodeChecks.readiness(node.url(), reasons));
         try {
-            user = node.rowsWithin("SELECT currentUser() AS name", reasons.isEmpty() ? PATIENCE : PATIENCE_UNLESS_READY)
+            user = node.rowsWithin("SELECT currentUser() AS name", reasons.isEmpty() ? TIMEOUT : TIMEOUT_UNLESS_READY)
                     .getFirst()
                     .path("name")
                     .asText();
@@ -211,7 +211,7 @@ final class Examination {
     }
 
     private List<JsonNode> ask(String query) throws ClientFailure, InterruptedException {
-        return node.rowsWithin(query, PATIENCE);
+        return node.rowsWithin(query, TIMEOUT);
     }
 
     private static List<Finding> plus(List<Finding> findings, Finding more) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 final class LakeArrival {
     private static final String OUTBOXES = "system.iceberg_outboxes";
     /** The timeout of the flush. The commit goes on after it, and the outbox shows its result. */
-    private static final Duration FLUSH_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
 
     private final QualifiedName table;
     private final NodeSession node;
@@ -76,7 +76,7 @@ final class LakeArrival {
     private boolean tryFlush() throws InterruptedException {
         try {
             node.rowsWithin("SYSTEM FLUSH OUTBOX " + (isGranted(node, "CLUSTER ON *.*") ? "ON CLUSTER default " : "")
-                    + SqlText.name(table), FLUSH_PATIENCE);
+                    + SqlText.name(table), FLUSH_TIMEOUT);
             return true;
         } catch (ClientFailure e) {
             progress.println("The commit is not done yet: " + TextTable.oneLine(String.valueOf(e.getMessage())));

@@ -22,15 +22,15 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
     private static final Duration PAUSE = Duration.ofMillis(250);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
 
-    void run(Duration patience) throws ClientFailure, InterruptedException {
+    void run(Duration maxWait) throws ClientFailure, InterruptedException {
         boolean expectsRows = !proposal.note("accepted").equals("0");
         if (!expectsRows && !proposal.of("rejected").isEmpty()) {
             throw new ClientFailure(
                     "Nothing was created, since the dry run gave no rows. Correct --format or --structure.");
         }
         create();
-        if (expectsRows && patience.isPositive()) {
-            awaitRows(patience);
+        if (expectsRows && maxWait.isPositive()) {
+            awaitRows(maxWait);
         }
         progress.println("\nTry:      millrace sql " + Stream
                 .concat(Stream.of(proposal.note("query")), node.connectionWords().stream())
@@ -83,17 +83,17 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
         };
     }
 
-    private void awaitRows(Duration patience) throws ClientFailure, InterruptedException {
+    private void awaitRows(Duration maxWait) throws ClientFailure, InterruptedException {
         progress.println("Waiting for the first rows. Ctrl-C leaves the pipeline running.");
         long startNs = System.nanoTime();
         Optional<ProposalScript.Row> lake = proposal.findStatement("lake");
         if (proposal.findStatement("table").isPresent()) {
-            await(this::rowsInTable, startNs, patience);
+            await(this::rowsInTable, startNs, maxWait);
         }
         if (lake.isPresent()) {
             Optional<LakeArrival> arrival = LakeArrival.of(nameOf(lake.get()), node, progress);
             if (arrival.isPresent()) {
-                await(arrival.get()::look, startNs, patience);
+                await(arrival.get()::look, startNs, maxWait);
             }
         }
     }
@@ -103,7 +103,7 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
         return rowCount == 0 ? new Arrival.NotRead() : new Arrival.Done(rowCount + " rows have arrived");
     }
 
-    private void await(Arrival.Watch watch, long startNs, Duration patience)
+    private void await(Arrival.Watch watch, long startNs, Duration maxWait)
             throws ClientFailure, InterruptedException {
         Duration nextReport = Duration.ofNanos(System.nanoTime() - startNs).plus(REPORT_INTERVAL);
         while (true) {
@@ -113,9 +113,9 @@ record PipelineStart(ProposalScript proposal, NodeSession node, PrintStream prog
                 progress.printf(Locale.ROOT, "%s after %.1f s.%n", what, waited.toMillis() / 1000.0);
                 return;
             }
-            if (waited.compareTo(patience) >= 0) {
+            if (waited.compareTo(maxWait) >= 0) {
                 throw new ClientFailure(
-                        "The pipeline is created, but no row has arrived within " + patience.toSeconds() + " s."
+                        "The pipeline is created, but no row has arrived within " + maxWait.toSeconds() + " s."
                                 + cause(arrival) + " Run millrace doctor to see why.");
             }
             if (waited.compareTo(nextReport) >= 0) {

@@ -41,7 +41,7 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
     /** How long a cancelled statement may hold the session before the next one gives up. */
-    private static final Duration LOCKED_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration LOCKED_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LOCKED_PAUSE = Duration.ofMillis(100);
     private static final String SESSION_NOT_FOUND = "372";
     private static final String SESSION_IS_LOCKED = "373";
@@ -90,7 +90,7 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
             throws ClientFailure, InterruptedException {
         cancelled = false;
         long startNs = System.nanoTime();
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, LOCKED_PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, LOCKED_TIMEOUT);
         while (true) {
             HttpResponse<InputStream> response = open(options.switches().compresses() ? body.compressed() : body,
                     queryId, format);

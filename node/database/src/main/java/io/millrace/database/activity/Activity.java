@@ -125,7 +125,7 @@ public final class Activity {
                 : running.values()
                         .stream()
                         .filter(each -> each.facts().partOf().isEmpty()
-                                && each.facts().client().door() != ClientFacts.Door.LOCAL
+                                && each.facts().client().door() != ClientFacts.Interface.LOCAL
                                 && each.facts().user().equals(user))
                         .count();
         if (maxOfUser > 0 && ofUser >= maxOfUser) {

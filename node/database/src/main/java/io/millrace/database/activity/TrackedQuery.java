@@ -80,7 +80,7 @@ public final class TrackedQuery {
         }
         // KILL is exempt, so that an operator can free a slot. A fragment's query is admitted already, and must not wait for itself.
         boolean isKill = parsed != null && parsed.statement() instanceof Statement.Kill;
-        boolean isFree = initial.isPresent() || request.session().client().door() == ClientFacts.Door.LOCAL
+        boolean isFree = initial.isPresent() || request.session().client().door() == ClientFacts.Interface.LOCAL
                 || (parsed != null && Exemptions.makesRoom(parsed.statement(), settings));
         activity.add(query,
                 isKill || initial.isPresent() ? 0 : settings.get(QuerySettings.MAX_CONCURRENT_QUERIES_FOR_ALL_USERS),

@@ -35,7 +35,7 @@ public final class AuditTrail {
     private final Map<Caller, Long> recent = new ConcurrentHashMap<>();
     private volatile boolean isFailing;
 
-    private record Caller(String user, String method, ClientFacts.Door door, InetAddress address) {}
+    private record Caller(String user, String method, ClientFacts.Interface door, InetAddress address) {}
 
     /** A request of a user. The action is a statement without its secrets, or a method of the admin RPC with its arguments. */
     public record Act(String user, ClientFacts client, String queryId, String database, String action) {}
@@ -61,7 +61,7 @@ public final class AuditTrail {
      * @param method such as {@code password}, {@code no_password}, {@code ssl_certificate} or {@code jwt}
      */
     public void login(String user, String method, ClientFacts client) {
-        if (client.door() != ClientFacts.Door.TCP) {
+        if (client.door() != ClientFacts.Interface.TCP) {
             if (recent.size() > MAX_RECENT) {
                 recent.clear();
             }

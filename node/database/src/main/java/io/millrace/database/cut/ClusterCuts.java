@@ -34,7 +34,7 @@ import java.util.function.Function;
 
 /** Takes cuts of the whole cluster, with this node as the coordinator. For any thread. */
 public final class ClusterCuts implements Cuts {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final LiveTables live;
     private final TableServices services;
@@ -53,12 +53,12 @@ public final class ClusterCuts implements Cuts {
     @Override
     public Cut take(Function<Catalog, Set<UUID>> tables, Runnable checkCancelled) {
         return Retry.doubling(Duration.ofMillis(10), Duration.ofSeconds(1))
-                .call(Deadline.after(storage.ticker(), PATIENCE), List.of(RetriableException.class),
+                .call(Deadline.after(storage.ticker(), TIMEOUT), List.of(RetriableException.class),
                         () -> attempt(tables, checkCancelled),
                         (last, _) -> new UserException(
                                 last instanceof NotConnectedException ? ErrorCode.NO_ZOOKEEPER
                                         : ErrorCode.CANNOT_BACKUP_TABLE,
-                                "Cannot get the tables of one instant; gave up after " + PATIENCE.toSeconds() + " s: "
+                                "Cannot get the tables of one instant; gave up after " + TIMEOUT.toSeconds() + " s: "
                                         + last.getMessage(),
                                 last));
     }

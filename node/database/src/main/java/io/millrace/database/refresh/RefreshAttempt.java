@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /** Steps 2 to 4 of one refresh. One thread runs it; any thread may cancel it or read its counts. */
 final class RefreshAttempt {
     private static final Logger LOG = LoggerFactory.getLogger(RefreshAttempt.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long FETCH_TIME_MS = 10_000;
 
     /** Sends the transaction of step 3 with these operations. Returns false if the claim has ended. */
@@ -110,7 +110,7 @@ final class RefreshAttempt {
             if (isSwap) {
                 shared.storage().replicas().find(target.uuid()).ifPresent(this::awaitPeers);
             }
-            long lastOldIndex = merges.map(table -> table.sync(PATIENCE)).orElse(0L);
+            long lastOldIndex = merges.map(table -> table.sync(TIMEOUT)).orElse(0L);
             if (!send(commit, insert, target)) { // step 3
                 return false;
             }
@@ -119,7 +119,7 @@ final class RefreshAttempt {
                 insert.committed(deadline()); // step 4
                 if (isSwap) {
                     merges.ifPresent(table -> table.drops()
-                            .forgetPartition(Optional.empty(), lastOldIndex, List.of(), PATIENCE));
+                            .forgetPartition(Optional.empty(), lastOldIndex, List.of(), TIMEOUT));
                 }
                 failpoints.reach(RefreshFailpoints.AFTER_APPLY);
             } catch (RetriableException | TableGoneException | UserException e) {
@@ -176,6 +176,6 @@ final class RefreshAttempt {
     }
 
     private Deadline deadline() {
-        return Deadline.after(shared.node().ticker(), PATIENCE);
+        return Deadline.after(shared.node().ticker(), TIMEOUT);
     }
 }

@@ -3,19 +3,19 @@ package io.millrace.database.session;
 import java.net.InetAddress;
 
 /** Who sends statements, for {@code system.processes} and {@code query_log}. The strings are as the client sent them, or empty. */
-public record ClientFacts(Door door, InetAddress address, String name, String osUser, String hostName,
+public record ClientFacts(Interface door, InetAddress address, String name, String osUser, String hostName,
         String userAgent, String quotaKey, String forwardedFor) {
     /** The node itself. */
-    public static final ClientFacts LOCAL = new ClientFacts(Door.LOCAL, InetAddress.getLoopbackAddress(), "", "", "",
+    public static final ClientFacts LOCAL = new ClientFacts(Interface.LOCAL, InetAddress.getLoopbackAddress(), "", "", "",
             "");
 
     /** The interface through which statements arrive. */
-    public enum Door {
+    public enum Interface {
         TCP(1), HTTP(2), GRPC(3), LOCAL(6);
 
         private final int number;
 
-        Door(int number) {
+        Interface(int number) {
             this.number = number;
         }
 
@@ -26,10 +26,10 @@ public record ClientFacts(Door door, InetAddress address, String name, String os
     }
 
     public static ClientFacts http(InetAddress address, String userAgent) {
-        return new ClientFacts(Door.HTTP, address, "", "", "", userAgent);
+        return new ClientFacts(Interface.HTTP, address, "", "", "", userAgent);
     }
 
-    public ClientFacts(Door door, InetAddress address, String name, String osUser, String hostName, String userAgent) {
+    public ClientFacts(Interface door, InetAddress address, String name, String osUser, String hostName, String userAgent) {
         this(door, address, name, osUser, hostName, userAgent, "", "");
     }
 

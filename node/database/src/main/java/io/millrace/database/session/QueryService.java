@@ -63,9 +63,9 @@ public interface QueryService {
      *
      * @throws UserException UNKNOWN_DATABASE (81)
      */
-    default void requireDatabase(String name, Principal asker) {
+    default void requireDatabase(String name, Principal initiator) {
         if (!name.equals("default") && lacksDatabase(name)
-                && (asker.isUnrestricted() || principals().admit(asker).maySee(name))) {
+                && (initiator.isUnrestricted() || principals().admit(initiator).maySee(name))) {
             throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + name + " does not exist");
         }
     }

@@ -100,14 +100,14 @@ public final class StatementRunner implements QueryService {
         Principals principals = tables.principals();
         Principal admitted = principals.admit(request.principal());
         ClientFacts client = request.session().client();
-        if (client.door() != ClientFacts.Door.LOCAL) { // a forwarded statement was counted on the node that received it
+        if (client.door() != ClientFacts.Interface.LOCAL) { // a forwarded statement was counted on the node that received it
             life.chargeTo(activity.quotas().open(principals::directory, admitted, client, config.get().zone()));
         }
         StatementSettings merged = new StatementSettings(principals.profiles(), admitted, request.session().settings());
         SentStatement text = read(request, merged, life);
         ParsedStatement parsed = text.parsed();
         SettingValues settings = merged.values();
-        if (client.door() == ClientFacts.Door.HTTP && !Exemptions.makesRoom(parsed.statement(), settings)) {
+        if (client.door() == ClientFacts.Interface.HTTP && !Exemptions.makesRoom(parsed.statement(), settings)) {
             life.occupy(sessions.take(admitted));
         }
         Principal principal = merged.principal();

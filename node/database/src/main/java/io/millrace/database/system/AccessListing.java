@@ -31,7 +31,7 @@ public record AccessListing(Principals principals, Supplier<List<ListedUser>> co
     public static final String STORED = "replicated";
 
     /** A user or role with what was granted to it. */
-    public record Holder(String name, boolean isRole, DirectGrants holdings, NameSet defaultRoles) {}
+    public record Holder(String name, boolean isRole, DirectGrants directGrants, NameSet defaultRoles) {}
 
     public Directory directory() {
         return principals.directory();
@@ -47,13 +47,13 @@ public record AccessListing(Principals principals, Supplier<List<ListedUser>> co
     public Stream<Holder> holdersShownTo(Principal viewer) {
         Stream<Holder> others = !viewer.may(Need.global(Privilege.SHOW_USERS)) ? Stream.empty()
                 : users().filter(user -> viewer.isNode() || !user.name().equals(viewer.user()))
-                        .map(user -> new Holder(user.name(), false, user.holdings(), user.defaultRoles()));
+                        .map(user -> new Holder(user.name(), false, user.directGrants(), user.defaultRoles()));
         boolean seesRoles = viewer.may(Need.global(Privilege.SHOW_ROLES));
         return Stream.concat(Stream.concat(self(viewer).stream(), others).sorted(Comparator.comparing(Holder::name)),
                 directory().roles()
                         .values()
                         .filter(role -> seesRoles || viewer.rights().enabledRoles().contains(role.name()))
-                        .map(role -> new Holder(role.name(), true, role.holdings(), NameSet.ALL)));
+                        .map(role -> new Holder(role.name(), true, role.directGrants(), NameSet.ALL)));
     }
 
     /** The viewer as it has logged in: a token adds roles, and may be the only record of the user. */
@@ -63,7 +63,7 @@ public record AccessListing(Principals principals, Supplier<List<ListedUser>> co
         }
         DirectGrants own = switch (viewer.identity()) {
             case Identity.Configured user -> DirectGrants.NONE.with(user.grants());
-            case Identity.Stored user -> directory().user(user).map(StoredUser::holdings).orElse(DirectGrants.NONE);
+            case Identity.Stored user -> directory().user(user).map(StoredUser::directGrants).orElse(DirectGrants.NONE);
             case Identity.Token _,Identity.Node _ -> DirectGrants.NONE;
         };
         Map<String, Boolean> roles = new TreeMap<>(own.roles());

@@ -130,7 +130,7 @@ public final class AccessTables {
                 is_wildcard UInt8
                 """.formatted(PRIVILEGE_TYPE), (sink, scan) -> all.holdersShownTo(scan.viewer()).forEach(holder -> {
             scan.context().checkRunning();
-            GrantListing.lines(holder.holdings().grants()).forEach(line -> addGrants(sink, holder, line));
+            GrantListing.lines(holder.directGrants().grants()).forEach(line -> addGrants(sink, holder, line));
         }));
     }
 
@@ -160,7 +160,7 @@ public final class AccessTables {
     }
 
     private void addRoles(RowSink sink, Holder holder) {
-        holder.holdings()
+        holder.directGrants()
                 .roles()
                 .forEach((name, withAdminOption) -> all.directory()
                         .roles()

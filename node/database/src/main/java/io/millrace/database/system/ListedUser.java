@@ -14,7 +14,7 @@ import java.util.UUID;
 
 /** What may be shown of a user, whether SQL or the configuration has made it. It has no password and no hash. */
 public record ListedUser(UUID id, String name, String storage, List<Login> logins, List<Host> hosts,
-        NameSet defaultRoles, String defaultDatabase, NameSet grantees, ProfileElements settings, DirectGrants holdings) {
+        NameSet defaultRoles, String defaultDatabase, NameSet grantees, ProfileElements settings, DirectGrants directGrants) {
     public ListedUser {
         logins = List.copyOf(logins);
         hosts = List.copyOf(hosts);
@@ -39,6 +39,6 @@ public record ListedUser(UUID id, String name, String storage, List<Login> login
     static ListedUser of(StoredUser user) {
         return new ListedUser(user.id(), user.name(), AccessListing.STORED,
                 user.methods().stream().map(Login::of).toList(), user.hosts(), user.defaultRoles(),
-                user.defaultDatabase(), user.grantees(), user.settings(), user.holdings());
+                user.defaultDatabase(), user.grantees(), user.settings(), user.directGrants());
     }
 }

@@ -42,7 +42,7 @@ public record StorageNames(TableEntry table, StoragePolicies configured) {
     }
 
     /** The disk for rows that the table gets from a backup, another shard or another table. */
-    public TargetDisk landing() {
+    public TargetDisk targetDisk() {
         return new TargetDisk(policy().stream()
                 .flatMap(policy -> policy.disks().stream())
                 .flatMap(disk -> disk.cold().stream())

@@ -17,7 +17,7 @@ import org.apache.iceberg.TableMetadata;
 /** The versions of the one table that was opened, whatever takes its place later. */
 record KnownTable(TableVersions versions, String uuid) {
     private static final int FORMAT_VERSION = 2;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     static KnownTable find(TableVersions versions) {
         return new KnownTable(versions, existing(versions).uuid());
@@ -50,7 +50,7 @@ record KnownTable(TableVersions versions, String uuid) {
      * @param step returns nothing after a conflict
      */
     <T> T change(Function<TableMetadata, Optional<T>> step) {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         Retry retry = Retry.withJitter(Duration.ofMillis(20), Duration.ofSeconds(2), ThreadLocalRandom.current());
         do {
             Optional<T> result = step.apply(current());

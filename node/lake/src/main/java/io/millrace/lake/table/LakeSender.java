@@ -6,7 +6,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.table.outbox.OutboxQueue;
-import io.millrace.database.table.outbox.OutboxQueue.Parcel;
+import io.millrace.database.table.outbox.OutboxQueue.OutboxPart;
 import io.millrace.database.table.outbox.OutboxSender;
 import io.millrace.lake.api.LakeAppend;
 import io.millrace.lake.api.LakeProgress;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class LakeSender implements OutboxSender {
     private static final Logger LOG = LoggerFactory.getLogger(LakeSender.class);
     /** These two limits let a catch-up commit be large, but keep it bounded. */
-    private static final int COMMIT_PARCELS = 50_000;
+    private static final int COMMIT_PARTS = 50_000;
     private static final long COMMIT_BYTES = 1L << 30;
     private static final Duration UPKEEP_INTERVAL = Duration.ofMinutes(10);
 
@@ -65,7 +65,7 @@ final class LakeSender implements OutboxSender {
     @Override
     public boolean doWork() {
         try {
-            return queue.first(1).stream().anyMatch(Parcel::isHere) && advance();
+            return queue.first(1).stream().anyMatch(OutboxPart::isHere) && advance();
         } catch (RuntimeException | Error e) {
             disconnect();
             throw e;
@@ -88,7 +88,7 @@ final class LakeSender implements OutboxSender {
             disconnect();
             return true;
         }
-        List<Parcel> batch = readable(queue.batch(COMMIT_PARCELS, COMMIT_BYTES));
+        List<OutboxPart> batch = readable(queue.batch(COMMIT_PARTS, COMMIT_BYTES));
         if (batch.isEmpty()) {
             disconnect();
             return false;
@@ -114,21 +114,21 @@ final class LakeSender implements OutboxSender {
     }
 
     /** The values of a column that this node does not know yet would be lost. */
-    private List<Parcel> readable(List<Parcel> batch) {
+    private List<OutboxPart> readable(List<OutboxPart> batch) {
         int version = target.layout().schemaVersion();
         if (!batch.isEmpty() && batch.getFirst().schemaVersion() > version) {
             throw new RetriableException("this node has not applied the last ALTER of the table yet");
         }
-        return batch.stream().takeWhile(parcel -> parcel.schemaVersion() <= version).toList();
+        return batch.stream().takeWhile(outboxPart -> outboxPart.schemaVersion() <= version).toList();
     }
 
-    private void send(List<Parcel> batch, LakeAppend append) {
-        Iterator<Parcel> parcels = batch.iterator();
-        Parcel last;
+    private void send(List<OutboxPart> batch, LakeAppend append) {
+        Iterator<OutboxPart> outboxParts = batch.iterator();
+        OutboxPart last;
         do {
-            last = parcels.next();
+            last = outboxParts.next();
             queue.read(last, target.layout().columns(), append::write); // step 2
-        } while (parcels.hasNext() && !append.isFull());
+        } while (outboxParts.hasNext() && !append.isFull());
         failpoints.reach(IcebergFailpoints.AFTER_WRITE);
         switch (append.commit(new LakeProgress(last.index(), last.mark()))) { // step 3
             case LakeAppend.Committed commit -> target.committed(commit);

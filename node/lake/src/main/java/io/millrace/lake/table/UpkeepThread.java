@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 final class UpkeepThread {
     private static final Logger LOG = LoggerFactory.getLogger(UpkeepThread.class);
     /** The stop timeout. Twice this is less than the time that an outbox waits for its sender. */
-    private static final Duration STOP_PATIENCE = Duration.ofMillis(500);
+    private static final Duration STOP_TIMEOUT = Duration.ofMillis(500);
 
     private final Threads threads;
     private volatile @Nullable Task running;
@@ -45,9 +45,9 @@ final class UpkeepThread {
             return;
         }
         try {
-            if (!last.join(STOP_PATIENCE)) {
+            if (!last.join(STOP_TIMEOUT)) {
                 last.interrupt();
-                var _ = last.join(STOP_PATIENCE);
+                var _ = last.join(STOP_TIMEOUT);
             }
         } catch (InterruptedException e) {
             last.interrupt();

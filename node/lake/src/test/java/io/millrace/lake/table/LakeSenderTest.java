@@ -8,7 +8,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.table.outbox.OutboxQueue;
-import io.millrace.database.table.outbox.OutboxQueue.Parcel;
+import io.millrace.database.table.outbox.OutboxQueue.OutboxPart;
 import io.millrace.lake.api.LakeAppend;
 import io.millrace.lake.api.LakeProgress;
 import io.millrace.lake.api.LakeSources;
@@ -138,7 +138,7 @@ final class LakeSenderTest {
         private final class Replica implements OutboxQueue, LakeSender.Target {
             private final LakeSender sender = new LakeSender(this, "id", this, new UpkeepThread(Threads.PLATFORM),
                     Ticker.SYSTEM, Model.this::reach);
-            private List<Parcel> seen = List.of();
+            private List<OutboxPart> seen = List.of();
             private int knownVersion;
             private boolean isWorking;
 
@@ -156,29 +156,29 @@ final class LakeSenderTest {
 
             void follow() {
                 seen = outbox.stream()
-                        .map(index -> new Parcel(index, "m" + index, 10_000,
+                        .map(index -> new OutboxPart(index, "m" + index, 10_000,
                                 flaw == Flaw.HIDES_VERSIONS ? 0 : inserted.get(index.intValue()).width() - 1,
                                 isCalm || random.nextInt(8) > 0))
-                        .filter(parcel -> parcel.isHere() || flaw != Flaw.HIDES_MISSING_PARCELS)
+                        .filter(outboxPart -> outboxPart.isHere() || flaw != Flaw.HIDES_MISSING_PARCELS)
                         .toList();
             }
 
             @Override
-            public List<Parcel> first(int most) {
+            public List<OutboxPart> first(int most) {
                 return seen.stream().limit(most).toList();
             }
 
             @Override
-            public Optional<Parcel> lastUpTo(long index) {
-                return seen.reversed().stream().filter(parcel -> parcel.index() <= index).findFirst();
+            public Optional<OutboxPart> lastUpTo(long index) {
+                return seen.reversed().stream().filter(outboxPart -> outboxPart.index() <= index).findFirst();
             }
 
             @Override
-            public void read(Parcel parcel, List<TableColumn> columns, Consumer<Block> to) {
-                assertThat(parcel.isHere()).isTrue();
-                int width = Math.min(columns.size(), inserted.get((int) parcel.index()).width());
+            public void read(OutboxPart outboxPart, List<TableColumn> columns, Consumer<Block> to) {
+                assertThat(outboxPart.isHere()).isTrue();
+                int width = Math.min(columns.size(), inserted.get((int) outboxPart.index()).width());
                 to.accept(new Block(new TableLayout(0, columns.subList(0, width), List.of()).schema(),
-                        Collections.nCopies(width, new LongColumn(new long[] {parcel.index()}, 0, 1)), 1));
+                        Collections.nCopies(width, new LongColumn(new long[] {outboxPart.index()}, 0, 1)), 1));
             }
 
             @Override

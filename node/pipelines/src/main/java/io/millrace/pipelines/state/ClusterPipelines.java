@@ -27,10 +27,10 @@ import java.util.stream.Collectors;
 /** The pipelines of the whole cluster, as this node finds them. Any thread. */
 public final class ClusterPipelines {
     private static final Service<AllTables, NodeShares> SHARES = new Service<>("pipelines",
-            BinaryCodec.of(AllTables.class), NodeShares.CODEC, NodePoll.PATIENCE);
+            BinaryCodec.of(AllTables.class), NodeShares.CODEC, NodePoll.TIMEOUT);
     private static final Service<List<UUID>, List<Trace>> HISTORY = new Service<>("pipeline-history",
             new SequenceCodec<>((table, out) -> out.text(table.toString()), in -> UUID.fromString(in.text())),
-            new SequenceCodec<>(Trace::write, Trace::read), NodePoll.PATIENCE);
+            new SequenceCodec<>(Trace::write, Trace::read), NodePoll.TIMEOUT);
 
     private final NodeFacts node;
     private final LiveTables tables;

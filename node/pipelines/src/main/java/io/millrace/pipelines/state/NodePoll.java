@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 record NodePoll<T>(List<T> answers, List<String> away) {
     private static final Logger LOG = LoggerFactory.getLogger(NodePoll.class);
     /** The timeout for each poll: a page that lacks one node is better than a late page. */
-    static final Duration PATIENCE = Duration.ofSeconds(2);
+    static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     NodePoll {
         answers = List.copyOf(answers);
@@ -41,7 +41,7 @@ record NodePoll<T>(List<T> answers, List<String> away) {
                 .flatMap(shard -> shard.nodes().stream())
                 .filter(node -> !node.name().equals(storage.nodeName()))
                 .toList();
-        Deadline deadline = Deadline.after(storage.ticker(), PATIENCE);
+        Deadline deadline = Deadline.after(storage.ticker(), TIMEOUT);
         try (FanOut<Q, T> calls = new FanOut<>(service, storage.calls(), NodePoll::checkInterrupt,
                 (node, e) -> LOG.debug("Node {} counts as away: {}", node, e.getMessage()))) {
             calls.open(others.stream().flatMap(node -> node.live().stream()).toList(), _ -> question);

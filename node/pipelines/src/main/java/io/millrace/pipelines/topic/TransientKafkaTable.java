@@ -105,19 +105,19 @@ final class TransientKafkaTable {
     }
 
     /** @throws UserException unless the asker could give a table these brokers, this login and this registry */
-    void requireRights(RequestScope asking) {
-        QueryContext context = asking.context();
-        EngineNeeds.reachTopic(create.storage(), asking);
+    void requireRights(RequestScope scope) {
+        QueryContext context = scope.context();
+        EngineNeeds.reachTopic(create.storage(), scope);
         if (context.principal().isReadOnly() || context.settings().get(QuerySettings.READONLY) != 0) {
             throw new UserException(ErrorCode.READONLY,
                     "Cannot look into Kafka in readonly mode, which includes HTTP GET:"
                             + " the node would connect to brokers that the statement chooses");
         }
         if (!context.settings().get(QuerySettings.ALLOW_NAMED_COLLECTION_OVERRIDE_BY_DEFAULT)) {
-            CollectionArguments.requireOverridable(create, asking.collections().get());
+            CollectionArguments.requireOverridable(create, scope.collections().get());
         }
         KafkaSettingNames.require(KafkaSettingNames.of(entry()));
-        new LentCredentials(services).check(context.principal(), entry(), asking.catalog());
+        new LentCredentials(services).check(context.principal(), entry(), scope.catalog());
     }
 
     /** The keys that its named collection does not let it override. */

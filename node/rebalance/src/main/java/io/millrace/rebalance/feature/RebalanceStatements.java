@@ -35,14 +35,14 @@ record RebalanceStatements(Rebalancer rebalancer) {
         OptionalLong rate = settings.containsKey(RebalanceClause.RATE)
                 ? OptionalLong.of(rateOf(settings.get(RebalanceClause.RATE)))
                 : OptionalLong.empty();
-        Rebalancer.Wish wish = new Rebalancer.Wish(Set.copyOf(clause.removedShards()), Set.copyOf(clause.keptShards()),
+        Rebalancer.Request wanted = new Rebalancer.Request(Set.copyOf(clause.removedShards()), Set.copyOf(clause.keptShards()),
                 clause.tables().stream().map(call::fullName).toList());
         String dryRun = settings.getOrDefault(RebalanceClause.DRY_RUN, "0");
         if (SettingType.BOOL.canonical(RebalanceClause.DRY_RUN, dryRun).equals("1")) {
-            return call.texts(PLAN_COLUMNS, rowsOf(rebalancer.plan(wish, call.context()::checkRunning)));
+            return call.texts(PLAN_COLUMNS, rowsOf(rebalancer.plan(wanted, call.context()::checkRunning)));
         }
-        RebalanceJob job = rebalancer.start(wish, rate);
-        LOG.info("rebalance started by a statement at {} bytes a second: {}", job.bytesPerSecond(), wish);
+        RebalanceJob job = rebalancer.start(wanted, rate);
+        LOG.info("rebalance started by a statement at {} bytes a second: {}", job.bytesPerSecond(), wanted);
         return call.done();
     }
 

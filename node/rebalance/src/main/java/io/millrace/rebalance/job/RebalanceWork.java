@@ -61,7 +61,7 @@ import java.util.stream.Collectors;
 /** What a node does for the runner, on the thread of the call. Stateless. */
 public record RebalanceWork(LiveTables tables, TableServices services, Supplier<Catalog> catalog,
         QueryResources resources, LiveMoves moves) {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /** For the runner's permission to send more. A low rate makes that wait long; a dead runner breaks the call. */
     private static final Duration LONGEST_HOLD = Duration.ofDays(1);
 
@@ -124,12 +124,12 @@ public record RebalanceWork(LiveTables tables, TableServices services, Supplier<
             return new TableShare(tables.find(table.uuid()).flatMap(TableSource::exactRowCount).orElse(0L), 0, 0, 0,
                     false);
         }
-        return shareOf(table.uuid(), new StorageNames(table, storage().policies()).landing());
+        return shareOf(table.uuid(), new StorageNames(table, storage().policies()).targetDisk());
     }
 
     /** By the log, so parts that this node has not fetched yet count too. */
-    private TableShare shareOf(UUID table, TargetDisk landing) {
-        storage().merging().merges().find(table).orElseThrow(RebalanceWork::gone).sync(PATIENCE);
+    private TableShare shareOf(UUID table, TargetDisk targetDisk) {
+        storage().merging().merges().find(table).orElseThrow(RebalanceWork::gone).sync(TIMEOUT);
         TableReplica replica = storage().replicas().find(table).orElseThrow(RebalanceWork::gone);
         boolean isMutating = isMutating(replica); // first: when a mutation is over, its rows are gone
         List<PartFact> parts = replica.storage()
@@ -146,7 +146,7 @@ public record RebalanceWork(LiveTables tables, TableServices services, Supplier<
         long coldBytes = parts.stream().filter(PartFact::isCold).mapToLong(PartFact::sizeBytes).sum();
         return parts.isEmpty() ? new TableShare(0, 0, 0, 0, isMutating)
                 : new TableShare(parts.stream().mapToLong(PartFact::rowCount).sum(), sizes.getSum(), sizes.getMin(),
-                        sizes.getMax(), isMutating, landing.keepsCold() ? coldBytes : 0);
+                        sizes.getMax(), isMutating, targetDisk.keepsCold() ? coldBytes : 0);
     }
 
     private static boolean isMutating(TableReplica replica) {
@@ -199,7 +199,7 @@ public record RebalanceWork(LiveTables tables, TableServices services, Supplier<
         if (storage().topologies().fresh().own().state() != ShardState.LEAVING) {
             throw new RetriableException("the shard of node " + storage().nodeName() + " is not leaving");
         }
-        var _ = storage().context().fence().settle(Optional::empty, Deadline.after(storage().ticker(), PATIENCE));
+        var _ = storage().context().fence().settle(Optional::empty, Deadline.after(storage().ticker(), TIMEOUT));
         return new RebalanceMessages.Sealed();
     }
 }

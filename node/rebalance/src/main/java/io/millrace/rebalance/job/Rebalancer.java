@@ -63,8 +63,8 @@ public final class Rebalancer implements AutoCloseable {
      * @param kept    leaving or removed shards that are to stay after all
      * @param tables  empty for all
      */
-    public record Wish(Set<String> removed, Set<String> kept, List<QualifiedName> tables) {
-        public Wish {
+    public record Request(Set<String> removed, Set<String> kept, List<QualifiedName> tables) {
+        public Request {
             removed = Set.copyOf(removed);
             kept = Set.copyOf(kept);
             tables = List.copyOf(tables);
@@ -110,10 +110,10 @@ public final class Rebalancer implements AutoCloseable {
      * @param checkCancelled runs several times a second, and throws to give up
      * @throws RetriableException a shard does not answer
      */
-    public RebalancePlan plan(Wish wish, Runnable checkCancelled) {
+    public RebalancePlan plan(Request wanted, Runnable checkCancelled) {
         requireReady();
         Deadline deadline = Deadline.after(storage.ticker(), PLAN_TIMEOUT);
-        return site.plan(tablesOf(wish), shardsAfter(wish), wish::isLeaving, _ -> {
+        return site.plan(tablesOf(wanted), shardsAfter(wanted), wanted::isLeaving, _ -> {
             checkCancelled.run();
             if (deadline.isPassed()) {
                 throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
@@ -132,12 +132,12 @@ public final class Rebalancer implements AutoCloseable {
      *
      * @param bytesPerSecond 0 for no limit
      */
-    public RebalanceJob start(Wish wish, OptionalLong bytesPerSecond) {
+    public RebalanceJob start(Request wanted, OptionalLong bytesPerSecond) {
         requireReady();
-        List<UUID> tables = tablesOf(wish);
-        List<Shard> shards = shardsAfter(wish);
+        List<UUID> tables = tablesOf(wanted);
+        List<Shard> shards = shardsAfter(wanted);
         List<Shard> changing = shards.stream()
-                .filter(shard -> wish.isLeaving(shard) != (shard.state() == ShardState.LEAVING))
+                .filter(shard -> wanted.isLeaving(shard) != (shard.state() == ShardState.LEAVING))
                 .toList();
         if (znode.read()
                 .filter(RebalanceJob::isRunning)
@@ -148,10 +148,10 @@ public final class Rebalancer implements AutoCloseable {
         }
         // Those that stay go first, so that some shard takes new rows at all times.
         changing.stream()
-                .filter(shard -> !wish.isLeaving(shard))
+                .filter(shard -> !wanted.isLeaving(shard))
                 .forEach(shard -> storage.topologies().setState(shard.name(), ShardState.ACTIVE));
         changing.stream()
-                .filter(wish::isLeaving)
+                .filter(wanted::isLeaving)
                 .forEach(shard -> storage.topologies().setState(shard.name(), ShardState.LEAVING));
         RebalanceJob fresh = new RebalanceJob(UUID.randomUUID().toString(), State.RUNNING, context.clock().millis(),
                 bytesPerSecond.orElse(DEFAULT_BYTES_PER_SECOND), tables, Progress.NONE);
@@ -187,12 +187,12 @@ public final class Rebalancer implements AutoCloseable {
         site.requireUpgraded();
     }
 
-    private List<UUID> tablesOf(Wish wish) {
-        if (!wish.tables().isEmpty() && !wish.removed().isEmpty()) {
+    private List<UUID> tablesOf(Request wanted) {
+        if (!wanted.tables().isEmpty() && !wanted.removed().isEmpty()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "A shard is emptied of all tables, so name either tables or shards to remove");
         }
-        List<TableEntry> named = wish.tables().stream().map(catalog.get()::require).toList();
+        List<TableEntry> named = wanted.tables().stream().map(catalog.get()::require).toList();
         named.stream().filter(table -> table.kind() != TableKind.MERGE_TREE).findFirst().ifPresent(table -> {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Table " + table.name() + " has the engine " + table.engineName()
@@ -201,22 +201,22 @@ public final class Rebalancer implements AutoCloseable {
         return named.stream().map(TableEntry::uuid).toList();
     }
 
-    private List<Shard> shardsAfter(Wish wish) {
+    private List<Shard> shardsAfter(Request wanted) {
         Topology topology = storage.topologies().fresh();
         List<String> names = topology.withEmptied().map(Shard::name).toList();
-        for (String name : Stream.concat(wish.removed().stream(), wish.kept().stream()).toList()) {
+        for (String name : Stream.concat(wanted.removed().stream(), wanted.kept().stream()).toList()) {
             if (!names.contains(name)) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
                         "There is no shard '" + name + "'; the shards are " + String.join(", ", topology.names()));
             }
-            if (wish.removed().contains(name) && wish.kept().contains(name)) {
+            if (wanted.removed().contains(name) && wanted.kept().contains(name)) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Shard " + name + " cannot be both removed and kept");
             }
         }
         List<Shard> shards = topology.withEmptied()
-                .filter(shard -> topology.find(shard.name()).isPresent() || wish.kept().contains(shard.name()))
+                .filter(shard -> topology.find(shard.name()).isPresent() || wanted.kept().contains(shard.name()))
                 .toList();
-        if (shards.stream().allMatch(wish::isLeaving)) {
+        if (shards.stream().allMatch(wanted::isLeaving)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "At least one shard must stay");
         }
         return shards;

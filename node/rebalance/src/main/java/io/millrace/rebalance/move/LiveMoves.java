@@ -123,7 +123,7 @@ public final class LiveMoves {
         }
         return new OpenTable(entry, source,
                 new MovedTable(entry.name().toString(), source.replica(), merges, recipe,
-                        source.keys().get()::sortKey, new StorageNames(entry, storage.policies()).landing()));
+                        source.keys().get()::sortKey, new StorageNames(entry, storage.policies()).targetDisk()));
     }
 
     private RetriableException changed(TableEntry table) {

@@ -194,11 +194,11 @@ public record NodeConfig(
      * For tests.
      *
      * @param failpoints whether failpoints can be armed
-     * @param chores     log maintenance: how often logs are truncated and windows pruned, and what they leave
+     * @param maintenance     log maintenance: how often logs are truncated and windows pruned, and what they leave
      * @param armed      what is armed from the start, in the form of NAME=ACTION[@WHEN]; not checked here
      * @param storeQuotaBytes how large the store may become; a write beyond it fails as on a full disk
      */
-    public record Test(boolean failpoints, List<String> armed, MaintenanceLimits chores, long storeQuotaBytes) {
+    public record Test(boolean failpoints, List<String> armed, MaintenanceLimits maintenance, long storeQuotaBytes) {
         /** As in production. */
         public static final Test NONE = new Test(false, List.of(), MaintenanceLimits.DEFAULT, Long.MAX_VALUE);
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** What the node has learned from schema registries. An answer serves only callers with the same URL and password. Any thread. */
 final class Registries {
     /** How long a request may hold up consumers, counted from its start. */
-    private static final long CONSUMER_PATIENCE_NS = 500_000_000;
+    private static final long CONSUMER_TIMEOUT_NS = 500_000_000;
     /** How long consumers get the same failure without a new request. */
     private static final long FAILURE_KEPT_NS = 1_000_000_000;
 
@@ -61,7 +61,7 @@ final class Registries {
 
         void await() {
             try {
-                if (done.await(startNs + CONSUMER_PATIENCE_NS - System.nanoTime(), TimeUnit.NANOSECONDS)
+                if (done.await(startNs + CONSUMER_TIMEOUT_NS - System.nanoTime(), TimeUnit.NANOSECONDS)
                         && seenNs == null) {
                     seenNs = System.nanoTime();
                 }

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Holds statements while the node starts: each waits a while, then fails with what the node is waiting for. Any thread. */
 public final class AwaitedQueries implements QueryService {
-    private final Duration patience;
+    private final Duration maxWait;
     private final Signal changed = Threads.PLATFORM.newSignal();
     private volatile @Nullable QueryService service;
     private final Readiness readiness;
 
-    public AwaitedQueries(Duration patience, Readiness readiness) {
-        this.patience = patience;
+    public AwaitedQueries(Duration maxWait, Readiness readiness) {
+        this.maxWait = maxWait;
         this.readiness = readiness;
     }
 
@@ -53,7 +53,7 @@ public final class AwaitedQueries implements QueryService {
     }
 
     private QueryService awaitReady() {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, patience);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, maxWait);
         try {
             do {
                 long seen = changed.count();

@@ -47,7 +47,7 @@ public final class Readiness implements NodeHealth {
     /** The usual fetch delay: blocks come all the time, and each is here a moment after it was committed elsewhere. */
     private static final long USUAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final Duration PAUSE = Duration.ofMillis(20);
-    private static final Duration TABLE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Ticker ticker;
     private final IntSupplier toleratedParts;
@@ -70,7 +70,7 @@ public final class Readiness implements NodeHealth {
     public Readiness(Ticker ticker, IntSupplier toleratedParts) {
         this.ticker = ticker;
         this.toleratedParts = toleratedParts;
-        this.unopenedFor = Deadline.after(ticker, TABLE_PATIENCE);
+        this.unopenedFor = Deadline.after(ticker, TABLE_TIMEOUT);
     }
 
     /** Until the node has joined: why it has not. */
@@ -125,7 +125,7 @@ public final class Readiness implements NodeHealth {
      */
     public boolean learn(DdlLog ddl, CatalogHolder catalog, Replicas replicas, Deadline deadline,
             BooleanSupplier isStopping) {
-        unopenedFor = Deadline.after(ticker, TABLE_PATIENCE);
+        unopenedFor = Deadline.after(ticker, TABLE_TIMEOUT);
         while (!isLearned(ddl, catalog, replicas)) {
             if (isStuck || isStopping.getAsBoolean() || deadline.isPassed() || !deadline.sleep(PAUSE)) {
                 return false;
@@ -141,7 +141,7 @@ public final class Readiness implements NodeHealth {
             long last = ddl.lastIndex().orElse(DdlLog.START);
             long done = catalog.catalog().ddlIndex();
             if (done < last) {
-                unopenedFor = Deadline.after(ticker, TABLE_PATIENCE);
+                unopenedFor = Deadline.after(ticker, TABLE_TIMEOUT);
                 waitingFor = "the node is catching up with the cluster's table definitions: " + (done + 1) + " of "
                         + (last + 1) + " DDL statements applied";
                 return false;
@@ -173,7 +173,7 @@ public final class Readiness implements NodeHealth {
         }
         // A replica that has not compared its disk with the log may only seem to be at its end.
         boolean isRead = view.phase() != ReplicaPhase.REGISTERING && replica
-                .awaitApplied(replica.log().lastIndex().orElse(TableLog.START), Deadline.after(ticker, TABLE_PATIENCE));
+                .awaitApplied(replica.log().lastIndex().orElse(TableLog.START), Deadline.after(ticker, TABLE_TIMEOUT));
         String error = replica.view().lastError();
         if (!isRead && !error.isEmpty() && (view.phase() != ReplicaPhase.REGISTERING || unopenedFor.isPassed())) {
             isStuck = true;

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreWatch {
     /** RocksDB looks for room every five seconds. */
-    static final Duration RECOVERY_PATIENCE = Duration.ofMinutes(1);
+    static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final String ZOOKEEPER_FAILED = "the embedded ZooKeeper has stopped, as it does when its disk is full"
             + " or fails; the log has the cause";
@@ -88,7 +88,7 @@ public final class StoreWatch {
         if (!hasRoom.getAsBoolean()) {
             recovery = null;
         } else if (recovery == null) {
-            recovery = Deadline.after(ticker, RECOVERY_PATIENCE);
+            recovery = Deadline.after(ticker, RECOVERY_TIMEOUT);
         } else if (recovery.isPassed()) {
             end.diskFailed("its store takes no more writes, although the disk has room again", full);
         }

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  */
 final class PasswordThrottle {
     static final int MAX_WAITING = 256;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final WrongPasswords wrong;
     /** The newest first. Guarded by this, as is the next. */
@@ -38,7 +38,7 @@ final class PasswordThrottle {
     <T> T during(String name, InetAddress from, Supplier<T> comparison) {
         Waiter waiter = new Waiter(WrongPasswords.keyOf(name), WrongPasswords.keyOf(from), new CompletableFuture<>());
         enter(waiter);
-        if (!waiter.turn().completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join()) {
+        if (!waiter.turn().completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join()) {
             leave(waiter);
             throw new UserException(ErrorCode.TOO_MANY_SIMULTANEOUS_QUERIES,
                     "Too many passwords are being compared at the moment. Try again");

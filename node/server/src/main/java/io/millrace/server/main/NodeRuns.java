@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeRuns {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuns.class);
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final ConfigInForce inForce;
     private final MeterList meters;
@@ -111,7 +111,7 @@ final class NodeRuns {
         restarts.release();
         startup.interrupt();
         try {
-            startup.join(STOP_PATIENCE);
+            startup.join(STOP_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -61,8 +61,8 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
-    private static final Duration STATEMENT_PATIENCE = Duration.ofSeconds(30);
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(25);
+    private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(25);
 
     private final ConfigInForce inForce;
     private final Readiness readiness;
@@ -114,7 +114,7 @@ final class NodeServer implements AutoCloseable {
             ProcessGauges.showIn(meters, path);
             store.showIn(meters);
             Readiness readiness = new Readiness(Ticker.SYSTEM, () -> inForce.get().availability().toleratedParts());
-            AwaitedQueries queries = new AwaitedQueries(STATEMENT_PATIENCE, readiness);
+            AwaitedQueries queries = new AwaitedQueries(STATEMENT_TIMEOUT, readiness);
             IssuerPages issuer = IssuerPages.overHttp(config.tls().client());
             IssuedTokens tokens = new IssuedTokens(() -> inForce.get().oidc(), issuer, InstantSource.system());
             WebConsole console = new WebConsole(() -> inForce.get().hasConsole(),
@@ -155,10 +155,10 @@ final class NodeServer implements AutoCloseable {
             started.keep(tcp);
             Map<String, Integer> sqlPorts = new HashMap<>(http.ports());
             sqlPorts.putAll(tcp.ports());
-            NodeWiring.Doors doors = new NodeWiring.Doors(authentication, sqlPorts, queries, armed);
+            NodeWiring.Endpoints endpoints = new NodeWiring.Endpoints(authentication, sqlPorts, queries, armed);
             NodeRuns runs = new NodeRuns(inForce, meters, readiness, queries);
             Consumer<StartedComponents> run = pieces -> new NodeWiring(new Startup(inForce, inForce.get(), store,
-                    certificates, meters, failpoints, readiness, end, pieces, runs, audit, loops), doors, schemas, features)
+                    certificates, meters, failpoints, readiness, end, pieces, runs, audit, loops), endpoints, schemas, features)
                     .start(servers, installationId, initial);
             return new NodeServer(inForce, readiness, http, tcp, started, runs, Thread.ofPlatform()
                     .daemon()
@@ -226,7 +226,7 @@ final class NodeServer implements AutoCloseable {
     /** How long {@link #handOver} and {@link #close} may take. */
     Duration closeTimeout() {
         Availability availability = inForce.get().availability();
-        return availability.handover().plus(availability.unfinished()).plus(CLOSE_PATIENCE);
+        return availability.handover().plus(availability.unfinished()).plus(CLOSE_TIMEOUT);
     }
 
     /** Before {@link #close}, if the node is healthy: reports not ready, and serves until load balancers stop using it. */

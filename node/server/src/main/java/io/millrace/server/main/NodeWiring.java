@@ -58,12 +58,12 @@ import org.slf4j.LoggerFactory;
 final class NodeWiring {
     private static final Logger LOG = LoggerFactory.getLogger(NodeWiring.class);
     /** The timeout for a new node to open all tables that it finds in the DDL log, and to apply their logs. */
-    private static final Duration LEARNING_PATIENCE = Duration.ofMinutes(5);
+    private static final Duration LEARNING_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration LEARNING_PAUSE = Duration.ofSeconds(1);
 
     private final Startup start;
     private final NodeConfig config;
-    private final Doors doors;
+    private final Endpoints endpoints;
     private final NodeSchemas schemas;
     private final List<Feature> features;
     private final Ticker ticker = Ticker.SYSTEM;
@@ -76,14 +76,14 @@ final class NodeWiring {
      * @param queries  where their statements wait
      * @param armed    the failpoints that the admin RPC may arm
      */
-    record Doors(Authentication authentication, Map<String, Integer> sqlPorts, AwaitedQueries queries,
+    record Endpoints(Authentication authentication, Map<String, Integer> sqlPorts, AwaitedQueries queries,
             Optional<ArmedFailpoints> armed) {}
 
-    NodeWiring(Startup start, Doors doors, NodeSchemas schemas, List<Feature> features) {
+    NodeWiring(Startup start, Endpoints endpoints, NodeSchemas schemas, List<Feature> features) {
         this.features = features;
         this.start = start;
         this.config = start.config();
-        this.doors = doors;
+        this.endpoints = endpoints;
         this.schemas = schemas;
         this.drain = new Drain(config.nodeName());
     }
@@ -143,10 +143,10 @@ final class NodeWiring {
         AdminServer admin = start.keep(AdminServer.start(config.listenHost(), port,
                 new RunningNodeAdmin(tables.running, tables.services.kafka().ledgers(), ticker,
                         Optional.of(drainer)),
-                doors.authentication(), new CallRights(tables.live.principals(), start.audit()),
-                start.certificates().rpc(config), doors.armed(), tables.registry.provided(Rebalancer.class),
+                endpoints.authentication(), new CallRights(tables.live.principals(), start.audit()),
+                start.certificates().rpc(config), endpoints.armed(), tables.registry.provided(Rebalancer.class),
                 Optional.of(rebuild.rebuilds()), tables.registry.provided(BackupJobs.class)
-                        .map(jobs -> new BackupService(config.nodeName(), doors.queries(), jobs::all,
+                        .map(jobs -> new BackupService(config.nodeName(), endpoints.queries(), jobs::all,
                                 () -> start.inForce().get().schedule()))));
         admin.followReadiness(() -> start.readiness().missing().isEmpty());
         tellDrainAccess(admin.port(), drainer.secret());
@@ -168,7 +168,7 @@ final class NodeWiring {
 
     private NodeInfo register(ClusterWiring cluster, StorageWiring storage, int adminPort) {
         Map<String, String> addresses = new HashMap<>(storage.transfer().addresses());
-        doors.sqlPorts().forEach((scheme, port) -> addresses.put(scheme, config.advertisedHost() + ":" + port));
+        endpoints.sqlPorts().forEach((scheme, port) -> addresses.put(scheme, config.advertisedHost() + ":" + port));
         addresses.put("rpc", config.advertisedHost() + ":" + adminPort);
         NodeInfo self = NodeInfo.of(config.nodeName(), cluster.fence.installationId(), cluster.fence.instanceId(),
                 ServerVersion.build(), System.currentTimeMillis(), addresses, config.macros());
@@ -222,14 +222,14 @@ final class NodeWiring {
     private void serve(StatementRunner statements, ClusterWiring cluster, StorageWiring storage, TableWiring tables) {
         BooleanSupplier isInVain = () -> start.isStopping() || cluster.rescue.isOn();
         // Until it has run the ON CLUSTER statements that it missed, its tables have rows that the cluster has deleted.
-        tables.orders.awaitBacklog(LEARNING_PATIENCE, () -> !isInVain.getAsBoolean())
+        tables.orders.awaitBacklog(LEARNING_TIMEOUT, () -> !isInVain.getAsBoolean())
                 .ifPresent(why -> LOG.warn("Taking queries, although this node {}", why));
         BooleanSupplier learn = () -> start.readiness()
-                .learn(tables.log, tables.catalog, storage.replicas(), Deadline.after(ticker, LEARNING_PATIENCE),
+                .learn(tables.log, tables.catalog, storage.replicas(), Deadline.after(ticker, LEARNING_TIMEOUT),
                         isInVain);
         boolean isLearned = learn.getAsBoolean();
         enterShard(cluster, tables); // even if the DDL log cannot be applied to its end
-        doors.queries().ready(statements);
+        endpoints.queries().ready(statements);
         if (!isLearned && !isInVain.getAsBoolean()) {
             LOG.warn("Taking statements, but not ready: {}", start.readiness().waitingFor());
         }

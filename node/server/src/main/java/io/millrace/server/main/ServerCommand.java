@@ -39,7 +39,7 @@ public final class ServerCommand {
             openSSL { server, client }, rpc_port (9100), rpc_secure, zookeeper { node { host, port }, root, session_timeout_ms, identity, acl, secure }, macros, kafka { … }, profiles { default }, \
             users { NAME { password, networks, profile } }, timezone, logger { level, log }, block_cache_size, distributed_ddl { task_timeout }; and \
             for tests of the distribution only: test { failpoints, arm, chore_interval_ms, kept_entries, max_hashes, store_quota_bytes }.""";
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private ServerCommand() {}
 
@@ -168,7 +168,7 @@ public final class ServerCommand {
     private static void haltIfStuck(int status) {
         Thread.ofPlatform().daemon().name("halt").start(() -> {
             try {
-                Thread.sleep(STOP_PATIENCE);
+                Thread.sleep(STOP_TIMEOUT);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -286,9 +286,9 @@ final class TableWiring {
         Replicas replicas = storage.replicas();
         ReplicaContext context = storage.context();
         DdlTruncation truncation = new DdlTruncation(cluster.znodes, cluster.fence,
-                config.test().chores().keptEntries());
+                config.test().maintenance().keptEntries());
         cluster.unlessRescued(() -> new LogMaintenance(replicas, context, new Leases(cluster.znodes, cluster.ephemerals),
-                config.macros().getOrDefault("shard", ""), config.test().chores(), () -> {
+                config.macros().getOrDefault("shard", ""), config.test().maintenance(), () -> {
                     ddl.freeExpired(Instant.now());
                     truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
                     refreshes.sweep();

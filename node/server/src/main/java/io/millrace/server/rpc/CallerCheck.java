@@ -79,7 +79,7 @@ final class CallerCheck implements ServerInterceptor {
         if (!(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress caller)) {
             throw new IllegalStateException("a call without an address");
         }
-        return new ClientFacts(ClientFacts.Door.GRPC, caller.getAddress(), "", "", "", "");
+        return new ClientFacts(ClientFacts.Interface.GRPC, caller.getAddress(), "", "", "", "");
     }
 
     private Verdict verdict(Metadata headers, ServerCall<?, ?> call) {

@@ -43,7 +43,7 @@ final class RebalanceService extends RebalancerGrpc.RebalancerImplBase {
     public void listRebalancePlan(ListRebalancePlanRequest request,
             StreamObserver<ListRebalancePlanResponse> observer) {
         AdminService.answer("ListRebalancePlan", observer, 
-                () -> plan(rebalancer.plan(wish(request.getScope()), () -> {})));
+                () -> plan(rebalancer.plan(wanted(request.getScope()), () -> {})));
     }
 
     @Override
@@ -58,10 +58,10 @@ final class RebalanceService extends RebalancerGrpc.RebalancerImplBase {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
                         "bytes_per_second is " + request.getBytesPerSecond() + "; give 0 for no limit");
             }
-            Rebalancer.Wish wish = wish(request.getScope());
-            RebalanceJob job = rebalancer.start(wish,
+            Rebalancer.Request wanted = wanted(request.getScope());
+            RebalanceJob job = rebalancer.start(wanted,
                     request.hasBytesPerSecond() ? OptionalLong.of(request.getBytesPerSecond()) : OptionalLong.empty());
-            LOG.info("rebalance started by the admin RPC at {} bytes a second: {}", job.bytesPerSecond(), wish);
+            LOG.info("rebalance started by the admin RPC at {} bytes a second: {}", job.bytesPerSecond(), wanted);
             return status(Optional.of(job));
         });
     }
@@ -75,13 +75,13 @@ final class RebalanceService extends RebalancerGrpc.RebalancerImplBase {
         });
     }
 
-    private static Rebalancer.Wish wish(RebalanceScope scope) {
+    private static Rebalancer.Request wanted(RebalanceScope scope) {
         if (scope.getTablesList()
                 .stream()
                 .anyMatch(name -> name.getDatabase().isEmpty() || name.getTable().isEmpty())) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "each of the tables needs both database and table");
         }
-        return new Rebalancer.Wish(Set.copyOf(scope.getRemoveShardsList()), Set.copyOf(scope.getKeepShardsList()),
+        return new Rebalancer.Request(Set.copyOf(scope.getRemoveShardsList()), Set.copyOf(scope.getKeepShardsList()),
                 scope.getTablesList()
                         .stream()
                         .map(name -> QualifiedName.of(name.getDatabase(), name.getTable()))

@@ -143,9 +143,9 @@ public final class TcpServer implements AutoCloseable {
         return Collections.unmodifiableMap(ports);
     }
 
-    /** Takes no new statement. {@link #close} lets the running ones go on until {@code patience} from now. */
-    public void stopAccepting(Duration patience) {
-        stopping = Deadline.after(Ticker.SYSTEM, patience);
+    /** Takes no new statement. {@link #close} lets the running ones go on until {@code maxWait} from now. */
+    public void stopAccepting(Duration maxWait) {
+        stopping = Deadline.after(Ticker.SYSTEM, maxWait);
         listeners.close().awaitUninterruptibly();
         conversations.forEach(Conversation::endWhenIdle);
     }

@@ -134,7 +134,7 @@ final class TcpStatement implements ClientLink {
             QueryPacket query = held.during(input::readQuery);
             queryId = query.queryId();
             String program = query.sender().program().isEmpty() ? hello.clientName() : query.sender().program();
-            session.client(new ClientFacts(ClientFacts.Door.TCP, socket.clientAddress(), program,
+            session.client(new ClientFacts(ClientFacts.Interface.TCP, socket.clientAddress(), program,
                     query.sender().osUser(), query.sender().hostName(), "",
                     query.sender().quotaKey().isEmpty() ? session.client().quotaKey() : query.sender().quotaKey(), ""));
             readExternalTables();

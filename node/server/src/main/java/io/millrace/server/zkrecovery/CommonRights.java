@@ -26,10 +26,10 @@ record CommonRights(Directory directory, List<String> withdrawn) {
             DirectGrants common = others.stream()
                     .map(other -> other.grantee(each.name())
                             .filter(same -> same.id().equals(each.id()))
-                            .map(Grantee::holdings)
+                            .map(Grantee::directGrants)
                             .orElse(DirectGrants.NONE))
-                    .reduce(each.holdings(), CommonRights::intersect);
-            if (!common.equals(each.holdings())) {
+                    .reduce(each.directGrants(), CommonRights::intersect);
+            if (!common.equals(each.directGrants())) {
                 directory = directory.with(each.with(common));
                 giveBack(each, common).forEach(withdrawn::add);
             }
@@ -45,10 +45,10 @@ record CommonRights(Directory directory, List<String> withdrawn) {
     }
 
     private static Stream<String> giveBack(Grantee before, DirectGrants after) {
-        Stream<String> grants = GrantListing.statements(before.holdings().grants().minus(after.grants()), before.name())
+        Stream<String> grants = GrantListing.statements(before.directGrants().grants().minus(after.grants()), before.name())
                 .stream()
                 .map(SqlText::format);
-        return Stream.concat(grants, before.holdings()
+        return Stream.concat(grants, before.directGrants()
                 .roles()
                 .entrySet()
                 .stream()

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 final class MemberCalls implements AutoCloseable {
     private static final ZkRecoveryCall REPORT = new ZkRecoveryCall(ZkRecoveryCall.Kind.REPORT, "");
     /** A node that starts has its port open a moment before it answers. */
-    private static final Duration START_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(5);
 
     /** A node that has answered, with its latest reports. */
@@ -117,7 +117,7 @@ final class MemberCalls implements AutoCloseable {
     }
 
     private Attempt attempt(NodeInfo callee) {
-        Deadline deadline = Deadline.after(calls.ticker(), START_PATIENCE);
+        Deadline deadline = Deadline.after(calls.ticker(), START_TIMEOUT);
         Retry retry = Retry.every(Duration.ofMillis(100));
         while (true) {
             try {

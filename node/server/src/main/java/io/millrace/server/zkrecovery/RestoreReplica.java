@@ -30,7 +30,7 @@ public final class RestoreReplica implements StatementTask<Statement.SystemComma
             SystemAction.RESTORE_DATABASE_REPLICA);
     private static final ZkRecoveryRequest ALL_NODES = new ZkRecoveryRequest(true, List.of(), Set.of(), Optional.empty());
     /** How long to wait for a recovery that another statement has begun. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final ZkRecoveryNode node;
     private final ZkRecovery rebuilds;
@@ -90,7 +90,7 @@ public final class RestoreReplica implements StatementTask<Statement.SystemComma
                 // The steps are already in the server's log.
             }
         };
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(100), Duration.ofSeconds(2));
         while (true) {
             try {

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class ZkRecoveryMember implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ZkRecoveryMember.class);
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     /** Heartbeats end the call of a leader that is gone. */
     private static final Duration LONGEST_SILENCE = Duration.ofDays(1);
 
@@ -163,7 +163,7 @@ public final class ZkRecoveryMember implements AutoCloseable {
     @Override
     public void close() {
         watch.interrupt();
-        watch.stop(STOP_PATIENCE);
+        watch.stop(STOP_TIMEOUT);
         closeSession();
     }
 }

@@ -40,7 +40,7 @@ final class NodeConfigTest extends ConfigFixture {
                 .isEqualTo(new NodeConfig.Test(true, List.of("a=halt", "b=error"), MaintenanceLimits.DEFAULT,
                         Long.MAX_VALUE));
         assertThat(parse("<test><kept_entries>7</kept_entries><max_hashes>9</max_hashes>"
-                + "<chore_interval_ms>50</chore_interval_ms></test>").test().chores())
+                + "<chore_interval_ms>50</chore_interval_ms></test>").test().maintenance())
                 .isEqualTo(new MaintenanceLimits(Duration.ofMillis(50), 7, 9));
         refused("<test><failpoints>yes</failpoints></test>", "test.failpoints", "yes");
         refused("<test><arm>a=halt</arm></test>", "test.arm", "test.failpoints");

@@ -38,7 +38,7 @@ final class StoreWatchTest {
             hasRoom = false;
             watchFor(Duration.ofHours(1));
             hasRoom = true;
-            watchFor(StoreWatch.RECOVERY_PATIENCE.minusSeconds(5));
+            watchFor(StoreWatch.RECOVERY_TIMEOUT.minusSeconds(5));
             stop = Optional.empty();
             watchFor(Duration.ofMinutes(5));
         }
@@ -49,7 +49,7 @@ final class StoreWatchTest {
     void aStoreThatStaysStoppedWithRoomEndsTheNode() throws InterruptedException {
         stop = Optional.of(full);
         hasRoom = true;
-        watchFor(StoreWatch.RECOVERY_PATIENCE.plusSeconds(5));
+        watchFor(StoreWatch.RECOVERY_TIMEOUT.plusSeconds(5));
         assertThat(status()).isEqualTo(ProcessEnd.DISK_FAILED);
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a node tells of its own statements and definitions, where no recorded answer can. */
 final class ActivityIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String READER = "user=reader&password=r";
 
     @TempDir
@@ -52,7 +52,7 @@ final class ActivityIT {
     }
 
     private static void await(String statement, String answer) {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         for (String now = ask(statement); !now.equals(answer); now = ask(statement)) {
             assertThat(!now.startsWith("Code") && !deadline.isPassed() && deadline.sleep(Duration.ofMillis(20))).as(now)
                     .isTrue();

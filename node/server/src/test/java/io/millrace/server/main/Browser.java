@@ -30,7 +30,7 @@ import org.openqa.selenium.chrome.ChromeOptions;
 
 /** Headless Chromium at a node's console. Whatever looks for something waits for it. Owned by the test's thread. */
 final class Browser implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("console.patienceSeconds", 40));
+    private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("console.patienceSeconds", 40));
     private static final Path SCREENSHOTS = Path.of("target", "console");
     private static final boolean WRITES_SCREENSHOTS = Boolean.getBoolean("console.screenshots");
     private static final int PHONE_WIDTH = 390;
@@ -171,7 +171,7 @@ final class Browser implements AutoCloseable {
     }
 
     void await(String what, BooleanSupplier condition) {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         RuntimeException last = null;
         do {
             try {

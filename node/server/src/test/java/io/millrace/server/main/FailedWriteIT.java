@@ -42,7 +42,7 @@ final class FailedWriteIT {
             String answer = node.ask("INSERT INTO t VALUES (1000)");
             assertThat(answer).contains("Code: 555", "ROCKSDB_ERROR", "File too large");
 
-            assertThat(node.process().waitFor(NodeProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(node.process().waitFor(NodeProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(node.process().exitValue()).isEqualTo(ProcessEnd.DISK_FAILED);
             assertThat(Files.readString(node.log()))
                     .contains("This node stops, because its store takes no more writes");

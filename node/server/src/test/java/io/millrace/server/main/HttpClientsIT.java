@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** ClickHouse's own HTTP clients against a node: client-v2, the JDBC driver, and the Node.js client if npm can install it. */
 final class HttpClientsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String NODE_CLIENT = "@clickhouse/client@1.23.1";
     private static final String TYPES = NativeClientsIT.JDBC_TYPES + """
             Bool | true
@@ -202,12 +202,12 @@ final class HttpClientsIT {
             FutureTask<Boolean> endless = new FutureTask<>(
                     () -> statement.execute("SELECT sum(number) FROM system.numbers"));
             Thread.ofVirtual().start(endless);
-            Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+            Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
             while (admin.queryAll("SELECT 1 FROM system.processes WHERE query LIKE 'SELECT sum%'").isEmpty()) {
                 assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(20))).isTrue();
             }
             statement.cancel();
-            assertThatThrownBy(() -> endless.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThatThrownBy(() -> endless.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .hasMessageContaining("Code: 394");
         }
     }
@@ -231,7 +231,7 @@ final class HttpClientsIT {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            return process.waitFor(PATIENCE) && process.exitValue() == 0;
+            return process.waitFor(TIMEOUT) && process.exitValue() == 0;
         } finally {
             process.destroyForcibly();
         }

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node and a broker: the recipes of docs/kafka/change-data-capture.md, named collections, and settings that need a topic to show their effect. */
 final class KafkaPipelinesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final String DIRECT = " SETTINGS stream_like_engine_allow_direct_select = 1";
 
     @TempDir
@@ -248,7 +248,7 @@ final class KafkaPipelinesIT {
             admin.incrementalAlterConfigs(Map.of(resource, List.of(new AlterConfigOp(rule, AlterConfigOp.OpType.SET))))
                     .all()
                     .get();
-            long endNs = System.nanoTime() + PATIENCE.toNanos();
+            long endNs = System.nanoTime() + TIMEOUT.toNanos();
             while (!admin.describeConfigs(List.of(resource))
                     .all()
                     .get()
@@ -652,7 +652,7 @@ final class KafkaPipelinesIT {
     }
 
     private void await(String query, String expected) throws Exception {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         String actual = answer(query);
         while (!actual.equals(expected) && !deadline.isPassed() && deadline.sleep(Duration.ofMillis(100))) {
             actual = answer(query);

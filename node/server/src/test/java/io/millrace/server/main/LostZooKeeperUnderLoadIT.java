@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class LostZooKeeperUnderLoadIT {
     private static final String ROOT = "/cluster";
     private static final String TOPIC = "lost-zookeeper";
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private static EmbeddedBroker broker;
@@ -146,7 +146,7 @@ final class LostZooKeeperUnderLoadIT {
 
     /** Until each node shows rows of both kinds that no node had before. */
     private static void awaitProgress(List<TestNode> nodes) throws Exception {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         for (String table : List.of("inserted", "consumed", "inserted", "consumed")) {
             int before = rows(nodes, table).size();
             for (TestNode node : nodes) {

@@ -65,7 +65,7 @@ final class NeedCases implements AutoCloseable {
     private final SoftAssertions softly = new SoftAssertions();
 
     @FunctionalInterface
-    private interface Door {
+    private interface Interface {
         String send(String user, String act) throws Exception;
     }
 
@@ -101,7 +101,7 @@ final class NeedCases implements AutoCloseable {
         softly.assertAll();
     }
 
-    private void check(NeedRow row, String act, String name, Door door) throws Exception {
+    private void check(NeedRow row, String act, String name, Interface door) throws Exception {
         String text = act.replace(HOST, broker);
         admin(row.noted("before"));
         for (String lacking : row.noted("needs")) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes that join when the statements that made the tables are no longer in the DDL log. */
 final class NewNodeIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** More than a node applies before it tells so. */
     private static final int STATEMENTS = 120;
 
@@ -97,7 +97,7 @@ final class NewNodeIT {
     private static void awaitTruncation(EmbeddedZooKeeper zooKeeper) throws InterruptedException {
         try (CuratorZnodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(zooKeeper.connectString()),
                 Ticker.SYSTEM)) {
-            long endNs = System.nanoTime() + PATIENCE.toNanos();
+            long endNs = System.nanoTime() + TIMEOUT.toNanos();
             while (znodes.children("/ddl/log").size() > STATEMENTS / 2 && System.nanoTime() < endNs) {
                 Thread.sleep(50);
             }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 
 /** {@code millrace server} in a process of its own, killed at the end. Owned by the test's thread. */
 final class NodeProcess implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern LISTENS = Pattern.compile("listens on http://127.0.0.1:(\\d+)");
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -49,7 +49,7 @@ final class NodeProcess implements AutoCloseable {
     }
 
     private Matcher await(Path file, Pattern pattern) throws IOException, InterruptedException {
-        long endNs = System.nanoTime() + PATIENCE.toNanos();
+        long endNs = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             String text = Files.exists(file) ? Files.readString(file) : "";
             Matcher found = pattern.matcher(text);
@@ -80,7 +80,7 @@ final class NodeProcess implements AutoCloseable {
     /** @param parameters of the URL, as {@code name=value&…} */
     HttpResponse<String> send(String parameters, HttpRequest.Builder request) throws IOException, InterruptedException {
         return client.send(request.uri(URI.create("http://127.0.0.1:" + port + "/?" + parameters))
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build(), BodyHandlers.ofString());
     }
 

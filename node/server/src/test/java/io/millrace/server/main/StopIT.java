@@ -32,7 +32,7 @@ final class StopIT {
             assertThat(ready(client, node).statusCode()).isEqualTo(503);
             assertThat(ready(client, node).body()).contains("the node is stopping");
             assertThat(node.ask("SELECT 2")).isEqualTo("2");
-            assertThat(node.process().waitFor(NodeProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(node.process().waitFor(NodeProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
     }
 
@@ -42,7 +42,7 @@ final class StopIT {
             Files.writeString(Files.createDirectory(dir.resolve("conf.d")).resolve("port.yaml"),
                     "rpc_port: " + taken.getLocalPort());
             try (NodeProcess node = new NodeProcess(dir, 256, "shutdown_handover: 3600\n")) {
-                assertThat(node.process().waitFor(NodeProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(node.process().waitFor(NodeProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
                 assertThat(node.process().exitValue()).isEqualTo(1);
                 assertThat(node.log()).content().contains("cannot start", "Stopped");
             }

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 
 /** A whole node in the test's process, on free ports, and an HTTP client for it. Any thread. */
 final class TestNode implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final Path data;
@@ -102,7 +102,7 @@ final class TestNode implements AutoCloseable {
     /** @param parameters of the URL, as {@code name=value&…} */
     HttpRequest.Builder request(String parameters) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort() + "/?" + parameters))
-                .timeout(PATIENCE);
+                .timeout(TIMEOUT);
     }
 
     HttpResponse<String> send(String parameters, String statement) throws IOException, InterruptedException {
@@ -136,7 +136,7 @@ final class TestNode implements AutoCloseable {
 
     /** Repeats the statement until it gives this answer. */
     void await(String statement, String answer) throws IOException, InterruptedException {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         String last = ask(statement);
         while (!last.equals(answer) && !deadline.isPassed() && deadline.sleep(POLL_INTERVAL)) {
             last = ask(statement);
@@ -146,7 +146,7 @@ final class TestNode implements AutoCloseable {
 
     /** Waits until the node asks for the end of its process. */
     int awaitExitStatus() {
-        return assertTimeoutPreemptively(PATIENCE, end::await);
+        return assertTimeoutPreemptively(TIMEOUT, end::await);
     }
 
     @Override

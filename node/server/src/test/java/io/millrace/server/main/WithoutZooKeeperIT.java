@@ -41,7 +41,7 @@ final class WithoutZooKeeperIT {
 
             long startNs = System.nanoTime();
             node.process().destroy();
-            assertThat(node.process().waitFor(NodeProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(node.process().waitFor(NodeProcess.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isLessThan(PROMPT);
             assertThat(node.process().exitValue()).isEqualTo(SIGTERM_STATUS);
             assertThat(logged(node, "ZooKeeper at")).hasSize(3); // connected, lost, over

@@ -306,9 +306,9 @@ final class SelectAnalyzer {
             return key;
         }
         SpreadSelect spread = scope.spread();
-        Bound onAsker = spread == null ? null : spread.afterMerge(b);
-        if (onAsker != null) {
-            return overGroups.apply(onAsker);
+        Bound onInitiator = spread == null ? null : spread.afterMerge(b);
+        if (onInitiator != null) {
+            return overGroups.apply(onInitiator);
         }
         if (b instanceof Bound.Slot s) {
             Bound window = windows.resultOf(s);

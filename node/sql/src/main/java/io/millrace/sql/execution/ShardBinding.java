@@ -59,7 +59,7 @@ final class ShardBinding implements FragmentReader.Binding {
                 .statement()).query();
         SelectScope scope = new SelectScope(analyzer, select, null);
         ExpressionBinder binder = new ExpressionBinder(scope);
-        scope.use(new FromAnalyzer(scope, binder).analyzeForAsker(select.from()));
+        scope.use(new FromAnalyzer(scope, binder).analyzeForInitiator(select.from()));
         Map<Bound, Bound> values = new LinkedHashMap<>();
         for (int i = 0; i < scan.columns().size(); i++) {
             String name = scan.columns().get(i);

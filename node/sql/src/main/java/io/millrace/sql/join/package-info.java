@@ -2,7 +2,7 @@
  * The hash join, in memory and on disk.
  *
  * <h2>Terms</h2>
- * The build side ({@code HeldSide}) is read first, into a hash table; the probe side streams by. A {@code Probe} is one batch of that
+ * The build side ({@code BuildSide}) is read first, into a hash table; the probe side streams by. A {@code Probe} is one batch of that
  * stream with the rows that it matches; a {@code Piece} makes a bounded part of its output. A <i>pass</i> is a table that fits into memory,
  * and the rows of the stream that may match it.
  *

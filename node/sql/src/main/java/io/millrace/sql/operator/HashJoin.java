@@ -3,7 +3,7 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.RowRange;
 import io.millrace.sql.join.BatchReader;
-import io.millrace.sql.join.HeldSide;
+import io.millrace.sql.join.BuildSide;
 import io.millrace.sql.join.JoinShape;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.table.Workers;
@@ -17,7 +17,7 @@ final class HashJoin implements Operator {
     private RowRanges stream;
     private @Nullable RowRanges heldRanges;
     private @Nullable BatchReader heldBatches;
-    private @Nullable HeldSide held;
+    private @Nullable BuildSide held;
     private Workers.@Nullable Results<Batch> rows;
 
     /** @param maySpill false for a join that is {@link #restarted} */
@@ -28,11 +28,11 @@ final class HashJoin implements Operator {
         this.stream = RowRanges.open(shape.stream().plan(), run);
     }
 
-    private HeldSide held() {
+    private BuildSide held() {
         if (held == null) {
             heldRanges = RowRanges.open(shape.held().plan(), run);
             heldBatches = new BatchReader(heldRanges::next, run.context().workers());
-            held = new HeldSide(shape, heldBatches::next, this::closeHeldInput, run.context());
+            held = new BuildSide(shape, heldBatches::next, this::closeHeldInput, run.context());
             held.load(maySpill);
         }
         return held;
@@ -53,7 +53,7 @@ final class HashJoin implements Operator {
         return new RowRanges() {
             @Override
             public @Nullable RowRange next() {
-                HeldSide side = held();
+                BuildSide side = held();
                 if (!side.joinsBatchesAlone()) {
                     return pulled.next();
                 }
@@ -89,7 +89,7 @@ final class HashJoin implements Operator {
 
     /** Gives the memory back. */
     void release() {
-        try (HeldSide _ = held) {
+        try (BuildSide _ = held) {
             held = null;
             closeHeldInput();
         }

@@ -110,11 +110,11 @@ final class MemoryShards implements TableResolver {
         }
 
         @Override
-        public TableSpread.Answers open(byte[] fragment, Optional<ScanRequest> scan, QueryContext asker) {
+        public TableSpread.Answers open(byte[] fragment, Optional<ScanRequest> scan, QueryContext initiator) {
             fragments.add(fragment);
             List<Deque<List<Column>>> streams = new ArrayList<>();
             for (int i = 0; i < shards.size(); i++) {
-                QueryContext context = context(i + 1).settings(asker.settings()).now(asker.now()).build();
+                QueryContext context = context(i + 1).settings(initiator.settings()).now(initiator.now()).build();
                 streams.add(new ArrayDeque<>());
                 try (Fragments.Batches batches = Fragments.run(fragment, i + 1, context, shards.get(i))) {
                     for (List<Column> batch = batches.next(); batch != null; batch = batches.next()) {
@@ -123,9 +123,9 @@ final class MemoryShards implements TableResolver {
                         sentRowCount += batch.getLast().rowCount();
                     }
                 }
-                asker.addRead(context.readRows(), context.readBytes());
+                initiator.addRead(context.readRows(), context.readBytes());
             }
-            var _ = ReadLimits.ofAllShards(asker).allowMore();
+            var _ = ReadLimits.ofAllShards(initiator).allowMore();
             return new Finished(streams, new BitSet());
         }
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Frames that are too long for recorded answers. */
 class WindowFramesTest {
-    private static final long PATIENCE_NS = 60_000_000_000L;
+    private static final long TIMEOUT_NS = 60_000_000_000L;
 
     /** The expected value comes from a join of each row with the rows of its frame. */
     @ParameterizedTest
@@ -44,10 +44,10 @@ class WindowFramesTest {
                     + " AND " + edge(end) + ")";
             String expected = answer(rows + "SELECT m, " + call
                     + " FROM t, (SELECT n AS m, p AS q, k AS j FROM t) AS c WHERE p = q AND k - j BETWEEN " + start
-                    + " AND " + end + " GROUP BY m ORDER BY m", PATIENCE_NS);
+                    + " AND " + end + " GROUP BY m ORDER BY m", TIMEOUT_NS);
             assertThat(answer(
                     rows + "SELECT n, " + call + " OVER w FROM t WINDOW w AS " + window + " QUALIFY count() OVER w > 0",
-                    PATIENCE_NS)).as(window).isNotEmpty().isEqualTo(expected);
+                    TIMEOUT_NS)).as(window).isNotEmpty().isEqualTo(expected);
         }
     }
 
@@ -62,7 +62,7 @@ class WindowFramesTest {
                 FROM (SELECT n, v, count() OVER w AS c, sum(v) OVER w AS s, max(v) OVER w AS m, groupArray(v) OVER w AS a
                     FROM (SELECT number AS n, intHash32(n) % 1000 AS v FROM numbers(4000))
                     WINDOW w AS (PARTITION BY if(n < 2500, intDiv(n, 2), 2500 + intDiv(n, 300)) $))"""
-                .replace("$", frame), PATIENCE_NS)).isEqualTo("4000\t0\n");
+                .replace("$", frame), TIMEOUT_NS)).isEqualTo("4000\t0\n");
     }
 
     private static String edge(int offset) {
@@ -77,7 +77,7 @@ class WindowFramesTest {
         assertThat(answer(
                 "SELECT sum(x) FROM (SELECT " + function + "(" + arguments
                         + ") OVER (ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING) AS x FROM numbers(200000))",
-                PATIENCE_NS)).isEqualTo(sum + "\n");
+                TIMEOUT_NS)).isEqualTo(sum + "\n");
     }
 
     @ParameterizedTest
@@ -93,7 +93,7 @@ class WindowFramesTest {
         "SELECT groupArray(number) OVER (ORDER BY number) FROM numbers(9000)",
         "SELECT groupArray(number) OVER () FROM numbers(90000)"})
     void memoryIsLimited(String sql) {
-        assertThatThrownBy(() -> answer(sql, PATIENCE_NS)).isInstanceOfSatisfying(UserException.class,
+        assertThatThrownBy(() -> answer(sql, TIMEOUT_NS)).isInstanceOfSatisfying(UserException.class,
                 e -> assertThat(e.code()).isEqualTo(ErrorCode.MEMORY_LIMIT_EXCEEDED));
     }
 
@@ -104,7 +104,7 @@ class WindowFramesTest {
         "SELECT arrayJoin([1, nan, 3]) AS x ORDER BY x WITH FILL TO 5 | 1 2 3 4 nan",
         "SELECT count() OVER (ORDER BY arrayJoin([1, NULL, 2, NULL, 5]) RANGE BETWEEN 1 PRECEDING AND 1 FOLLOWING) | 2 2 1 2 2"})
     void seriesAndRangesStopAtTheEndOfTheValues(String sql, String rows) {
-        assertThat(answer(sql, PATIENCE_NS).lines()).containsExactly(rows.split(" ", -1));
+        assertThat(answer(sql, TIMEOUT_NS).lines()).containsExactly(rows.split(" ", -1));
     }
 
     private static String answer(String sql, long limitNs) {

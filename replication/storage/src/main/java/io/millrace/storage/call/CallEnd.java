@@ -72,13 +72,13 @@ final class CallEnd implements PeerCall {
         }
 
         @Override
-        public void end(CallOutcome farewell) {
+        public void end(CallOutcome outcome) {
             List<Runnable> actions;
             synchronized (this) {
                 if (over != null) {
                     return;
                 }
-                over = farewell;
+                over = outcome;
                 actions = List.copyOf(whenBroken);
                 whenBroken.clear();
             }
@@ -198,7 +198,7 @@ final class CallEnd implements PeerCall {
         close(CallOutcome.lost("the call was closed by the other node"));
     }
 
-    void close(CallOutcome farewell) {
+    void close(CallOutcome outcome) {
         synchronized (inbox) {
             if (inbox.isClosed) {
                 return;
@@ -210,6 +210,6 @@ final class CallEnd implements PeerCall {
             inbox.whenBroken.clear();
         }
         inbox.signal.raise();
-        out.end(farewell);
+        out.end(outcome);
     }
 }

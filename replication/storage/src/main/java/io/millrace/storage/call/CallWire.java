@@ -11,5 +11,5 @@ public interface CallWire {
     /** The reader has consumed messages of that cost (step 3). */
     void taken(int costBytes);
 
-    void end(CallOutcome farewell);
+    void end(CallOutcome outcome);
 }

@@ -30,7 +30,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCalls.class);
     /** The longest wait at the gates. A caller that is refused can ask another replica. */
-    private static final Duration MAX_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration MAX_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final String node;
@@ -120,13 +120,13 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
             return Optional.of("already serves " + MAX_CALLS + " calls of '" + request.service() + "'");
         }
         served.put(inbox, threads.start("call-" + request.service(), () -> {
-            CallOutcome farewell = CallOutcome.lost("node " + node + " failed; see its log");
+            CallOutcome outcome = CallOutcome.lost("node " + node + " failed; see its log");
             try {
-                farewell = run(request, service, inbox, call);
+                outcome = run(request, service, inbox, call);
             } finally {
                 service.places().release();
                 forget(inbox);
-                call.close(farewell);
+                call.close(outcome);
             }
         }));
         return Optional.empty();
@@ -163,7 +163,7 @@ public final class NodeCalls implements PeerCalls, AutoCloseable {
     /** @return why the call cannot be served */
     private Optional<String> awaitGates(CallRequest request, CallEnd.Inbox inbox) {
         Deadline deadline = Deadline.after(ticker,
-                Duration.ofMillis(Math.clamp(request.patienceMs(), 0, MAX_PATIENCE.toMillis())));
+                Duration.ofMillis(Math.clamp(request.timeoutMs(), 0, MAX_TIMEOUT.toMillis())));
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
         Optional<String> closed = whyClosed(request);
         while (closed.isPresent() && !inbox.isOver() && retry.pause(deadline)) {

@@ -26,13 +26,13 @@ public final class ColdDisk implements AutoCloseable {
     private final DiskBlocks blocks;
 
     /** @param objects empty for a disk that is not configured */
-    ColdDisk(String name, Optional<ObjectStore> objects, Optional<CacheSpace> cacheSpace, ColdTimeouts patience,
+    ColdDisk(String name, Optional<ObjectStore> objects, Optional<CacheSpace> cacheSpace, ColdTimeouts maxWait,
             ColdMemory memory, Meters meters, Threads threads, Ticker ticker) {
         this.name = name;
         this.cacheSpace = cacheSpace;
         this.threads = threads;
         this.counts = ColdCounts.in(meters);
-        this.line = new DiskRequests(name, objects, patience, threads, ticker, counts);
+        this.line = new DiskRequests(name, objects, maxWait, threads, ticker, counts);
         this.cache = cacheSpace.map(space -> FileCache.open(space, counts));
         this.blocks = new DiskBlocks(cache, new Downloads(line, cache, memory.downloadBytes(), threads, ticker),
                 memory);

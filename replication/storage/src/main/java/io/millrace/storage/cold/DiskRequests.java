@@ -35,7 +35,7 @@ final class DiskRequests implements AutoCloseable {
 
     private final String disk;
     private final Optional<ObjectStore> objects;
-    private final ColdTimeouts patience;
+    private final ColdTimeouts maxWait;
     private final Threads threads;
     private final Ticker ticker;
     private final ColdCounts counts;
@@ -49,11 +49,11 @@ final class DiskRequests implements AutoCloseable {
     private volatile boolean isClosed;
 
     /** @param objects empty for a disk that is not configured */
-    DiskRequests(String disk, Optional<ObjectStore> objects, ColdTimeouts patience, Threads threads, Ticker ticker,
+    DiskRequests(String disk, Optional<ObjectStore> objects, ColdTimeouts maxWait, Threads threads, Ticker ticker,
             ColdCounts counts) {
         this.disk = disk;
         this.objects = objects;
-        this.patience = patience;
+        this.maxWait = maxWait;
         this.threads = threads;
         this.ticker = ticker;
         this.counts = counts;
@@ -93,9 +93,9 @@ final class DiskRequests implements AutoCloseable {
     byte[] read(String key, long offset, int lengthBytes) {
         requirePresent();
         Range range = new Range(key, offset, lengthBytes);
-        if (range.failureWithin(patience.firstSilence()) != null) {
+        if (range.failureWithin(maxWait.firstSilence()) != null) {
             range = new Range(key, offset, lengthBytes);
-            String cause = range.failureWithin(patience.secondSilence());
+            String cause = range.failureWithin(maxWait.secondSilence());
             if (cause != null) {
                 examine(key, cause);
                 throw failure(cause);
@@ -166,8 +166,8 @@ final class DiskRequests implements AutoCloseable {
         Call call = new Call(_ -> work.run());
         started.accept(call.thread);
         try {
-            while (!call.endsWithin(patience.secondSilence(), this::requirePresent)) {
-                examine(key, silent(key, patience.secondSilence()));
+            while (!call.endsWithin(maxWait.secondSilence(), this::requirePresent)) {
+                examine(key, silent(key, maxWait.secondSilence()));
             }
         } finally {
             call.abandon();
@@ -187,7 +187,7 @@ final class DiskRequests implements AutoCloseable {
     private void examine(String key, String cause) {
         counts.failures().increment();
         String other = soundKey;
-        if (!answers(other.equals(key) ? PROBE_KEY : other, patience.firstSilence())
+        if (!answers(other.equals(key) ? PROBE_KEY : other, maxWait.firstSilence())
                 && absence.compareAndSet(null, cause)) {
             LOG.warn("Disk '{}' is away; queries that need it fail until it answers. {}", disk, cause);
             threads.startLight("cold-probe-" + disk, () -> probeUntilAnswered(key));
@@ -206,7 +206,7 @@ final class DiskRequests implements AutoCloseable {
     private void probeUntilAnswered(String failedKey) {
         List<String> keys = List.of(soundKey, PROBE_KEY, failedKey);
         try {
-            for (int turn = 0; !closing.awaitBeyond(0, patience.probePause()); turn = (turn + 1) % keys.size()) {
+            for (int turn = 0; !closing.awaitBeyond(0, maxWait.probePause()); turn = (turn + 1) % keys.size()) {
                 if (answersAgain(keys.get(turn))) {
                     LOG.info("Disk '{}' answers again", disk);
                     absence.set(null);
@@ -220,7 +220,7 @@ final class DiskRequests implements AutoCloseable {
 
     private boolean answersAgain(String key) {
         try {
-            return answers(key, patience.secondSilence());
+            return answers(key, maxWait.secondSilence());
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.debug("A probe of disk '{}' has failed: {}", disk, e.toString());
             return false;
@@ -288,15 +288,15 @@ final class DiskRequests implements AutoCloseable {
 
     /** Waits for a download. One that queues behind silent ones fails no later than they do, even if the store answers probes. */
     void awaitTransfer(Signal ended, String key) {
-        Deadline least = Deadline.after(ticker, patience.whole());
-        Deadline brief = Deadline.after(ticker, patience.glance());
+        Deadline least = Deadline.after(ticker, maxWait.whole());
+        Deadline brief = Deadline.after(ticker, maxWait.glance());
         await(ended, () -> ended.count() > 0 || brief.isPassed());
         if (ended.count() == 0) {
             PoolSlot.vacateDuring(() -> await(ended, () -> ended.count() > 0
-                    || (least.isPassed() && ticker.nanoTime() - arrivalNs >= patience.whole().toNanos())));
+                    || (least.isPassed() && ticker.nanoTime() - arrivalNs >= maxWait.whole().toNanos())));
         }
         if (ended.count() == 0) {
-            throw failure(silent(key, patience.whole()));
+            throw failure(silent(key, maxWait.whole()));
         }
     }
 
@@ -305,7 +305,7 @@ final class DiskRequests implements AutoCloseable {
         try {
             for (long seen = signal.count(); !isSo.getAsBoolean(); seen = signal.count()) {
                 Allowance.checkCurrent();
-                signal.awaitBeyond(seen, patience.glance());
+                signal.awaitBeyond(seen, maxWait.glance());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CutAttempt implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CutAttempt.class);
-    private static final Duration ANSWER_TIMEOUT = NodeCuts.CAPTURE_PATIENCE.multipliedBy(2);
+    private static final Duration ANSWER_TIMEOUT = NodeCuts.CAPTURE_TIMEOUT.multipliedBy(2);
     private static final Duration CHECK_EVERY = Duration.ofMillis(200);
 
     private final ReplicaContext context;

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeCuts implements HeldCuts {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCuts.class);
     /** How long to wait for replicas that lag. The cut then goes on without them. */
-    static final Duration CAPTURE_PATIENCE = Duration.ofSeconds(10);
+    static final Duration CAPTURE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LOOK_EVERY = Duration.ofMillis(500);
     private static final int PARTS_PER_PIECE = 2000;
 
@@ -132,7 +132,7 @@ public final class NodeCuts implements HeldCuts {
     }
 
     private void awaitCaptures(List<ArmedReplica> armed, Signal ends) {
-        Deadline deadline = Deadline.after(context.ticker(), CAPTURE_PATIENCE);
+        Deadline deadline = Deadline.after(context.ticker(), CAPTURE_TIMEOUT);
         armed.forEach(each -> each.replica().lookSoon());
         try {
             for (ArmedReplica each : armed) {

@@ -15,7 +15,7 @@ public final class LoadFailpoints {
     /** The copies for a table that stays are prepared. */
     public static final String AFTER_COPIES = "load.5.after";
     /** A participant is about to answer with its entries and its fence token, each time. */
-    public static final String BEFORE_PLEDGE = "load.6.before";
+    public static final String BEFORE_FENCE_TOKEN = "load.6.before";
     /** A participant has learnt that the copies are committed. */
     public static final String BEFORE_APPLY = "load.7.before";
     /** It has applied them, and has not answered. */

@@ -10,4 +10,4 @@ import io.millrace.storage.replica.TableReplica;
  * @param name   for messages
  * @param recipe reads and writes its parts; the rule is not used
  */
-public record LoadTarget(String name, TableReplica replica, MergeRecipe recipe, TargetDisk landing) {}
+public record LoadTarget(String name, TableReplica replica, MergeRecipe recipe, TargetDisk targetDisk) {}

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Step 4: waits until this node's replica has the parts that were loaded. For any thread. */
 public record LoadedParts(String name, TableReplica replica) {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     /** How long to wait for a part that no live replica has. */
     private static final Duration LOST_AFTER = Duration.ofSeconds(20);
     /** A fetch that brings less than this in a second counts as stuck. */
@@ -73,7 +73,7 @@ public record LoadedParts(String name, TableReplica replica) {
 
     private Deadline stuckAt() {
         return Deadline.after(replica.changes().context().ticker(),
-                PATIENCE.plusSeconds(largestMissingBytes() / SLOWEST_BYTES));
+                TIMEOUT.plusSeconds(largestMissingBytes() / SLOWEST_BYTES));
     }
 
     /** Of a cold part only the tail is fetched. */

@@ -37,7 +37,7 @@ public final class PartLoad implements AutoCloseable {
     private static final int BATCH_PARTS = 100;
     private static final long BATCH_BYTES = 16 << 20;
     /** How long to wait for ZooKeeper, each time. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(200);
 
     /**
@@ -97,7 +97,7 @@ public final class PartLoad implements AutoCloseable {
         }
         Optional<String> sourceDisk = waiting.getFirst().coldDisk();
         PartBatch batch = new PartBatch(context, target, waiting,
-                patiently(() -> target.landing().placeIn(replica, sourceDisk)), readBytes);
+                patiently(() -> target.targetDisk().placeIn(replica, sourceDisk)), readBytes);
         while (running.size() == BATCHES_AT_ONCE || (!running.isEmpty() && !hasRoomBesideRunning(batch))) {
             commitOldest();
         }
@@ -193,11 +193,11 @@ public final class PartLoad implements AutoCloseable {
                     requireFollowing();
                     return attempt.get();
                 }, (last, _) -> new UserException(ErrorCode.TIMEOUT_EXCEEDED, "Gave up loading " + target.name()
-                        + " after " + PATIENCE.toSeconds() + " s: " + last.getMessage(), last));
+                        + " after " + TIMEOUT.toSeconds() + " s: " + last.getMessage(), last));
     }
 
     private Deadline deadline() {
-        return Deadline.after(context.ticker(), PATIENCE);
+        return Deadline.after(context.ticker(), TIMEOUT);
     }
 
     /** Does not wait for the threads, since one may be waiting for a file. Each ends at its next chunk, and its parts are deleted then. */

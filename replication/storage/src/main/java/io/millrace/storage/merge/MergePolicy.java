@@ -103,21 +103,21 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
 
     /** From 0 for fresh parts to 1 for old ones. */
     private static double settling(MergeWindow window, long nowMs) {
-        double patience = Math.sqrt(Math.max(1, window.fileBytes() / (double) (1 << 20)));
-        return Math.clamp(((nowMs - window.newestMs()) / patience - FRESH_MS) / (SETTLED_MS - FRESH_MS), 0, 1);
+        double maxWait = Math.sqrt(Math.max(1, window.fileBytes() / (double) (1 << 20)));
+        return Math.clamp(((nowMs - window.newestMs()) / maxWait - FRESH_MS) / (SETTLED_MS - FRESH_MS), 0, 1);
     }
 
     /** A full merge can take no more sources, so waiting would not make it better. While inserts wait, any merge will do. */
     private double bar(MergeWindow window, boolean isFull, int partCount, long nowMs) {
         int crowded = Math.min(CROWDED_PARTS, settings.insertLimit());
-        double crowding = Math.clamp((partCount - crowded * 0.25) / (crowded * 0.75), 0, 1);
+        double pressure = Math.clamp((partCount - crowded * 0.25) / (crowded * 0.75), 0, 1);
         long ageMs = nowMs - window.newestMs();
-        if ((settings.forceAfterMs() > 0 && ageMs >= settings.forceAfterMs()) || (isFull && crowding >= 1)
+        if ((settings.forceAfterMs() > 0 && ageMs >= settings.forceAfterMs()) || (isFull && pressure >= 1)
                 || partCount >= settings.insertLimit()) {
             return 1;
         }
         double highest = isFull ? Math.clamp(window.count() * 0.6, LEAST_GROWTH, FRESH_GROWTH) : FRESH_GROWTH;
-        return highest - (highest - LEAST_GROWTH) * Math.max(crowding, settling(window, nowMs));
+        return highest - (highest - LEAST_GROWTH) * Math.max(pressure, settling(window, nowMs));
     }
 
     /**

@@ -49,15 +49,15 @@ public final class ExecutorTurn {
             expected.put(partition, new Expected(sources.getFirst().partId(), context.nowNs()));
             return false;
         }
-        Duration patience = context.limits()
+        Duration maxWait = context.limits()
                 .takeoverAfter()
                 .plusSeconds(sources.stream().mapToLong(PartFact::sizeBytes).sum() / SLOWEST_BYTES)
                 .multipliedBy(rank);
-        if (context.nowNs() - left.sinceNs() < patience.toNanos()) {
+        if (context.nowNs() - left.sinceNs() < maxWait.toNanos()) {
             return false;
         }
         LOG.info("Taking over the {} of partition {} of {} after {} s", work, partition, replica.path(),
-                patience.toSeconds());
+                maxWait.toSeconds());
         takenOver.add(partition);
         return true;
     }

@@ -25,29 +25,29 @@ record IndexClearing(MergeContext context, TableMerges merges, PartIndex index, 
 
     private static final Duration POLL = Duration.ofMillis(50);
 
-    void run(Optional<String> only, Duration patience) {
-        long lastBlock = merges.sync(patience);
+    void run(Optional<String> only, Duration maxWait) {
+        long lastBlock = merges.sync(maxWait);
         for (String partition : only.map(List::of).orElseGet(index::partitions)) {
-            Deadline deadline = context.deadline(patience);
+            Deadline deadline = context.deadline(maxWait);
             long nextBlock = 0;
             for (PartFact part = next(partition, 0, lastBlock); part != null; part = next(partition, nextBlock,
                     lastBlock)) {
                 allowance.checkRunning();
                 if (clear(part.partId())) {
                     nextBlock = part.maxBlock() + 1;
-                    deadline = context.deadline(patience);
+                    deadline = context.deadline(maxWait);
                 } else if (deadline.isPassed()) {
                     throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
                             "Cannot clear "
                                     + (indexNames.isEmpty() ? "projection " + projectionNames : "index " + indexNames)
                                     + " within "
-                                    + patience.toSeconds() + " s: part " + part.name() + " is being merged or fetched");
+                                    + maxWait.toSeconds() + " s: part " + part.name() + " is being merged or fetched");
                 } else {
                     context.sleep(POLL);
                 }
             }
         }
-        merges.sync(patience); // fails if the table was closed, and so only looked empty
+        merges.sync(maxWait); // fails if the table was closed, and so only looked empty
     }
 
     private @Nullable PartFact next(String partition, long fromBlock, long lastBlock) {

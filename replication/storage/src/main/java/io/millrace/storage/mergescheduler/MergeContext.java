@@ -15,11 +15,11 @@ import java.util.concurrent.Semaphore;
 /**
  * What the merges of all tables of a node share.
  *
- * @param coldAgenda      of the thread {@code merge-cold}
+ * @param coldMergeQueue      of the thread {@code merge-cold}
  * @param mutationThreads keeps one thread free of mutations, so that new parts are still merged
  */
 record MergeContext(ReplicaContext replicas, MergeLimits limits, MemoryBudget memory,
-        MergeQueue agenda, MergeQueue coldAgenda, MergeHistory history, InsertLoad load,
+        MergeQueue mergeQueue, MergeQueue coldMergeQueue, MergeHistory history, InsertLoad load,
         Semaphore mutationThreads, MergeMemory planned) {
 
     long nowNs() {

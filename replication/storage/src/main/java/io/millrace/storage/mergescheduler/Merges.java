@@ -44,9 +44,9 @@ public final class Merges implements AutoCloseable {
                 new MergeMemory(limits));
         replicas.store().deletion().start(replicas.loops());
         for (int i = 0; i < limits.threadCount(); i++) {
-            threads.add(replicas.threads().start("merge-" + i, () -> run(context.agenda())));
+            threads.add(replicas.threads().start("merge-" + i, () -> run(context.mergeQueue())));
         }
-        threads.add(replicas.threads().start("merge-cold", () -> run(context.coldAgenda())));
+        threads.add(replicas.threads().start("merge-cold", () -> run(context.coldMergeQueue())));
     }
 
     /**
@@ -92,12 +92,12 @@ public final class Merges implements AutoCloseable {
         return context.load().isHeavy(context.nowNs());
     }
 
-    private void run(MergeQueue agenda) {
+    private void run(MergeQueue mergeQueue) {
         try {
-            for (MergeQueue.Visit visit = agenda.take(); visit != null; visit = agenda.take()) {
+            for (MergeQueue.Visit visit = mergeQueue.take(); visit != null; visit = mergeQueue.take()) {
                 TableMerges table = tables.get(visit.tableId());
                 if (table != null && isHeldBack && !visit.partition().equals(TableStorage.MUTATIONS)) {
-                    agenda.plan(visit, HELD_BACK);
+                    mergeQueue.plan(visit, HELD_BACK);
                 } else if (table != null) {
                     table.visit(visit);
                 }
@@ -112,8 +112,8 @@ public final class Merges implements AutoCloseable {
     /** Cancels all merges and waits briefly for the threads. */
     @Override
     public void close() {
-        context.agenda().close();
-        context.coldAgenda().close();
+        context.mergeQueue().close();
+        context.coldMergeQueue().close();
         all().forEach(TableMerges::cancel);
         Deadline deadline = context.deadline(STOP_TIMEOUT);
         context.replicas().store().deletion().stop(STOP_TIMEOUT);

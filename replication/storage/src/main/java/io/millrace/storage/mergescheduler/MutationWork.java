@@ -106,11 +106,11 @@ final class MutationWork {
         for (Todo todo : todos) {
             bytesSoFar += todo.part().sizeBytes();
             long rank = ranks.computeIfAbsent(todo.part().tablePartition(), scheduler::rank);
-            Duration patience = context.limits()
+            Duration maxWait = context.limits()
                     .takeoverAfter()
                     .plusSeconds(bytesSoFar / SLOWEST_BYTES)
                     .multipliedBy(rank);
-            boolean isMine = rank == 0 || takeovers.computeIfAbsent(todo, _ -> context.deadline(patience)).isPassed();
+            boolean isMine = rank == 0 || takeovers.computeIfAbsent(todo, _ -> context.deadline(maxWait)).isPassed();
             BackOff backOff = backOffs.get(todo);
             if (isMine && (backOff == null || backOff.end().isPassed())) {
                 due.add(todo);

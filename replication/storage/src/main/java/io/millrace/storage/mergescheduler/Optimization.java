@@ -47,7 +47,7 @@ final class Optimization {
 
     /** Returns whether there was anything to merge. */
     boolean run() {
-        new MergePublisher(context, replica, request.patience(), this::checkpoint).sync();
+        new MergePublisher(context, replica, request.maxWait(), this::checkpoint).sync();
         long lastBlock = replica.view().appliedIndex();
         for (String partition : partitions()) {
             MergeClaims.Reservation blocks = new MergeClaims.Reservation(partition, lastBlock);
@@ -72,7 +72,7 @@ final class Optimization {
     }
 
     private void optimize(String partition, long lastBlock) {
-        Deadline deadline = context.deadline(request.patience());
+        Deadline deadline = context.deadline(request.maxWait());
         while (true) {
             checkpoint();
             List<PartRecord> parts = index.between(partition, 0, lastBlock + 1);
@@ -92,7 +92,7 @@ final class Optimization {
                 }
             }
             if (hasChanged) {
-                deadline = context.deadline(request.patience());
+                deadline = context.deadline(request.maxWait());
             } else if (deadline.isPassed()) {
                 throw timeout(partition, parts);
             } else {
@@ -125,7 +125,7 @@ final class Optimization {
                 .map(part -> "part " + part.fact().name() + " is not on this replica; see system.replication_queue")
                 .orElse("its parts are being merged, or other replicas are still fetching them");
         return new UserException(ErrorCode.TIMEOUT_EXCEEDED,
-                "Cannot optimize partition " + partition + " within " + request.patience().toMillis() + " ms: " + why);
+                "Cannot optimize partition " + partition + " within " + request.maxWait().toMillis() + " ms: " + why);
     }
 
     private void checkpoint() {

@@ -10,13 +10,13 @@ import java.util.Optional;
  * @param partition empty for all table partitions with FINAL, and for the one with the most parts without
  * @param isFinal   whether a single part is rewritten too
  * @param extraRule applied after the table's rule, in the merge that reads the whole table partition
- * @param patience  how long to wait, each time, for ZooKeeper, running merges and missing parts
+ * @param maxWait  how long to wait, each time, for ZooKeeper, running merges and missing parts
  * @param skipsMerged whether a single part that is the result of a merge is left alone even with FINAL
  */
-public record OptimizeRequest(Optional<String> partition, boolean isFinal, MergeRule extraRule, Duration patience,
+public record OptimizeRequest(Optional<String> partition, boolean isFinal, MergeRule extraRule, Duration maxWait,
         boolean skipsMerged) {
     /** Skips nothing. */
-    public OptimizeRequest(Optional<String> partition, boolean isFinal, MergeRule extraRule, Duration patience) {
-        this(partition, isFinal, extraRule, patience, false);
+    public OptimizeRequest(Optional<String> partition, boolean isFinal, MergeRule extraRule, Duration maxWait) {
+        this(partition, isFinal, extraRule, maxWait, false);
     }
 }

@@ -113,10 +113,10 @@ public final class TableMerges implements AutoCloseable {
     }
 
     /** Rewrites the parts that have these skip indexes or projections without them. */
-    public void clear(Set<String> indexes, Set<String> projections, Optional<String> partition, Duration patience,
+    public void clear(Set<String> indexes, Set<String> projections, Optional<String> partition, Duration maxWait,
             Allowance allowance) {
         new IndexClearing(context, this, replica.storage().index(), indexes, projections, allowance).run(partition,
-                patience);
+                maxWait);
     }
 
     public RepairCommits repairs() {
@@ -218,7 +218,7 @@ public final class TableMerges implements AutoCloseable {
     }
 
     private void plan(String partition, boolean isCold, Duration delay) {
-        (isCold ? context.coldAgenda() : context.agenda())
+        (isCold ? context.coldMergeQueue() : context.mergeQueue())
                 .plan(new MergeQueue.Visit(replica.tableId(), partition, isCold), delay);
     }
 

@@ -84,7 +84,7 @@ record MoveCommit(MoveContext context, MovedTable table, MovedRows rows, String 
                 public Optional<Boolean> find() {
                     return isLoggedAfter(appliedIndex) ? Optional.of(true) : Optional.empty();
                 }
-            }, context.patience());
+            }, context.maxWait());
         } catch (ZnodeConflictException e) {
             return false;
         } catch (RequestTooLargeException e) {

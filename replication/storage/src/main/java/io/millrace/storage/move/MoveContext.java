@@ -14,15 +14,15 @@ record MoveContext(ReplicaContext node, PeerCalls calls, Placements placements, 
         MoveLimits limits) {
 
     Service<MoveMessage, MoveMessage> service() {
-        return new Service<>("move-2", MoveMessage.CODEC, MoveMessage.CODEC, limits.patience());
+        return new Service<>("move-2", MoveMessage.CODEC, MoveMessage.CODEC, limits.maxWait());
     }
 
     Deadline deadline(Duration timeout) {
         return Deadline.after(node.ticker(), timeout);
     }
 
-    Deadline patience() {
-        return deadline(limits.patience());
+    Deadline maxWait() {
+        return deadline(limits.maxWait());
     }
 
     void reach(String failpoint) {

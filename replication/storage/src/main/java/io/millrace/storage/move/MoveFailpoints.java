@@ -13,7 +13,7 @@ public final class MoveFailpoints {
     /** The placement is frozen. */
     public static final String AFTER_FREEZE = "move.3.after";
     /** All receivers have sent their fence tokens, each time. */
-    public static final String AFTER_PLEDGES = "move.4.after";
+    public static final String AFTER_FENCE_TOKENS = "move.4.after";
     /** The transaction is about to be sent, each time. */
     public static final String BEFORE_COMMIT = "move.5.before";
     /** The move is committed, and no receiver is notified yet. */
@@ -28,7 +28,7 @@ public final class MoveFailpoints {
     /** A receiver has prepared a copy. */
     public static final String RECEIVER_AFTER_COPY = "receive.2.after";
     /** A receiver has sent its fence token. */
-    public static final String RECEIVER_AFTER_PLEDGE = "receive.4.after";
+    public static final String RECEIVER_AFTER_FENCE_TOKEN = "receive.4.after";
     /** A receiver is notified of the commit. Its replica may have applied it already. */
     public static final String RECEIVER_BEFORE_APPLY = "receive.6.before";
 

@@ -4,12 +4,12 @@ import io.millrace.coordination.shard.Placements;
 import java.time.Duration;
 
 /**
- * @param patience    for each wait without progress: ZooKeeper, a missing part, a mutation, an ON CLUSTER statement
+ * @param maxWait    for each wait without progress: ZooKeeper, a missing part, a mutation, an ON CLUSTER statement
  * @param freeze      after which the mover thaws the placement by itself
  * @param littleBytes of source parts that may be left to copy when it freezes
  * @param maxCopies   of one move of slots. Each takes about 230 bytes of the transaction
  */
-public record MoveLimits(Duration patience, Duration freeze, long littleBytes, int maxCopies) {
+public record MoveLimits(Duration maxWait, Duration freeze, long littleBytes, int maxCopies) {
     public static final MoveLimits DEFAULT = new MoveLimits(Duration.ofSeconds(60),
             Placements.LONGEST_FREEZE.dividedBy(2), 4 << 20, 3000);
 

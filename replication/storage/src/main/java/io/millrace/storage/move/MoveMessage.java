@@ -50,10 +50,10 @@ sealed interface MoveMessage {
     /** The log will never name this copy. Not answered. */
     record Drop(PartId copy) implements MoveMessage {}
 
-    /** The receiver fetches those that it lacks, and answers with {@link Pledged}. */
+    /** The receiver fetches those that it lacks, and answers with {@link TokenGiven}. */
     record Hold(String holder, List<PartRecord> copies) implements MoveMessage {}
 
-    record Pledged(FenceToken pledge) implements MoveMessage {}
+    record TokenGiven(FenceToken fenceToken) implements MoveMessage {}
 
     /** The move is committed. Answered by {@link End}. */
     record Apply() implements MoveMessage {}

@@ -21,7 +21,7 @@ import java.util.function.Function;
  * @param sortKeys of blocks with the columns of the recipe's layout
  */
 public record MovedTable(String name, TableReplica replica, TableMerges merges, MergeRecipe recipe,
-        Function<Block, SortKey> sortKeys, TargetDisk landing) {
+        Function<Block, SortKey> sortKeys, TargetDisk targetDisk) {
 
     int schemaVersion() {
         return recipe.layout().schemaVersion();

@@ -162,7 +162,7 @@ final class Mover implements AutoCloseable {
 
     /** Returns the applied index. */
     private long catchUp() {
-        long appliedIndex = table.sync(context.limits().patience());
+        long appliedIndex = table.sync(context.limits().maxWait());
         plan.update();
         return appliedIndex;
     }
@@ -196,7 +196,7 @@ final class Mover implements AutoCloseable {
     }
 
     private void await(Supplier<Optional<String>> obstacle) {
-        Deadline deadline = context.patience();
+        Deadline deadline = context.maxWait();
         Retry retry = Retry.doubling(Duration.ofMillis(2), LOOK_PAUSE);
         for (Optional<String> why = obstacle.get(); why.isPresent(); why = obstacle.get()) {
             if (!retry.pause(deadline)) {
@@ -293,7 +293,7 @@ final class Mover implements AutoCloseable {
     private boolean tryCommit(Receivers receivers, MoveCommit commit, ZnodeOp noNewOrder) {
         List<PartRecord> copies = plan.copies();
         List<ZnodeOp> others = new ArrayList<>(receivers.hold(copies).stream().map(FenceToken::check).toList()); // step 4
-        context.reach(MoveFailpoints.AFTER_PLEDGES);
+        context.reach(MoveFailpoints.AFTER_FENCE_TOKENS);
         others.add(placement.commitOp());
         MoveCommit.Guard guard = commit.guard(plan.parts(), noNewOrder);
         catchUp(); // step 5
@@ -310,7 +310,7 @@ final class Mover implements AutoCloseable {
         try {
             context.reach(MoveFailpoints.AFTER_COMMIT);
             receivers.apply();
-            table.sync(context.limits().patience());
+            table.sync(context.limits().maxWait());
             context.reach(MoveFailpoints.AFTER_APPLY);
         } catch (RetriableException | UserException e) {
             LOG.info("The move of table {} is committed, but may not be applied here yet: {}", table.name(),

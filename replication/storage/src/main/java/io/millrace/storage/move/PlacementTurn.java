@@ -46,7 +46,7 @@ final class PlacementTurn {
 
     /** Waits for the freeze of any other move, and checks that the placement allows this one. */
     Placement read() {
-        placement = placements.awaitThawed(tableId, context.patience());
+        placement = placements.awaitThawed(tableId, context.maxWait());
         Placement now = placement.map(Versioned::value).orElse(Placement.KEYLESS);
         switch (rows) {
             case MovedRows.Parts _ -> {
@@ -96,7 +96,7 @@ final class PlacementTurn {
                 public Optional<Versioned<Placement>> find() {
                     return placements.read(tableId).filter(frozen::equals);
                 }
-            }, context.patience()));
+            }, context.maxWait()));
             return true;
         } catch (ZnodeConflictException e) {
             freeze = null;

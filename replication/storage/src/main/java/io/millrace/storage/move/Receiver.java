@@ -50,7 +50,7 @@ final class Receiver {
     private final String token;
     private final Allowance allowance;
     private final Set<PartId> copies = new HashSet<>();
-    private boolean hasPledged;
+    private boolean hasGivenToken;
 
     private Receiver(MoveContext context, TypedCall<MoveMessage, MoveMessage> call, MovedTable table, String token,
             Allowance allowance) {
@@ -78,7 +78,7 @@ final class Receiver {
 
     // step 1
     private void agree(MoveMessage.Open open) {
-        table.sync(context.limits().patience()); // waits for a replica that has just started
+        table.sync(context.limits().maxWait()); // waits for a replica that has just started
         if (open.schemaVersion() != table.schemaVersion()) {
             throw new RetriableException("table " + table.name() + " has schema version " + table.schemaVersion()
                     + " on node " + node.fence().node() + ", and " + open.schemaVersion() + " on node " + call.peer());
@@ -108,11 +108,11 @@ final class Receiver {
                     table.replica().changes().discard(List.of(copy));
                 }
             } else if (message instanceof MoveMessage.Hold hold) {
-                pledge(hold);
+                fenceToken(hold);
             } else {
                 message.as(MoveMessage.Apply.class);
                 context.reach(MoveFailpoints.RECEIVER_BEFORE_APPLY);
-                table.sync(context.limits().patience()); // step 6
+                table.sync(context.limits().maxWait()); // step 6
                 call.send(new MoveMessage.End());
                 return;
             }
@@ -122,7 +122,7 @@ final class Receiver {
     /** A mover whose rate is limited may be silent for hours. The call ends if it dies. */
     private MoveMessage next() {
         while (true) {
-            Optional<MoveMessage> message = call.poll(context.patience());
+            Optional<MoveMessage> message = call.poll(context.maxWait());
             table.requireAsBefore();
             if (message.isPresent()) {
                 return message.get();
@@ -136,7 +136,7 @@ final class Receiver {
         context.reach(MoveFailpoints.RECEIVER_BEFORE_COPY);
         PartSpec spec = new PartSpec(node.partIds().get(), table.replica().tableId(), begin.partition(),
                 table.recipe().layout(), 0, List.of());
-        Optional<ColdPlace> place = table.landing().placeIn(table.replica(), begin.coldDisk());
+        Optional<ColdPlace> place = table.targetDisk().placeIn(table.replica(), begin.coldDisk());
         PartFact fact;
         try (Preparation preparation = node.store().begin(token, place)) {
             fact = new PartMerger(table.recipe(), allowance, new MergeProgress(), allowance::checkRunning)
@@ -163,7 +163,7 @@ final class Receiver {
         }
     }
 
-    /** The primary receiver may have dropped the copy already. If it is still wanted, {@link #pledge} tries again. */
+    /** The primary receiver may have dropped the copy already. If it is still wanted, {@link #fenceToken} tries again. */
     private void fetchEarly(MoveMessage.Fetch fetch) {
         try {
             fetch(fetch.holder(), fetch.copy().fact());
@@ -226,20 +226,20 @@ final class Receiver {
     }
 
     // step 4
-    private void pledge(MoveMessage.Hold hold) {
+    private void fenceToken(MoveMessage.Hold hold) {
         hold.copies()
                 .stream()
                 .filter(copy -> !copies.contains(copy.partId()))
                 .forEach(copy -> fetch(hold.holder(), copy.fact()));
-        FenceToken pledge = node.fence().pledge();
+        FenceToken fenceToken = node.fence().fenceToken();
         table.requireAsBefore(); // a reopened table raises the fence, and then deletes what was prepared
-        hasPledged = true;
-        call.send(new MoveMessage.Pledged(pledge));
-        context.reach(MoveFailpoints.RECEIVER_AFTER_PLEDGE);
+        hasGivenToken = true;
+        call.send(new MoveMessage.TokenGiven(fenceToken));
+        context.reach(MoveFailpoints.RECEIVER_AFTER_FENCE_TOKEN);
     }
 
     private void leave() {
-        if (hasPledged) {
+        if (hasGivenToken) {
             table.replica().changes().settleLater(List.copyOf(copies));
         } else {
             table.replica().changes().discard(List.copyOf(copies));

@@ -52,7 +52,7 @@ final class Receivers implements AutoCloseable {
 
     /** Step 1. Returns the primary receiver's answer. */
     MoveMessage.Agreed open() {
-        MoveMessage.Agreed agreed = answerOfHolder().as(MoveMessage.Agreed.class);
+        MoveMessage.Agreed agreed = answerOfPrimary().as(MoveMessage.Agreed.class);
         uncalled().forEach(node -> add(node, opening.neededBytes()));
         if (lastLoss != null) {
             throw notReceiving(lastLoss);
@@ -100,7 +100,7 @@ final class Receivers implements AutoCloseable {
     /** Ends the copy. The other receivers fetch it while the mover goes on. */
     PartRecord end() {
         holder.send(new MoveMessage.End());
-        PartRecord copy = answerOfHolder().as(MoveMessage.Written.class).copy();
+        PartRecord copy = answerOfPrimary().as(MoveMessage.Written.class).copy();
         tellOthers(new MoveMessage.Fetch(holder.peer(), copy));
         return copy;
     }
@@ -119,17 +119,17 @@ final class Receivers implements AutoCloseable {
         while (true) {
             holder.send(hold);
             tellOthers(hold);
-            List<FenceToken> pledges = Stream
+            List<FenceToken> fenceTokens = Stream
                     .concat(List.copyOf(others.values()).stream().flatMap(call -> answerOf(call).stream()),
-                            Stream.of(answerOfHolder()))
-                    .map(answer -> answer.as(MoveMessage.Pledged.class).pledge())
+                            Stream.of(answerOfPrimary()))
+                    .map(answer -> answer.as(MoveMessage.TokenGiven.class).fenceToken())
                     .toList();
             List<NodeInfo> uncalled = uncalled();
             if (uncalled.isEmpty()) {
-                return pledges;
+                return fenceTokens;
             }
             if (lastLoss != null) {
-                deadline = deadline == null ? context.patience() : deadline;
+                deadline = deadline == null ? context.maxWait() : deadline;
                 if (!retry.pause(deadline)) {
                     throw notReceiving(lastLoss);
                 }
@@ -166,7 +166,7 @@ final class Receivers implements AutoCloseable {
     }
 
     /** A large copy takes any time to write or fetch. The call ends if the receiver dies. */
-    private MoveMessage answerOfHolder() {
+    private MoveMessage answerOfPrimary() {
         while (true) {
             Optional<MoveMessage> message = holder.poll(context.deadline(POLL));
             if (message.isPresent()) {

@@ -21,15 +21,15 @@ import java.util.function.Supplier;
 /**
  * What the steps of one command share.
  *
- * @param patience timeout for ZooKeeper, missing parts and mutations, each time
+ * @param maxWait timeout for ZooKeeper, missing parts and mutations, each time
  */
-record CommandContext(ReplicaContext node, LooseFiles files, Allowance allowance, Duration patience) {
+record CommandContext(ReplicaContext node, LooseFiles files, Allowance allowance, Duration maxWait) {
     Deadline deadline() {
-        return Deadline.after(node.ticker(), patience);
+        return Deadline.after(node.ticker(), maxWait);
     }
 
     long sync(PartitionTable table) {
-        return table.merges().sync(patience);
+        return table.merges().sync(maxWait);
     }
 
     DetachedParts detachedOf(PartitionTable table) {
@@ -67,7 +67,7 @@ record CommandContext(ReplicaContext node, LooseFiles files, Allowance allowance
                         allowance.checkRunning();
                         return attempt.get();
                     }, (last, _) -> new UserException(ErrorCode.TIMEOUT_EXCEEDED,
-                            "Gave up after " + patience.toSeconds() + " s: " + last.getMessage(), last));
+                            "Gave up after " + maxWait.toSeconds() + " s: " + last.getMessage(), last));
         } catch (SupersededException e) {
             throw e;
         } catch (ConflictException e) {

@@ -134,7 +134,7 @@ final class HandoverCopies implements AutoCloseable {
         context.failpoints().reach(HandoverFailpoints.BEFORE_COPY);
         PartSpec spec = new PartSpec(context.partIds().get(), target.replica().tableId(), partition,
                 target.recipe().layout(), 0, List.of());
-        Optional<ColdPlace> place = target.landing().placeIn(target.replica(), sourceDisk);
+        Optional<ColdPlace> place = target.targetDisk().placeIn(target.replica(), sourceDisk);
         try (Preparation preparation = context.store().begin(token, place)) {
             PartFact fact = new PartMerger(target.recipe(), allowance, new MergeProgress(), allowance::checkRunning)
                     .writeNew(preparation, spec, sources);

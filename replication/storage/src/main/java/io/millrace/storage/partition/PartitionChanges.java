@@ -56,12 +56,12 @@ public final class PartitionChanges {
             gone.addAll(some);
         } while (some.size() == MAX_PARTS);
         if (choice.name().isEmpty()) {
-            table.merges().drops().forgetPartition(choice.partition(), start, gone, command.patience());
+            table.merges().drops().forgetPartition(choice.partition(), start, gone, command.maxWait());
         } else if (gone.isEmpty()) {
             throw new UserException(ErrorCode.NO_SUCH_DATA_PART,
                     "Table " + table.name() + " has no part " + choice.name().get() + "; it may have been merged");
         } else {
-            table.merges().drops().forgetParts(gone, command.patience());
+            table.merges().drops().forgetParts(gone, command.maxWait());
         }
     }
 
@@ -187,7 +187,7 @@ public final class PartitionChanges {
                 return old;
             });
             handover.finish(table);
-            table.merges().drops().forgetPartition(choice.partition(), start, gone, command.patience());
+            table.merges().drops().forgetPartition(choice.partition(), start, gone, command.maxWait());
             return true;
         }
     }
@@ -218,7 +218,7 @@ public final class PartitionChanges {
                 handover.finish(target, table);
                 gone.addAll(some);
                 if (some.size() < MAX_PARTS) {
-                    table.merges().drops().forgetPartition(choice.partition(), start, gone, command.patience());
+                    table.merges().drops().forgetPartition(choice.partition(), start, gone, command.maxWait());
                     awaitSecondCopy(target, firstBlock);
                     return;
                 }

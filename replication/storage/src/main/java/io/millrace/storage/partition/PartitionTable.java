@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * @param recipe  reads its parts; the rule is not used
  */
 public record PartitionTable(String name, TableReplica replica, TableMerges merges, MergeRecipe recipe,
-        RowAdapter adapter, TargetDisk landing) {
+        RowAdapter adapter, TargetDisk targetDisk) {
     /** The chosen parts of the set that begin at or before this block, in order. */
     List<PartFact> parts(PartChoice choice, long lastBlock) {
         return replica.storage()

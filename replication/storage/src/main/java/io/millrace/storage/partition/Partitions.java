@@ -19,9 +19,9 @@ public final class Partitions {
     }
 
     /** Waits for the table's command lock, resolves what an earlier command left, and runs the command. */
-    public void run(PartitionTable table, Allowance allowance, Duration patience, Consumer<PartitionChanges> work) {
+    public void run(PartitionTable table, Allowance allowance, Duration maxWait, Consumer<PartitionChanges> work) {
         CommandContext command = new CommandContext(context, context.store().looseFiles().orElseThrow(), allowance,
-                patience);
+                maxWait);
         UUID tableId = table.replica().tableId();
         command.repeat(() -> {
             if (!busy.add(tableId)) {

@@ -27,7 +27,7 @@ public final class PendingHandover implements AutoCloseable {
     /** Neighbours on one disk become one copy of at least this size, so that few entries suffice for many parts. */
     public static final long COPY_BYTES = 4L << 30;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final CommandContext command;
     private final PartitionTable target;
@@ -41,7 +41,7 @@ public final class PendingHandover implements AutoCloseable {
 
     /** @param replaced the table partitions of the target whose rows go, also if no others come */
     public PendingHandover(ReplicaContext node, PartitionTable target, Set<String> replaced, Allowance allowance) {
-        this.command = new CommandContext(node, node.store().looseFiles().orElseThrow(), allowance, PATIENCE);
+        this.command = new CommandContext(node, node.store().looseFiles().orElseThrow(), allowance, TIMEOUT);
         this.target = target;
         this.replaced = new TreeSet<>(replaced);
         this.handover = new Handover(command, target);
@@ -105,7 +105,7 @@ public final class PendingHandover implements AutoCloseable {
         long logIndex = command.sync(target);
         leaving.forEach((partition, parts) -> target.merges()
                 .drops()
-                .forgetPartition(Optional.of(partition), leavingUpTo, parts, PATIENCE));
+                .forgetPartition(Optional.of(partition), leavingUpTo, parts, TIMEOUT));
         return logIndex;
     }
 

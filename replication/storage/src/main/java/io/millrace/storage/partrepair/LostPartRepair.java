@@ -43,10 +43,10 @@ public final class LostPartRepair implements AutoCloseable {
     private final Map<Fetch, Deadline> pauses = new HashMap<>();
     private final Loop loop;
 
-    /** @param patience how long a merged part is left to a repair, and a loss stays unconfirmed; other waits are fractions of it */
-    public LostPartRepair(ReplicaContext node, Replicas replicas, Merges merges, BlockReplay replay, Duration patience,
+    /** @param maxWait how long a merged part is left to a repair, and a loss stays unconfirmed; other waits are fractions of it */
+    public LostPartRepair(ReplicaContext node, Replicas replicas, Merges merges, BlockReplay replay, Duration maxWait,
             Meters meters) {
-        this.context = new RepairContext(node, replay, patience,
+        this.context = new RepairContext(node, replay, maxWait,
                 meters.counter("millrace_rebuilt_parts_total",
                         "Parts that this node has read from Kafka again, because no replica had them."));
         this.replicas = replicas;
@@ -85,7 +85,7 @@ public final class LostPartRepair implements AutoCloseable {
     /** The waits only save work: an absent replica may return, and the one that merges the table partition goes first. */
     private boolean isDue(Fetch fetch, TableMerges table) {
         PartFact part = fetch.part();
-        Duration delay = context.patience().dividedBy(fetch.isAbsent() ? 30 : part.level() == 0 ? 10 : 1);
+        Duration delay = context.maxWait().dividedBy(fetch.isAbsent() ? 30 : part.level() == 0 ? 10 : 1);
         ReplicaChanges changes = fetch.table().changes();
         return !pauses.containsKey(fetch) && changes.isUnavailable(part.partId(), delay) && !fetch.isCovered()
                 && (changes.isUnavailable(part.partId(), delay.multipliedBy(2))

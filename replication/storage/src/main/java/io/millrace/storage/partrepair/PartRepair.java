@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /** The attempts to repair one part. Owned by the thread {@code recovery}. */
 final class PartRepair {
     private static final Logger LOG = LoggerFactory.getLogger(PartRepair.class);
-    private static final int OTHERS_PATIENCES = 10;
+    private static final int OTHERS_TIMEOUTS = 10;
 
     private final RepairContext context;
     private final Fetch fetch;
@@ -58,8 +58,8 @@ final class PartRepair {
         this.missing = fetch.part();
         this.repairs = repairs;
         this.history = ofTable.copyFor(missing.partId());
-        this.othersTurn = context.deadline(context.patience().multipliedBy(OTHERS_PATIENCES));
-        this.confirmation = context.deadline(context.patience());
+        this.othersTurn = context.deadline(context.maxWait().multipliedBy(OTHERS_TIMEOUTS));
+        this.confirmation = context.deadline(context.maxWait());
     }
 
     /** @throws RetriableException with what it waits for */
@@ -73,11 +73,11 @@ final class PartRepair {
         missing = record.fact(); // its data version may have risen
         readLog();
         PartCopies.Census census = replica.copies().census();
-        List<PartRecord> holdings = census.holdings().values().stream().flatMap(List::stream).toList();
-        if (holdings.stream().anyMatch(part -> part.partId().equals(missing.partId()) && part.state().hasBytes())) {
+        List<PartRecord> directGrants = census.directGrants().values().stream().flatMap(List::stream).toList();
+        if (directGrants.stream().anyMatch(part -> part.partId().equals(missing.partId()) && part.state().hasBytes())) {
             return;
         }
-        RepairPlan plan = new RepairPlan(record, history, holdings);
+        RepairPlan plan = new RepairPlan(record, history, directGrants);
         context.reach(RepairFailpoints.AFTER_CENSUS);
         requireNoPurgedRows(plan);
         refusals.keySet().retainAll(plan.gaps().stream().map(RepairPlan.Gap::part).toList());
@@ -140,7 +140,7 @@ final class PartRepair {
                             "reading it from Kafka again could bring deleted rows back"));
         }
         if (!refusals.keySet().containsAll(refused.keySet())) {
-            confirmation = context.deadline(context.patience());
+            confirmation = context.deadline(context.maxWait());
         }
         refusals.clear();
         refusals.putAll(refused);
@@ -161,11 +161,11 @@ final class PartRepair {
             fetch.markBeyondRecovery();
         }
         if (!census.silent().isEmpty()) {
-            othersTurn = context.deadline(context.patience().multipliedBy(OTHERS_PATIENCES));
+            othersTurn = context.deadline(context.maxWait().multipliedBy(OTHERS_TIMEOUTS));
         }
         if (obstacle.isPresent() || !confirmation.isPassed()) {
             throw new RetriableException("it cannot be rebuilt: " + reasons() + "; it is not declared lost: "
-                    + obstacle.orElse("that needs a second try after " + context.patience().toSeconds() + " s"));
+                    + obstacle.orElse("that needs a second try after " + context.maxWait().toSeconds() + " s"));
         }
     }
 

@@ -8,9 +8,9 @@ import java.time.Duration;
 /**
  * What the repairs of a node share.
  *
- * @param patience how long Kafka must have been unable to give a part before it is declared lost
+ * @param maxWait how long Kafka must have been unable to give a part before it is declared lost
  */
-record RepairContext(ReplicaContext replicas, BlockReplay replay, Duration patience, Counter rebuiltParts) {
+record RepairContext(ReplicaContext replicas, BlockReplay replay, Duration maxWait, Counter rebuiltParts) {
     void reach(String failpoint) {
         replicas.failpoints().reach(failpoint);
     }

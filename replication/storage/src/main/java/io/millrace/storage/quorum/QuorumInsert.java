@@ -85,14 +85,14 @@ public final class QuorumInsert {
     /**
      * Step 3, after a commit.
      *
-     * @param patience timeout for each table
+     * @param maxWait timeout for each table
      * @throws RetriableException the copies are not there yet; call again
      * @throws UserException      UNKNOWN_STATUS_OF_INSERT (319) if waiting longer does not help
      */
-    public void awaitCopies(Duration patience) {
+    public void awaitCopies(Duration maxWait) {
         try {
             while (!waiting.isEmpty()) {
-                waiting.getFirst().await(quorum.get(), placed, patience);
+                waiting.getFirst().await(quorum.get(), placed, maxWait);
                 waiting.removeFirst();
             }
         } catch (LogTruncatedException | TableGoneException e) {

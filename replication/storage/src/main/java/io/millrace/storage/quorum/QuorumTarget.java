@@ -61,7 +61,7 @@ final class QuorumTarget {
     }
 
     // step 3
-    void await(Quorum quorum, List<PreparedParts.Placed> all, Duration patience) {
+    void await(Quorum quorum, List<PreparedParts.Placed> all, Duration maxWait) {
         List<PreparedParts.Placed> placed = all.stream().filter(each -> each.table() == replica).toList();
         if (copyCount >= 2 && !placed.isEmpty()) {
             reach(QuorumFailpoints.BEFORE_COPIES);
@@ -78,7 +78,7 @@ final class QuorumTarget {
             table.requireCopies(
                     blocks.first() == blocks.last() ? "block " + blocks.last()
                             : "blocks " + blocks.first() + " to " + blocks.last(),
-                    blocks, copyCount, table.deadline(patience));
+                    blocks, copyCount, table.deadline(maxWait));
             if (!placed.stream()
                     .flatMap(each -> each.parts().stream())
                     .allMatch(part -> replica.storage().index().describe(part).isPresent())) {

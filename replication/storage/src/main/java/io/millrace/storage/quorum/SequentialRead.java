@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** A read with {@code select_sequential_consistency}. For any thread. */
 public final class SequentialRead {
-    private static final Duration FETCH_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(5);
 
     private SequentialRead() {}
 
@@ -29,7 +29,7 @@ public final class SequentialRead {
     public static PartSnapshot snapshot(String name, TableReplica replica) {
         TableQuorum table = new TableQuorum(name, replica, true);
         try {
-            catchUp(table, table.deadline(FETCH_PATIENCE));
+            catchUp(table, table.deadline(FETCH_TIMEOUT));
             try (PartSnapshot all = table.replica().storage().snapshot()) {
                 // Read again: the snapshot may have an insert that began meanwhile.
                 Optional<BlockSpan> hidden = table.marks().read().turn().flatMap(table.turns()::settle);

@@ -14,13 +14,13 @@ import java.util.Optional;
 
 /** Lets the inserts with {@code insert_quorum_parallel = 0} into one table one at a time. For any thread. */
 record SerialInserts(TableReplica replica, QuorumMarks marks, Copies copies, Ticker ticker) {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     /** A commit follows the taking of the lock at once, so it is among the next entries. */
     private static final int SEARCHED_ENTRIES = 200;
 
     /** Waits briefly for the previous insert. Returns false if that still lacks its copies. */
     boolean take(String token, int copyCount) {
-        Deadline deadline = Deadline.after(ticker, PATIENCE);
+        Deadline deadline = Deadline.after(ticker, TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(5), Duration.ofMillis(200));
         Turn first = offer(token, copyCount);
         for (Turn holder = first; !holder.token().equals(token); holder = offer(token, copyCount)) {

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 public final class TableQuorum {
     /** The mark is kept between one and two times this many blocks ahead. */
     private static final int MARK_AHEAD = 100;
-    private static final Duration EARLIER_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration EARLIER_TIMEOUT = Duration.ofSeconds(2);
 
     private final String name;
     private final TableReplica replica;
@@ -113,7 +113,7 @@ public final class TableQuorum {
         if (lastMarked >= 0 && last >= 0) {
             // Its block may lie beyond the mark, which only step 3 would have raised.
             BlockSpan earlier = last > lastMarked ? markWholeLog(copyCount) : BlockSpan.upTo(last);
-            requireCopies("earlier blocks", earlier, copyCount, deadline(EARLIER_PATIENCE));
+            requireCopies("earlier blocks", earlier, copyCount, deadline(EARLIER_TIMEOUT));
         }
         checkedEpochs.putAll(epochs);
     }

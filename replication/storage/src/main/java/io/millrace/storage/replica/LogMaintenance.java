@@ -34,7 +34,7 @@ public final class LogMaintenance implements AutoCloseable {
     private final Replicas replicas;
     private final ReplicaContext context;
     private final MaintenanceLimits limits;
-    private final Runnable clusterChore;
+    private final Runnable clusterMaintenance;
     private final Hold lease;
     private final Map<UUID, BlockWindow> windows = new HashMap<>();
     private final RoundRobin roundRobin = new RoundRobin(IDLE_TABLES_PER_ROUND);
@@ -48,12 +48,12 @@ public final class LogMaintenance implements AutoCloseable {
 
     /**
      * @param shard of this node: the lease owner maintains the tables that it has replicas of, so each shard has a lease of its own
-     * @param clusterChore maintenance that belongs to no table; may fail as that of a table does, and several nodes may do it at once
+     * @param clusterMaintenance maintenance that belongs to no table; may fail as that of a table does, and several nodes may do it at once
      */
     public LogMaintenance(Replicas replicas, ReplicaContext context, Leases leases, String shard, MaintenanceLimits limits,
-            Runnable clusterChore) {
+            Runnable clusterMaintenance) {
         this.limits = limits;
-        this.clusterChore = clusterChore;
+        this.clusterMaintenance = clusterMaintenance;
         this.replicas = replicas;
         this.context = context;
         this.lease = leases.contend(shard.isEmpty() ? LEASE : LEASE + "-" + shard, context.fence().node());
@@ -68,7 +68,7 @@ public final class LogMaintenance implements AutoCloseable {
             tidiedAt.keySet().removeIf(table -> replicas.find(table).isEmpty());
             roundRobin.next(replicas.all(), this::mayHaveWork)
                     .forEach(replica -> attempt(String.valueOf(replica.path()), () -> tidy(replica)));
-            attempt("the cluster", clusterChore);
+            attempt("the cluster", clusterMaintenance);
         }
     }
 

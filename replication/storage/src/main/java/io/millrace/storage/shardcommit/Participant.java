@@ -47,8 +47,8 @@ final class Participant {
     private AtomicBoolean isBroken = new AtomicBoolean();
     /** Sent, and not prepared yet. */
     private @Nullable ShardRows pending;
-    private @Nullable FenceToken pledge;
-    private boolean isPledgeStale;
+    private @Nullable FenceToken fenceToken;
+    private boolean isFenceTokenStale;
     /** The outcome, until the participant has applied it. */
     private ShardCommitMessage.@Nullable Apply unapplied;
     /** Whether an answer is still to come. */
@@ -112,7 +112,7 @@ final class Participant {
     private void giveUpReplica(RuntimeException why) {
         refusals.add(String.valueOf(why.getMessage()));
         release(true);
-        if (pledge != null) {
+        if (fenceToken != null) {
             untried.clear(); // the rows that were sent earlier are no longer in memory
         }
     }
@@ -122,7 +122,7 @@ final class Participant {
         while (pending != null) {
             try {
                 ShardCommitMessage.Prepared prepared = (ShardCommitMessage.Prepared) receive(Allowance::checkCurrent);
-                pledge = prepared.pledge();
+                fenceToken = prepared.fenceToken();
                 held.addAll(prepared.targets());
                 // The search after a lost reply begins there.
                 prepared.targets()
@@ -150,25 +150,25 @@ final class Participant {
         if (isBroken.get()) {
             throw lost("the call has ended");
         }
-        if (isPledgeStale) {
+        if (isFenceTokenStale) {
             try {
-                pledge = ((ShardCommitMessage.Prepared) ask(new ShardCommitMessage.Renew())).pledge();
-                isPledgeStale = false;
+                fenceToken = ((ShardCommitMessage.Prepared) ask(new ShardCommitMessage.Renew())).fenceToken();
+                isFenceTokenStale = false;
             } catch (PeerLostException | RetriableException e) {
                 throw lost(String.valueOf(e.getMessage()));
             }
         }
-        return Objects.requireNonNull(pledge).check();
+        return Objects.requireNonNull(fenceToken).check();
     }
 
     /** If the failed znode is that of its fence token, the next try gets a new token. */
     void failed(String path) {
-        isPledgeStale |= Objects.requireNonNull(pledge).check().path().equals(path);
+        isFenceTokenStale |= Objects.requireNonNull(fenceToken).check().path().equals(path);
     }
 
     /** The next try asks whether the fence token is still valid. */
     void doubt() {
-        isPledgeStale = true;
+        isFenceTokenStale = true;
     }
 
     StaleBlockException lost(String why) {

@@ -102,10 +102,10 @@ public final class ParticipantCall {
         switch (asked) {
             case ShardCommitMessage.Renew() -> {
                 // In this order: if a table closes later, the fence is raised above this token before its parts are judged.
-                FenceToken pledge = context.fence().renewedPledge();
+                FenceToken fenceToken = context.fence().renewedFenceToken();
                 batches.forEach(batch -> batch.parts().requireRegistered());
                 batches.forEach(batch -> batch.check().run());
-                return new ShardCommitMessage.Prepared(pledge, List.of());
+                return new ShardCommitMessage.Prepared(fenceToken, List.of());
             }
             case ShardCommitMessage.BeginQuorum begin -> {
                 quorum = begin.quorum();
@@ -114,7 +114,7 @@ public final class ParticipantCall {
             case ShardCommitMessage.Apply(List<TargetResult> results) -> apply(results);
             case ShardCommitMessage.AwaitCopies await -> {
                 quorum = await.quorum();
-                batches.forEach(batch -> batch.copies().awaitCopies(await.patience()));
+                batches.forEach(batch -> batch.copies().awaitCopies(await.maxWait()));
             }
             case ShardCommitMessage.Prepare _,ShardCommitMessage.Discard _,ShardCommitMessage.Prepared _,ShardCommitMessage.Done _,ShardCommitMessage.Failed _ ->
                 throw new IllegalStateException("node " + call.peer() + " sent " + asked + " to a holder");
@@ -124,7 +124,7 @@ public final class ParticipantCall {
 
     // step 2
     private ShardCommitMessage prepare(String token) {
-        FenceToken pledge = context.fence().pledge(); // before the tables are checked, as for a renewed token
+        FenceToken fenceToken = context.fence().fenceToken(); // before the tables are checked, as for a renewed token
         Intake.Taken taken = intake.take(this::receive);
         taken.check().run();
         context.failpoints().reach(ShardCommitFailpoints.BEFORE_PREPARE);
@@ -146,7 +146,7 @@ public final class ParticipantCall {
         List<TableQuorum> tables = taken.quorums();
         batches.add(new Batch(parts, new QuorumInsert(parts, () -> tables, () -> quorum), taken.check(), held.size()));
         context.failpoints().reach(ShardCommitFailpoints.AFTER_PREPARE);
-        return new ShardCommitMessage.Prepared(pledge, held);
+        return new ShardCommitMessage.Prepared(fenceToken, held);
     }
 
     // step 4

@@ -169,11 +169,11 @@ public final class Participants implements HeldParts {
     }
 
     /** Does {@link QuorumInsert#awaitCopies} on all participants. Throws as that does. */
-    public void awaitCopies(Supplier<Quorum> setting, Duration patience) {
+    public void awaitCopies(Supplier<Quorum> setting, Duration maxWait) {
         while (withoutCopies != null && !withoutCopies.isEmpty()) {
             Participant holder = withoutCopies.getFirst();
             try {
-                var _ = holder.ask(new ShardCommitMessage.AwaitCopies(setting.get(), patience));
+                var _ = holder.ask(new ShardCommitMessage.AwaitCopies(setting.get(), maxWait));
             } catch (PeerLostException e) {
                 throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
                         "The rows are committed, but shard " + holder.shard()

@@ -43,10 +43,10 @@ final class ShardCommitCodec {
                 out.u8('P');
                 out.text(token);
             }
-            case Prepared(FenceToken pledge, List<Held> targets) -> {
+            case Prepared(FenceToken fenceToken, List<Held> targets) -> {
                 out.u8('p');
-                out.text(pledge.node());
-                out.i32(pledge.version());
+                out.text(fenceToken.node());
+                out.i32(fenceToken.version());
                 out.i32(targets.size());
                 targets.forEach(held -> write(held, out));
             }
@@ -65,10 +65,10 @@ final class ShardCommitCodec {
                 out.i32(results.size());
                 results.forEach(result -> write(result, out));
             }
-            case AwaitCopies(Quorum quorum, Duration patience) -> {
+            case AwaitCopies(Quorum quorum, Duration maxWait) -> {
                 out.u8('C');
                 write(quorum, out);
-                out.i64(patience.toMillis());
+                out.i64(maxWait.toMillis());
             }
             case Discard() -> out.u8('X');
             case Done() -> out.u8('d');

@@ -19,7 +19,7 @@ sealed interface ShardCommitMessage {
     record Prepare(String token) implements ShardCommitMessage {}
 
     /** Step 2. */
-    record Prepared(FenceToken pledge, List<Held> targets) implements ShardCommitMessage {}
+    record Prepared(FenceToken fenceToken, List<Held> targets) implements ShardCommitMessage {}
 
     /**
      * The parts for one log.
@@ -37,7 +37,7 @@ sealed interface ShardCommitMessage {
     /** Step 4, for all targets that the participant has named, in that order. */
     record Apply(List<TargetResult> results) implements ShardCommitMessage {}
 
-    record AwaitCopies(Quorum quorum, Duration patience) implements ShardCommitMessage {}
+    record AwaitCopies(Quorum quorum, Duration maxWait) implements ShardCommitMessage {}
 
     /** The commit is not applied, and never will be. */
     record Discard() implements ShardCommitMessage {}

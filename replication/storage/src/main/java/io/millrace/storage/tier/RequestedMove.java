@@ -31,27 +31,27 @@ public final class RequestedMove {
     }
 
     /** The parts that match, of all that were committed before this call. */
-    public List<PartFact> find(Predicate<PartFact> which, Duration patience) {
-        merges.sync(patience);
+    public List<PartFact> find(Predicate<PartFact> which, Duration maxWait) {
+        merges.sync(maxWait);
         return replica.storage().partSet().stream().map(PartRecord::fact).filter(which).toList();
     }
 
     /**
      * Moves the rows of these parts, also if they are merged meanwhile. Throws as {@link TableMerges} does.
      *
-     * @param patience how long to wait, each time, for ZooKeeper, running merges and missing parts
+     * @param maxWait how long to wait, each time, for ZooKeeper, running merges and missing parts
      */
-    public void move(List<PartFact> parts, PolicyVolume target, Duration patience) {
+    public void move(List<PartFact> parts, PolicyVolume target, Duration maxWait) {
         for (PartFact part : parts) {
-            Deadline deadline = node.deadline(patience);
+            Deadline deadline = node.deadline(maxWait);
             while (!tryToMove(part, target)) {
                 if (deadline.isPassed() || !deadline.sleep(POLL)) {
                     throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "Cannot move part " + part.name() + " within "
-                            + patience.toSeconds() + " s: it is being merged, mutated, moved or fetched");
+                            + maxWait.toSeconds() + " s: it is being merged, mutated, moved or fetched");
                 }
             }
         }
-        merges.sync(patience); // fails if the table was closed, and so only looked empty
+        merges.sync(maxWait); // fails if the table was closed, and so only looked empty
     }
 
     private boolean tryToMove(PartFact wanted, PolicyVolume target) {

@@ -39,7 +39,7 @@ public final class Tiers implements AutoCloseable {
     private final Set<UUID> stopped = ConcurrentHashMap.newKeySet();
     private final Loop loop;
     /** Owned by the thread. */
-    private Deadline nextCrowding;
+    private Deadline nextPressureCheck;
 
     /** @param context its clock decides what is due */
     public Tiers(ReplicaContext context, Merges merges, StoragePolicies policies, Meters meters) {
@@ -50,7 +50,7 @@ public final class Tiers implements AutoCloseable {
         this.loop = context.loops().create(
                 LoopSpec.of("move", "moving parts to another disk", OnFailure.STOP_NODE, INTERVAL).startingAtOnce(),
                 running -> running.pauseFor(doWork() ? Duration.ZERO : INTERVAL));
-        this.nextCrowding = Deadline.after(context.ticker(), Duration.ZERO);
+        this.nextPressureCheck = Deadline.after(context.ticker(), Duration.ZERO);
     }
 
     public StoragePolicies policies() {
@@ -134,8 +134,8 @@ public final class Tiers implements AutoCloseable {
                 }
             }
         }
-        if (nextCrowding.isPassed()) {
-            nextCrowding = deadline(policies.quiet());
+        if (nextPressureCheck.isPassed()) {
+            nextPressureCheck = deadline(policies.quiet());
             crowdOut();
         }
         return hasMoved;

@@ -100,9 +100,9 @@ abstract class CallLink {
         }
 
         @Override
-        public void end(CallOutcome farewell) {
+        public void end(CallOutcome outcome) {
             if (current.compareAndSet(this, null)) {
-                byte[] body = farewell.encode();
+                byte[] body = outcome.encode();
                 write(new Header(Frames.END, number, 0, body.length), body, 0);
                 freed();
             }
@@ -148,10 +148,10 @@ abstract class CallLink {
             case Frames.PIECE -> call.readPiece(inbox, header, body);
             case Frames.TAKEN -> inbox.taken(header.value());
             case Frames.END -> {
-                CallOutcome farewell = CallOutcome.decode(bytes(header, body));
+                CallOutcome outcome = CallOutcome.decode(bytes(header, body));
                 if (current.compareAndSet(call, null)) {
                     freed();
-                    inbox.end(farewell);
+                    inbox.end(outcome);
                 }
             }
             default -> throw new IOException("frame of type " + header.type() + " in a call");

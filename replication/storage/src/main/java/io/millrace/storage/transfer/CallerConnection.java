@@ -29,7 +29,7 @@ final class CallerConnection extends CallLink {
     /** An older connection takes no further call, so that new secrets and certificates come into force. */
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
     /** How long the end of a call waits for another thread's write, before it ends the connection instead. */
-    private static final long END_PATIENCE_MS = 200;
+    private static final long END_TIMEOUT_MS = 200;
     private static final int BUFFER_BYTES = 8 << 10;
 
     /** Where connections wait for their next call. */
@@ -128,7 +128,7 @@ final class CallerConnection extends CallLink {
             return true;
         }
         try {
-            if (writing.tryLock() || writing.tryLock(END_PATIENCE_MS, TimeUnit.MILLISECONDS)) {
+            if (writing.tryLock() || writing.tryLock(END_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
                 return true;
             }
         } catch (InterruptedException e) {

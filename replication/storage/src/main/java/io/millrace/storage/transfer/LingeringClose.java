@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * before the TLS handler of one connection; owned by its event loop.
  */
 final class LingeringClose extends ChannelDuplexHandler {
-    private static final long PATIENCE_MS = 1000;
+    private static final long TIMEOUT_MS = 1000;
 
     private final SslHandler tls;
     private boolean isSaid;
@@ -34,7 +34,7 @@ final class LingeringClose extends ChannelDuplexHandler {
         }
         isSaid = true;
         channel.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-        ctx.executor().schedule(() -> ctx.close(promise), PATIENCE_MS, TimeUnit.MILLISECONDS);
+        ctx.executor().schedule(() -> ctx.close(promise), TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
     @Override

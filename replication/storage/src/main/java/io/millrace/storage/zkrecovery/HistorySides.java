@@ -80,8 +80,8 @@ record HistorySides(List<DiskEvidence> kept, List<DiskEvidence> forked, Set<Stri
     }
 
     /** Whether the disk has missed a recovery. */
-    boolean isFormer(DiskEvidence testimony) {
-        return testimony.report().mirror().filter(mirror -> formerClusterIds.contains(mirror.clusterId())).isPresent();
+    boolean isFormer(DiskEvidence evidence) {
+        return evidence.report().mirror().filter(mirror -> formerClusterIds.contains(mirror.clusterId())).isPresent();
     }
 
     /** Whether the ledger started anew after the first step's epoch, and no later than in the second's. */

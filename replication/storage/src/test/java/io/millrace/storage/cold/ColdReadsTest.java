@@ -39,7 +39,7 @@ class ColdReadsTest {
     private static final long COLUMN_BYTES = (long) GRANULES * CHUNK_BYTES;
     private static final RandomFile WRITTEN = RandomFile.even(new Random(1), 20, GRANULES, CHUNK_BYTES);
     /** The usual limits, with fewer glances. */
-    private static final ColdTimeouts PATIENCE = new ColdTimeouts(ColdTimeouts.USUAL.firstSilence(), ColdTimeouts.USUAL.secondSilence(),
+    private static final ColdTimeouts TIMEOUT = new ColdTimeouts(ColdTimeouts.USUAL.firstSilence(), ColdTimeouts.USUAL.secondSilence(),
             ColdTimeouts.USUAL.probePause(), Duration.ofSeconds(1));
 
     @TempDir
@@ -58,7 +58,7 @@ class ColdReadsTest {
     /** As after a start. Only the last block and the last index stay decoded. */
     private ColdDisk disk(long cacheBytes, long downloadBytes) {
         disks.add(new ColdDisk("s3", Optional.of(bucket.at("")),
-                Optional.of(new CacheSpace(directory, cacheBytes)).filter(_ -> cacheBytes > 0), PATIENCE,
+                Optional.of(new CacheSpace(directory, cacheBytes)).filter(_ -> cacheBytes > 0), TIMEOUT,
                 new ColdMemory(1, 1, downloadBytes), Meters.NONE, time, time));
         return disks.getLast();
     }

@@ -70,7 +70,7 @@ class CutAttemptTest {
                     Random random = new Random(seed * 2 + partition);
                     while (!isOver.get()) {
                         committed.set(partition, cluster.consume(partition, 1 + random.nextInt(6)));
-                        cluster.node("a2").mergesOf(ALL).sync(CutCluster.PATIENCE);
+                        cluster.node("a2").mergesOf(ALL).sync(CutCluster.TIMEOUT);
                     }
                 }, task -> Threads.PLATFORM.start("consumer", task)))
                 .toList();

@@ -61,7 +61,7 @@ final class CutCluster extends MemoryCluster<CutCluster.Node> {
     static final List<String> SHARDS = List.of("a", "b");
     static final MessageRecipe RECIPE = new MessageRecipe();
 
-    final Ledgers ledgers = new Ledgers(zooKeeper.connect(), Ticker.SYSTEM, PATIENCE,
+    final Ledgers ledgers = new Ledgers(zooKeeper.connect(), Ticker.SYSTEM, TIMEOUT,
             () -> UUID.randomUUID().toString());
     /** How many tries of each commit are refused as too large. */
     volatile int refusalCount;
@@ -104,13 +104,13 @@ final class CutCluster extends MemoryCluster<CutCluster.Node> {
 
         void mutate(UUID table) {
             mergesOf(table).mutations()
-                    .submit(new MutationCommand(List.of("DELETE"), List.of(), 0, true, "sevens"), PATIENCE);
+                    .submit(new MutationCommand(List.of("DELETE"), List.of(), 0, true, "sevens"), TIMEOUT);
         }
     }
 
     /** Every replica applies its log to the end. */
     void sync() {
-        live.values().forEach(node -> node.merges.values().forEach(table -> table.sync(PATIENCE)));
+        live.values().forEach(node -> node.merges.values().forEach(table -> table.sync(TIMEOUT)));
     }
 
     void awaitFetched() {

@@ -126,7 +126,7 @@ final class PartLoadTest implements LoadReport {
 
     private PartLoad.Loaded load(List<SavedPart> parts) {
         try (PartLoad load = new PartLoad(
-                new LoadTarget("t", loader.table, new FailingRecipe(cluster.recipe), cluster.landing),
+                new LoadTarget("t", loader.table, new FailingRecipe(cluster.recipe), cluster.targetDisk),
                 Allowance.unlimited(), this)) {
             parts.forEach(load::add);
             return load.finish();
@@ -193,7 +193,7 @@ final class PartLoadTest implements LoadReport {
         assertThat(cluster.node("b2").rows()).extracting(Row::key).containsExactlyInAnyOrder(0L, 1L, 2L, 5L);
         cluster.awaitJustLoggedObjectsNeeded();
 
-        cluster.landing = TargetDisk.LOCAL;
+        cluster.targetDisk = TargetDisk.LOCAL;
         var _ = load(saved);
         assertThat(loader.disks()).filteredOn(disk -> disk.endsWith("@default")).hasSize(4);
     }

@@ -139,10 +139,10 @@ public final class MemoryCalls {
                 }
 
                 @Override
-                public void end(CallOutcome farewell) {
+                public void end(CallOutcome outcome) {
                     links.remove(Link.this);
                     if (!isCut) {
-                        target.end(farewell);
+                        target.end(outcome);
                     }
                 }
             };

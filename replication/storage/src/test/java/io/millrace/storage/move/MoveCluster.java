@@ -56,11 +56,11 @@ public final class MoveCluster extends MemoryCluster<MoveCluster.Node> {
 
     /** Has the disk "s3". */
     public final MemoryObjects bucket = new MemoryObjects(System::currentTimeMillis);
-    public volatile TargetDisk landing = new TargetDisk(List.of("s3"));
+    public volatile TargetDisk targetDisk = new TargetDisk(List.of("s3"));
     public final KeyValueRecipe recipe;
     final List<Row> model = new ArrayList<>();
     /** Of the nodes that start from now on. */
-    Duration movePatience = PATIENCE;
+    Duration moveTimeout = TIMEOUT;
     private long lastValue;
 
     /** @param names each begins with the letter of its shard, a or b */
@@ -84,7 +84,7 @@ public final class MoveCluster extends MemoryCluster<MoveCluster.Node> {
             Merges allMerges = startMerges(MergeLimits.of(1, 1 << 28));
             merges = allMerges.register(table, () -> recipe);
             moves = new ShardMoves(context, ownCalls, replicas.placements(), allMerges::newAllowance,
-                    new MoveLimits(movePatience, Duration.ofMillis(500), 0, 60));
+                    new MoveLimits(moveTimeout, Duration.ofMillis(500), 0, 60));
             moves.serve(_ -> moved());
         }
 
@@ -118,7 +118,7 @@ public final class MoveCluster extends MemoryCluster<MoveCluster.Node> {
         }
 
         private MovedTable moved() {
-            return new MovedTable("t", table, merges, recipe, KeyValueRecipe::keyOf, landing);
+            return new MovedTable("t", table, merges, recipe, KeyValueRecipe::keyOf, targetDisk);
         }
 
         /** To the other shard. */
@@ -135,7 +135,7 @@ public final class MoveCluster extends MemoryCluster<MoveCluster.Node> {
 
         /** As a query reads them, once all parts are here. */
         public List<Row> rows() {
-            long end = merges.sync(PATIENCE);
+            long end = merges.sync(TIMEOUT);
             await(() -> table.storage().index().holds(0, end));
             try (PartSnapshot snapshot = table.storage().snapshot()) {
                 return recipe.finalRows(snapshot.parts()
@@ -149,7 +149,7 @@ public final class MoveCluster extends MemoryCluster<MoveCluster.Node> {
 
         /** Merges the parts of each table partition, if they are all here and free. */
         public void merge() {
-            merges.sync(PATIENCE);
+            merges.sync(TIMEOUT);
             PartIndex index = table.storage().index();
             for (String partition : index.partitions()) {
                 List<PartId> parts = index.inPartition(partition).stream().map(PartRecord::partId).toList();
@@ -163,7 +163,7 @@ public final class MoveCluster extends MemoryCluster<MoveCluster.Node> {
     void start(String name, MemoryDisk disk) {
         Node node = new Node(name, disk);
         live.put(name, node);
-        node.merges.sync(PATIENCE);
+        node.merges.sync(TIMEOUT);
     }
 
     public void placeAllOnA() {
@@ -205,7 +205,7 @@ public final class MoveCluster extends MemoryCluster<MoveCluster.Node> {
                 new RowPartitions(List.of("p0", "p1", "p2"),
                         rows.stream().mapToInt(row -> (int) (row.key() % 3)).toArray()),
                 KeyValueRecipe.keyOf(block), List.of());
-        try (PreparedParts parts = new BlockInserter(node.context, PATIENCE).prepare(
+        try (PreparedParts parts = new BlockInserter(node.context, TIMEOUT).prepare(
                 "insert-" + node.context.partIds().get(),
                 List.of(new InsertTarget(node.table, insert, "", 0, Optional.empty())))) {
             assertThat(parts.commit(List.of())).isInstanceOf(CommitOutcome.Committed.class);
@@ -216,14 +216,14 @@ public final class MoveCluster extends MemoryCluster<MoveCluster.Node> {
         model.removeIf(row -> row.key() == key);
         for (String shard : List.of("a", "b")) {
             of(shard).getFirst().merges.mutations()
-                    .submit(new MutationCommand(List.of("DELETE"), List.of(), 0, true, "key " + key), PATIENCE);
+                    .submit(new MutationCommand(List.of("DELETE"), List.of(), 0, true, "key " + key), TIMEOUT);
         }
     }
 
     void drop(String partition) {
         model.removeIf(row -> row.partition().equals(partition));
         for (String shard : List.of("a", "b")) {
-            of(shard).getFirst().merges.drop(part -> part.tablePartition().equals(partition), "test", PATIENCE);
+            of(shard).getFirst().merges.drop(part -> part.tablePartition().equals(partition), "test", TIMEOUT);
         }
     }
 

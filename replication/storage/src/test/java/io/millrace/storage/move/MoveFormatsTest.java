@@ -45,7 +45,7 @@ final class MoveFormatsTest {
                 new MoveMessage.Rows(List.of(new ByteColumn(new byte[] {7}, 0, 1))),
                 new MoveMessage.End(), new MoveMessage.Written(copy), new MoveMessage.Fetch("n1", copy),
                 new MoveMessage.Drop(copy.partId()), new MoveMessage.Hold("n1", List.of(copy)),
-                new MoveMessage.Pledged(new FenceToken("n1", 6)), new MoveMessage.Apply(),
+                new MoveMessage.TokenGiven(new FenceToken("n1", 6)), new MoveMessage.Apply(),
                 new MoveMessage.Begin("all", 5, Optional.of("s3"))).forEach(message -> {
                     byte[] bytes = MoveMessage.CODEC.encode(message);
                     assertThat(MoveMessage.CODEC.encode(MoveMessage.CODEC.decode(bytes))).isEqualTo(bytes);

@@ -93,7 +93,7 @@ final class RandomMovesTest {
         switch (random.nextInt(4)) {
             case 0 -> cluster.calls.breakCalls(receiver.name);
             case 1 ->
-                receiver.context.fence().settle(Optional::empty, Deadline.after(Ticker.SYSTEM, MoveCluster.PATIENCE));
+                receiver.context.fence().settle(Optional::empty, Deadline.after(Ticker.SYSTEM, MoveCluster.TIMEOUT));
             case 2 -> receiver.replicas.placements()
                     .read(MoveCluster.TABLE)
                     .ifPresent(placement -> receiver.replicas.placements().thaw(MoveCluster.TABLE, placement));

@@ -110,7 +110,7 @@ final class ShardMovesTest {
     @Test
     void coldRowsArriveLocallyInATableWithoutAColdDisk() {
         coolDown();
-        cluster.landing = TargetDisk.LOCAL;
+        cluster.targetDisk = TargetDisk.LOCAL;
         mover.move(slotZero());
         assertThat(cluster.node("b2").disks()).containsExactly("p0@default", "p0@default");
         cluster.verifyNothingIsLeft();
@@ -119,7 +119,7 @@ final class ShardMovesTest {
     @ParameterizedTest
     @CsvSource({"b1, " + ColdFailpoints.UPLOAD_SENT, "b1, " + ColdFailpoints.UPLOAD_AFTER,
         "b1, " + ColdFailpoints.TAIL_KEPT, "b1, " + MoveFailpoints.RECEIVER_AFTER_COPY,
-        "b1, " + MoveFailpoints.RECEIVER_AFTER_PLEDGE, "b1, " + MoveFailpoints.RECEIVER_BEFORE_APPLY,
+        "b1, " + MoveFailpoints.RECEIVER_AFTER_FENCE_TOKEN, "b1, " + MoveFailpoints.RECEIVER_BEFORE_APPLY,
         "b2, " + ColdFailpoints.TAIL_KEPT, "b2, " + MoveFailpoints.RECEIVER_AFTER_COPY})
     void aReceiverThatCrashesWithAColdCopyLosesNoRowAndKeepsNoObject(String name, String failpoint) throws Exception {
         coolDown();
@@ -148,10 +148,10 @@ final class ShardMovesTest {
     @Test
     void copiesOutlastAMergeOfTheirSourcesAndAMutationThatDoesNotChangeThem() {
         cluster.insert(0);
-        once(MoveFailpoints.AFTER_PLEDGES, mover::merge);
+        once(MoveFailpoints.AFTER_FENCE_TOKENS, mover::merge);
         mover.move(slotZero());
         assertThat(copyCount()).isOne();
-        once(MoveFailpoints.AFTER_PLEDGES, () -> cluster.delete(1000));
+        once(MoveFailpoints.AFTER_FENCE_TOKENS, () -> cluster.delete(1000));
         cluster.node("b1").merges.stop();
         cluster.node("b2").merges.stop();
         cluster.node("b1").move(slotZero());
@@ -161,7 +161,7 @@ final class ShardMovesTest {
 
     @Test
     void aCopyIsMadeAgainAfterAMergeWithRowsThatItLacks() {
-        once(MoveFailpoints.AFTER_PLEDGES, () -> { cluster.insert(0); mover.merge(); });
+        once(MoveFailpoints.AFTER_FENCE_TOKENS, () -> { cluster.insert(0); mover.merge(); });
         assertThat(mover.move(slotZero())).hasSize(1);
         assertThat(copyCount()).isEqualTo(2);
         cluster.verifyNothingIsLeft();
@@ -195,7 +195,7 @@ final class ShardMovesTest {
         }
         long id = mover.table.storage().index().mutations().lastId();
         assertThat(mover.merges.mutations().canKill(id)).isFalse();
-        assertThat(mover.merges.mutations().kill(id, MoveCluster.PATIENCE)).isFalse();
+        assertThat(mover.merges.mutations().kill(id, MoveCluster.TIMEOUT)).isFalse();
         cluster.insert(0);
         cluster.node("b2").move(slotZero());
         assertThat(mover.rows()).hasSize(5);
@@ -204,7 +204,7 @@ final class ShardMovesTest {
 
     @Test
     void aMutationOfTheTargetDoesNotWaitForTheMove() {
-        once(MoveFailpoints.AFTER_PLEDGES, () -> {
+        once(MoveFailpoints.AFTER_FENCE_TOKENS, () -> {
             cluster.delete(1000);
             MoveCluster.await(() -> cluster.node("b1").table.storage().index().mutations().unfinished().isEmpty());
         });
@@ -355,7 +355,7 @@ final class ShardMovesTest {
     void aSourceThatLacksAPartMovesNothing() {
         MemoryDisk disk = cluster.kill("a1");
         disk.parts().forEach(disk::lose);
-        cluster.movePatience = Duration.ofSeconds(1);
+        cluster.moveTimeout = Duration.ofSeconds(1);
         cluster.start("a1", disk);
         assertThatThrownBy(() -> cluster.node("a1").move(slotZero())).isInstanceOf(RetriableException.class)
                 .hasMessageContaining("part p0_0_0_0 is not on this node");

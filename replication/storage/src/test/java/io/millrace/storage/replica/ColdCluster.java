@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 final class ColdCluster extends MemoryCluster<ColdCluster.Node> {
     static final MergeSettings EAGER = new MergeSettings(100, 1 << 30, 1, 0, 0);
     private static final MergeSettings OFF = new MergeSettings(100, 0, 0, 0, 0);
-    private static final MergeLimits LIMITS = new MergeLimits(1, 64 << 20, Duration.ZERO, PATIENCE, Duration.ZERO);
+    private static final MergeLimits LIMITS = new MergeLimits(1, 64 << 20, Duration.ZERO, TIMEOUT, Duration.ZERO);
 
     final MemoryObjects bucket;
 
@@ -98,7 +98,7 @@ final class ColdCluster extends MemoryCluster<ColdCluster.Node> {
 
         private PartId insert(InsertRows rows) {
             InsertTarget target = new InsertTarget(replica, rows, "", 0, Optional.empty());
-            try (PreparedParts insert = new BlockInserter(context, PATIENCE).prepare(UUID.randomUUID().toString(),
+            try (PreparedParts insert = new BlockInserter(context, TIMEOUT).prepare(UUID.randomUUID().toString(),
                     List.of(target))) {
                 assertThat(insert.commit(List.of())).isInstanceOf(CommitOutcome.Committed.class);
             }
@@ -125,7 +125,7 @@ final class ColdCluster extends MemoryCluster<ColdCluster.Node> {
         }
 
         void optimize() {
-            table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, PATIENCE),
+            table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT),
                     Allowance.unlimited());
         }
 

@@ -1,6 +1,6 @@
 package io.millrace.storage.replica;
 
-import static io.millrace.storage.replica.MemoryCluster.PATIENCE;
+import static io.millrace.storage.replica.MemoryCluster.TIMEOUT;
 import static io.millrace.storage.replica.MemoryCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -135,7 +135,7 @@ final class ColdPartsIT {
 
         Node again = a.restartAfterCrash();
         assertThat(again.rows()).isEqualTo(numbers(10));
-        again.table.sync(PATIENCE);
+        again.table.sync(TIMEOUT);
         boolean isCommitted = List.of(RelocationFailpoints.AFTER_COMMIT, RelocationFailpoints.AFTER_APPLY)
                 .contains(failpoint);
         assertThat(again.shown()).containsExactly(isCommitted ? "all_0_0_0@s3" : "all_0_0_0@default");
@@ -173,7 +173,7 @@ final class ColdPartsIT {
         assertThat(seen).hasSizeGreaterThan(5).containsOnly(Set.of(cold));
 
         try (PartSnapshot reader = a.replica.storage().snapshot()) {
-            a.table.drop(_ -> true, "test", PATIENCE);
+            a.table.drop(_ -> true, "test", TIMEOUT);
             assertThat(a.store.coldParts().needed()).containsExactly(cold);
             assertThat(reader.scan(new ReadRequest(TestNode.LAYOUT.columns())).next()).isNotNull();
         }
@@ -205,11 +205,11 @@ final class ColdPartsIT {
         a.at(RelocationFailpoints.AFTER_CHECK, () -> {
             switch (rival) {
                 case "merge" -> b.optimize();
-                case "drop" -> b.table.drop(each -> each.partId().equals(part), "test", PATIENCE);
-                case "truncate" -> b.table.drops().dropPartition(Optional.empty(), "TRUNCATE", PATIENCE);
+                case "drop" -> b.table.drop(each -> each.partId().equals(part), "test", TIMEOUT);
+                case "truncate" -> b.table.drops().dropPartition(Optional.empty(), "TRUNCATE", TIMEOUT);
                 case "move" -> b.move(part, "far");
                 default -> {
-                    b.table.mutations().submit(MutationCommand.rewrite("test", Optional.empty(), 0), PATIENCE);
+                    b.table.mutations().submit(MutationCommand.rewrite("test", Optional.empty(), 0), TIMEOUT);
                     await(() -> b.parts().getFirst().level() == 1);
                 }
             }
@@ -228,7 +228,7 @@ final class ColdPartsIT {
         PartId part = a.insert(0, 10);
         a.table.stop();
         a.at(ColdFailpoints.UPLOAD_SENT,
-                () -> a.table.mutations().submit(MutationCommand.rewrite("test", Optional.empty(), 0), PATIENCE));
+                () -> a.table.mutations().submit(MutationCommand.rewrite("test", Optional.empty(), 0), TIMEOUT));
         assertThat(a.move(part, "s3")).isEqualTo(Outcome.MOVED);
         assertThat(a.replica.storage().index().mutations().pendingFor(a.parts().getFirst())).hasSize(1);
 

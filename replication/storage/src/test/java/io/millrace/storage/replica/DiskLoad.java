@@ -149,7 +149,7 @@ final class DiskLoad {
             List<SourceRange> ranges,
             Optional<BlockHash> hash, List<LedgerAdvance> advances, Ending ending) {
         List<TargetCommit> targets = new ArrayList<>();
-        List<ZnodeOp> pledges = new ArrayList<>();
+        List<ZnodeOp> fenceTokens = new ArrayList<>();
         List<PreparedParts> prepared = new ArrayList<>();
         for (int i = 0; i < Math.min(holders.size(), values.size()); i++) {
             int turn = i;
@@ -163,7 +163,7 @@ final class DiskLoad {
                             .map(table -> new InsertTarget(table, DiskCluster.rows(share, ranges), "", 0, hash))
                             .toList());
             prepared.add(parts);
-            pledges.add(holder.context.fence().pledge().check());
+            fenceTokens.add(holder.context.fence().fenceToken().check());
             parts.handOver((table, target) -> {
                 targets.add(target);
                 content.put(target.entry().parts().getFirst().partId(), share);
@@ -176,7 +176,7 @@ final class DiskLoad {
         }
         send(writer, ending,
                 () -> assertThat(
-                        writer.context.committer().commit(new BlockCommit(token, advances, targets, () -> pledges)))
+                        writer.context.committer().commit(new BlockCommit(token, advances, targets, () -> fenceTokens)))
                         .isInstanceOf(CommitOutcome.Committed.class));
         if (!ending.isTold()) {
             // Step 6 of the holders. Those that are told keep their parts prepared until they apply the log.

@@ -70,7 +70,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Partition commands with a fault at each step, on real stores. */
 final class HandoversIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final UUID OTHER = new UUID(8, 8);
     private static final MergeRecipe RECIPE = new LayoutRecipe(TestNode.LAYOUT, new MergeSettings(100, 0, 0, 0, 0));
     private static final RowAdapter ADAPTER = new RowAdapter() {
@@ -98,7 +98,7 @@ final class HandoversIT {
 
         Node(String name) throws IOException {
             node = new TestNode(zooKeeper, name, dir.resolve(name), point -> hooks.getOrDefault(point, () -> {}).run());
-            merges = new Merges(node.context, new MergeLimits(1, 1 << 24, Duration.ZERO, PATIENCE, Duration.ZERO),
+            merges = new Merges(node.context, new MergeLimits(1, 1 << 24, Duration.ZERO, TIMEOUT, Duration.ZERO),
                     new MemoryBudget(1 << 30));
             table = open(TestNode.TABLE);
             other = open(OTHER);
@@ -108,7 +108,7 @@ final class HandoversIT {
             TableReplica replica = node.replicas
                     .open(new ReplicaSpec(id, TablePath.of(id, "01"), node.name, TestNode.LAYOUT, "a UInt64"));
             TableMerges changes = merges.register(replica, () -> RECIPE);
-            changes.sync(PATIENCE);
+            changes.sync(TIMEOUT);
             return new PartitionTable(id.toString(), replica, changes, RECIPE, ADAPTER, TargetDisk.LOCAL);
         }
 
@@ -122,7 +122,7 @@ final class HandoversIT {
         }
 
         void run(Consumer<PartitionChanges> command) {
-            new Partitions(node.context).run(table, Allowance.unlimited(), PATIENCE, command);
+            new Partitions(node.context).run(table, Allowance.unlimited(), TIMEOUT, command);
         }
 
         /** The store closes first, so nothing is cleaned up. */
@@ -153,7 +153,7 @@ final class HandoversIT {
 
     /** In the order of the parts. */
     private static List<Long> rows(PartitionTable table) {
-        table.merges().sync(PATIENCE);
+        table.merges().sync(TIMEOUT);
         List<Long> rows = new ArrayList<>();
         try (PartSnapshot snapshot = table.replica().storage().snapshot()) {
             TableScan scan = snapshot.scan(new ReadRequest(TestNode.LAYOUT.columns()));
@@ -166,10 +166,10 @@ final class HandoversIT {
     }
 
     private static void await(BooleanSupplier condition) {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         while (!condition.getAsBoolean()) {
             assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(5)))
-                    .as("the condition within %s", PATIENCE)
+                    .as("the condition within %s", TIMEOUT)
                     .isTrue();
         }
     }
@@ -244,9 +244,9 @@ final class HandoversIT {
             a.insert(a.table, 3, 1, 2);
             a.hooks.put(failpoint, () -> {
                 a.hooks.clear();
-                a.table.merges().drop(part -> part.minBlock() == 2, "test", PATIENCE);
+                a.table.merges().drop(part -> part.minBlock() == 2, "test", TIMEOUT);
                 a.table.merges()
-                        .optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, PATIENCE),
+                        .optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT),
                                 Allowance.unlimited());
             });
             a.run(changes -> changes.moveTo(a.other, "all"));
@@ -302,7 +302,7 @@ final class HandoversIT {
             AtomicInteger copyCount = new AtomicInteger();
             a.hooks.put(HandoverFailpoints.AFTER_COPY, copyCount::incrementAndGet);
             a.hooks.put(HandoverFailpoints.AFTER_CHOICE, () -> a.insert(a.table, 0));
-            new Partitions(a.node.context).run(a.table, small, PATIENCE,
+            new Partitions(a.node.context).run(a.table, small, TIMEOUT,
                     changes -> changes.replaceFrom(a.other, "all"));
             assertThat(copyCount).hasValueGreaterThan(1);
             assertThat(rows(a.table)).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L, 0L);
@@ -318,7 +318,7 @@ final class HandoversIT {
             a.hooks.put(HandoverFailpoints.AFTER_CHOICE,
                     () -> a.table.merges()
                             .mutations()
-                            .submit(MutationCommand.rewrite("test", Optional.empty(), 0), PATIENCE));
+                            .submit(MutationCommand.rewrite("test", Optional.empty(), 0), TIMEOUT));
             List<Consumer<PartitionChanges>> commands = List.of(changes -> changes.moveTo(a.other, "all"),
                     changes -> changes.detach(PartChoice.ALL),
                     changes -> changes.freeze(PartChoice.ALL, "", "", Optional.empty()));
@@ -347,7 +347,7 @@ final class HandoversIT {
         assertThat(PartLabel.decode(golden("part-label-v1.txt"), "test")).isEqualTo(label);
         try (Node a = new Node("a")) {
             JointCommit commit = new JointCommit(a.node.znodes, a.node.context.fence(), TestNode.PATH, "tok");
-            assertThat(commit.commit(List.of(), Deadline.after(Ticker.SYSTEM, PATIENCE))).isTrue();
+            assertThat(commit.commit(List.of(), Deadline.after(Ticker.SYSTEM, TIMEOUT))).isTrue();
             assertThat(a.node.znodes.read(TestNode.PATH.receipts() + "/a").orElseThrow().text())
                     .isEqualTo(golden("receipt-v1.txt"));
         }

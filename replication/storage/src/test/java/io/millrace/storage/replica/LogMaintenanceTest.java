@@ -52,9 +52,9 @@ final class LogMaintenanceTest {
         insertMany(first);
         second.follow();
         insertMany(other);
-        LogMaintenance ofFirst = first.chores(KEPT, "01");
-        LogMaintenance ofSecond = second.chores(KEPT, "01");
-        LogMaintenance ofOther = other.chores(KEPT, "02");
+        LogMaintenance ofFirst = first.maintenance(KEPT, "01");
+        LogMaintenance ofSecond = second.maintenance(KEPT, "01");
+        LogMaintenance ofOther = other.maintenance(KEPT, "02");
         Leases leases = new Leases(first.znodes, first.ephemerals);
         assertThat(leases.holder("chores-01")).contains("a");
         assertThat(leases.holder("chores-02")).contains("c");
@@ -89,7 +89,7 @@ final class LogMaintenanceTest {
         ReplicaRig a = following(zooKeeper, "a");
         a.insert(10);
         a.follow();
-        LogMaintenance chores = a.chores(1000);
+        LogMaintenance maintenance = a.maintenance(1000);
         String head = PATH_LOG;
         zooKeeper.skipSequence(LogHead.CODEC.parse(zooKeeper.dump().get(head), head).directory(ReplicaRig.PATH), 1 << 30);
         a.insert(10);
@@ -99,7 +99,7 @@ final class LogMaintenanceTest {
         assertThat(generation()).isZero();
         a.threads.run("chores", 1);
         assertThat(generation()).isEqualTo(1);
-        chores.close();
+        maintenance.close();
     }
 
     private int generation() {
@@ -114,20 +114,20 @@ final class LogMaintenanceTest {
     void choresThatCannotStartForWantOfAConnectionStartTheNextTime() {
         ReplicaRig a = following(zooKeeper, "a");
         a.breakAt(call -> call.path().startsWith("/leases"));
-        assertThatThrownBy(() -> a.chores(1000)).isInstanceOf(RetriableException.class);
-        LogMaintenance chores = a.chores(1000);
+        assertThatThrownBy(() -> a.maintenance(1000)).isInstanceOf(RetriableException.class);
+        LogMaintenance maintenance = a.maintenance(1000);
         a.threads.run("chores", 1);
         assertThat(a.faults).isEmpty();
-        chores.close();
+        maintenance.close();
     }
 
     @Test
     void anIdleNodeStopsWhenAnotherProcessHasTakenItsName() {
         ReplicaRig a = following(zooKeeper, "a");
-        LogMaintenance chores = a.chores(1000);
+        LogMaintenance maintenance = a.maintenance(1000);
         WriterFence.open(zooKeeper.connect(), a.ticker, "a", a.fence.installationId(), "other", Duration.ofSeconds(5));
         a.threads.run("chores", 3);
         assertThat(a.faults).singleElement().isInstanceOf(SupersededException.class);
-        chores.close();
+        maintenance.close();
     }
 }

@@ -37,7 +37,7 @@ import java.util.function.BooleanSupplier;
  * @param <N> the subject's node
  */
 public abstract class MemoryCluster<N extends MemoryNode> implements AutoCloseable {
-    public static final Duration PATIENCE = Duration.ofMinutes(1);
+    public static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     public final MemoryCalls calls = new MemoryCalls();
     /** By name. Only these serve parts. */
@@ -69,10 +69,10 @@ public abstract class MemoryCluster<N extends MemoryNode> implements AutoCloseab
     }
 
     public static void await(BooleanSupplier condition) {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         while (!condition.getAsBoolean()) {
             assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(1)))
-                    .as("the condition within %s", PATIENCE)
+                    .as("the condition within %s", TIMEOUT)
                     .isTrue();
         }
     }

@@ -65,7 +65,7 @@ public abstract class MemoryNode {
     protected MemoryNode(MemoryCluster<?> cluster, String name, MemoryDisk disk) {
         this(cluster, name, disk, new Setup("installation-" + name, UUID.randomUUID().toString(), Map.of(),
                 Ticker.SYSTEM, Threads.PLATFORM, InstantSource.system(), TableStorage.randomPartIds(),
-                MemoryCluster.PATIENCE));
+                MemoryCluster.TIMEOUT));
     }
 
     MemoryNode(MemoryCluster<?> cluster, String name, MemoryDisk disk, Setup setup) {

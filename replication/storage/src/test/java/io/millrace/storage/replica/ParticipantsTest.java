@@ -157,7 +157,7 @@ final class ParticipantsTest {
         }
 
         int fenceVersion() {
-            return rig.fence.renewedPledge().version();
+            return rig.fence.renewedFenceToken().version();
         }
     }
 

@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A repair of a part that was merged and mutated, in a table that sums its rows. */
 @Timeout(120)
 final class RepairOrderIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     Path dir;
@@ -121,7 +121,7 @@ final class RepairOrderIT {
                 switch (step) {
                     case "insert" -> pieces.add(insert(node, replica));
                     case "merge" ->
-                        table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, PATIENCE),
+                        table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT),
                                 Allowance.unlimited());
                     default -> mutate(table, replica);
                 }
@@ -145,7 +145,7 @@ final class RepairOrderIT {
             TableMerges table = merges.register(replica, () -> recipe);
             VisiblePart first = insert(node, replica);
             VisiblePart second = insert(node, replica);
-            table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, PATIENCE),
+            table.optimize(new OptimizeRequest(Optional.empty(), true, MergeRule.KEEP_ALL, TIMEOUT),
                     Allowance.unlimited());
             PartFact missing = replica.storage().partSet().getFirst().fact();
             long laterMutation = missing.mutatedUpTo() + 100;
@@ -206,7 +206,7 @@ final class RepairOrderIT {
     }
 
     private static void await(BooleanSupplier condition) {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         while (!condition.getAsBoolean()) {
             assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(5))).isTrue();
         }
@@ -224,7 +224,7 @@ final class RepairOrderIT {
     }
 
     private static void mutate(TableMerges table, TableReplica replica) {
-        long id = table.mutations().submit(new MutationCommand(List.of("+1"), List.of(), 0, false, "+1"), PATIENCE);
+        long id = table.mutations().submit(new MutationCommand(List.of("+1"), List.of(), 0, false, "+1"), TIMEOUT);
         await(() -> replica.storage().partSet().stream().noneMatch(part -> part.fact().mutatedUpTo() < id));
     }
 }

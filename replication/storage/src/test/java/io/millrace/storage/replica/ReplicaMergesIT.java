@@ -51,11 +51,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Merges and drops with real threads, stores and transfers. Random faults are left to the cluster simulation. */
 final class ReplicaMergesIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final MergeSettings OFF = new MergeSettings(100, 0, 0, 0, 0);
     private static final MergeSettings EAGER = new MergeSettings(100, 1 << 30, 1, 0, 0);
     /** The memory is enough for three sources. */
-    private static final MergeLimits LIMITS = new MergeLimits(2, 500 << 10, Duration.ZERO, PATIENCE, Duration.ZERO);
+    private static final MergeLimits LIMITS = new MergeLimits(2, 500 << 10, Duration.ZERO, TIMEOUT, Duration.ZERO);
 
     private final MemoryZooKeeper zooKeeper = new MemoryZooKeeper(InstantSource.system());
 
@@ -87,7 +87,7 @@ final class ReplicaMergesIT {
         }
 
         boolean optimize(MergeRule rule) {
-            return table.optimize(new OptimizeRequest(Optional.empty(), true, rule, PATIENCE), Allowance.unlimited());
+            return table.optimize(new OptimizeRequest(Optional.empty(), true, rule, TIMEOUT), Allowance.unlimited());
         }
 
         void refuseFetches() {
@@ -115,10 +115,10 @@ final class ReplicaMergesIT {
     }
 
     private static void await(BooleanSupplier condition) {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         while (!condition.getAsBoolean()) {
             assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(5)))
-                    .as("the condition within %s", PATIENCE)
+                    .as("the condition within %s", TIMEOUT)
                     .isTrue();
         }
     }
@@ -187,7 +187,7 @@ final class ReplicaMergesIT {
         try (Node a = new Node("a"); Node b = new Node("b")) {
             a.insert(3);
             a.hooks.put(MergeFailpoints.AFTER_CHECK,
-                    () -> b.table.drop(part -> part.minBlock() == 1, "test", PATIENCE));
+                    () -> b.table.drop(part -> part.minBlock() == 1, "test", TIMEOUT));
             a.optimize(MergeRule.KEEP_ALL);
             assertThat(a.replica.storage().rowCount()).isEqualTo(2);
             assertThat(a.merges.history().totals().failed()).isOne();
@@ -200,7 +200,7 @@ final class ReplicaMergesIT {
         try (Node a = new Node("a")) {
             a.insert(3);
             a.hooks.put(MergeFailpoints.AFTER_CHECK,
-                    () -> a.table.drop(part -> part.minBlock() == 2, "test", PATIENCE));
+                    () -> a.table.drop(part -> part.minBlock() == 2, "test", TIMEOUT));
             List<PartId> sources = a.replica.storage().partSet().stream().limit(2).map(PartRecord::partId).toList();
             assertThat(a.table.merge(sources, MergeRule.KEEP_ALL, Allowance.unlimited())).isTrue();
             assertThat(a.shown()).containsExactly("all_0_1_1");

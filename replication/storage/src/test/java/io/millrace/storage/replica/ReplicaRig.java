@@ -304,11 +304,11 @@ final class ReplicaRig {
     /** How often this node did what is of no table. */
     int clusterChores;
 
-    LogMaintenance chores(int keptEntries) {
-        return chores(keptEntries, "");
+    LogMaintenance maintenance(int keptEntries) {
+        return maintenance(keptEntries, "");
     }
 
-    LogMaintenance chores(int keptEntries, String shard) {
+    LogMaintenance maintenance(int keptEntries, String shard) {
         return new LogMaintenance(replicas, context, new Leases(znodes, ephemerals), shard,
                 new MaintenanceLimits(Duration.ofSeconds(1), keptEntries, 1000), () -> clusterChores++);
     }

@@ -117,7 +117,7 @@ final class Draft {
     private void remove(AccessEntity entity) {
         String name = entity.name();
         if (entity instanceof Role && (change.outsiders().mayHave(name)
-                || directory.grantees().anyMatch(grantee -> grantee.holdings().roles().containsKey(name)))) {
+                || directory.grantees().anyMatch(grantee -> grantee.directGrants().roles().containsKey(name)))) {
             requireNoPolicyOpens(name, "dropped");
         }
         directory = directory.without(entity);

@@ -41,7 +41,7 @@ record EntitySteps(Draft draft) {
         for (String name : s.names()) {
             draft.define(s.verb(), AccessKind.ROLE, name, Directory::roles,
                     id -> new Role(id, name, DirectGrants.NONE, ProfileElements.NONE),
-                    role -> new Role(role.id(), Objects.requireNonNullElse(s.newName(), name), role.holdings(),
+                    role -> new Role(role.id(), Objects.requireNonNullElse(s.newName(), name), role.directGrants(),
                             role.settings().changed(s.settings())));
         }
     }

@@ -41,7 +41,7 @@ record GrantSteps(Draft draft) {
         }
         Grants given = s.isOfCurrentGrants() ? asked.intersect(author.grantable()) : asked;
         change(s.to(), grantee -> {
-            DirectGrants old = grantee.holdings();
+            DirectGrants old = grantee.directGrants();
             if (s.replaces()) {
                 author.requireOptionOn(old.grants());
             }
@@ -56,11 +56,11 @@ record GrantSteps(Draft draft) {
         boolean mayTakeAll = needs.stream().allMatch(author::mayGrant);
         requireSomeOption(mayTakeAll ? List.of(Need.global(Privilege.ALL)) : needs);
         change(s.from(), grantee -> {
-            Grants old = grantee.holdings().grants();
+            Grants old = grantee.directGrants().grants();
             if (!mayTakeAll) {
                 author.requireOptionOn(old.intersect(Grants.of(lines(needs, false, false))));
             }
-            return grantee.holdings().with(old.after(lines(needs, true, s.isOnlyGrantOption())));
+            return grantee.directGrants().with(old.after(lines(needs, true, s.isOnlyGrantOption())));
         });
     }
 
@@ -82,13 +82,13 @@ record GrantSteps(Draft draft) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Role " + SqlText.quotedIdentifier(grantee.name())
                         + " would contain itself if it were granted " + String.join(", ", roles));
             }
-            Map<String, Boolean> held = new TreeMap<>(grantee.holdings().roles());
+            Map<String, Boolean> held = new TreeMap<>(grantee.directGrants().roles());
             if (s.replaces()) {
                 held.keySet().forEach(author::requireAdminOf);
                 held.clear();
             }
             roles.forEach(role -> held.merge(role, s.withAdminOption(), Boolean::logicalOr));
-            return new DirectGrants(grantee.holdings().grants(), held);
+            return new DirectGrants(grantee.directGrants().grants(), held);
         });
     }
 
@@ -100,8 +100,8 @@ record GrantSteps(Draft draft) {
         author.requireAdminOfAny();
         NameSet roles = draft.roles(s.roles());
         change(s.from(), grantee -> {
-            DirectGrants held = grantee.holdings();
-            for (String role : grantee.holdings().roles().keySet()) {
+            DirectGrants held = grantee.directGrants();
+            for (String role : grantee.directGrants().roles().keySet()) {
                 if (roles.contains(role)) {
                     author.requireAdminOf(role);
                     held = held.withRole(role, s.isOnlyAdminOption() ? false : null);
@@ -116,10 +116,10 @@ record GrantSteps(Draft draft) {
             draft.written(whom).names().forEach(draft.author()::requireGrantee);
         }
         for (Grantee grantee : draft.grantees(whom)) {
-            DirectGrants holdings = next.apply(grantee);
-            if (!holdings.equals(grantee.holdings())) {
+            DirectGrants directGrants = next.apply(grantee);
+            if (!directGrants.equals(grantee.directGrants())) {
                 draft.author().requireGrantee(grantee.name());
-                draft.put(grantee.with(holdings));
+                draft.put(grantee.with(directGrants));
             }
         }
     }

@@ -37,20 +37,20 @@ final class Mentions {
         return switch (entity) {
             case StoredUser user -> user.withDefaultRoles(in.apply(user.defaultRoles()))
                     .withGrantees(in.apply(user.grantees()))
-                    .with(ofRole(user.holdings(), name, newName));
-            case Role role -> role.with(ofRole(role.holdings(), name, newName));
+                    .with(ofRole(user.directGrants(), name, newName));
+            case Role role -> role.with(ofRole(role.directGrants(), name, newName));
             case RowPolicy policy -> policy.with(in.apply(policy.to()));
             case SettingsProfile profile -> profile.with(in.apply(profile.to()));
             case Quota quota -> quota.with(in.apply(quota.to()));
         };
     }
 
-    private static DirectGrants ofRole(DirectGrants holdings, String name, @Nullable String newName) {
-        Boolean hasAdminOption = holdings.roles().get(name);
+    private static DirectGrants ofRole(DirectGrants directGrants, String name, @Nullable String newName) {
+        Boolean hasAdminOption = directGrants.roles().get(name);
         if (hasAdminOption == null) {
-            return holdings;
+            return directGrants;
         }
-        DirectGrants fewer = holdings.withRole(name, null);
+        DirectGrants fewer = directGrants.withRole(name, null);
         return newName == null ? fewer : fewer.withRole(newName, hasAdminOption);
     }
 

@@ -65,7 +65,7 @@ record UserSteps(Draft draft, AccessChange.Logins logins) {
         }
         clauses.droppedHosts().forEach(hosts::remove);
         hosts.addAll(clauses.addedHosts());
-        return new StoredUser(user.id(), Objects.requireNonNullElse(s.newName(), user.name()), user.holdings(),
+        return new StoredUser(user.id(), Objects.requireNonNullElse(s.newName(), user.name()), user.directGrants(),
                 methods(user, clauses), List.copyOf(hosts),
                 clauses.defaultRoles() == null ? user.defaultRoles() : defaultRoles(user, clauses.defaultRoles()),
                 Objects.requireNonNullElse(clauses.defaultDatabase(), user.defaultDatabase()),
@@ -107,7 +107,7 @@ record UserSteps(Draft draft, AccessChange.Logins logins) {
     private NameSet defaultRoles(StoredUser user, RoleSet written) {
         NameSet roles = draft.roles(written);
         for (String role : roles.names()) {
-            if (!roles.isAll() && !user.holdings().roles().containsKey(role)) {
+            if (!roles.isAll() && !user.directGrants().roles().containsKey(role)) {
                 throw new UserException(ErrorCode.SET_NON_GRANTED_ROLE, "Role " + SqlText.quotedIdentifier(role)
                         + " should be granted to " + SqlText.quotedIdentifier(user.name()) + " to set default");
             }

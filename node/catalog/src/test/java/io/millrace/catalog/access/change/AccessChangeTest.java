@@ -74,7 +74,7 @@ final class AccessChangeTest {
         all.as("ann", "GRANT SELECT ON u TO bob", "GRANT CURRENT GRANTS ON *.* TO low");
         assertThat(all.maySelect("bob", "u")).isTrue();
         assertThat(all.refusal("bob", "GRANT SELECT ON u TO low")).startsWith("497");
-        assertThat(all.directory.roles().get("low").orElseThrow().holdings().grants())
+        assertThat(all.directory.roles().get("low").orElseThrow().directGrants().grants())
                 .isEqualTo(Grants.NONE.grant(Privilege.SELECT, GrantTarget.database("d"), false)
                         .revoke(Privilege.SELECT, GrantTarget.column("d", "t", "secret"), false));
     }
@@ -90,7 +90,7 @@ final class AccessChangeTest {
     void revokingAllNeedsTheOptionOnlyOnWhatIsLost() {
         all.admin("GRANT SELECT ON d.* TO ann WITH GRANT OPTION", "GRANT SELECT ON t TO bob");
         all.as("ann", "REVOKE ALL ON *.* FROM bob");
-        assertThat(user("bob").holdings()).isEqualTo(DirectGrants.NONE);
+        assertThat(user("bob").directGrants()).isEqualTo(DirectGrants.NONE);
         all.admin("GRANT SELECT, INSERT ON t TO bob");
         assertThat(all.refusal("ann", "REVOKE ALL ON *.* FROM bob")).endsWith("INSERT ON d.t WITH GRANT OPTION");
         assertThat(all.refusal("ann", "GRANT SELECT ON u TO bob WITH REPLACE OPTION"))
@@ -104,10 +104,10 @@ final class AccessChangeTest {
         assertThat(all.refusal("ann", "GRANT low TO bob WITH REPLACE OPTION")).endsWith("high WITH ADMIN OPTION");
         assertThat(all.refusal("ann", "REVOKE ALL FROM bob")).endsWith("high WITH ADMIN OPTION");
         all.as("ann", "GRANT low TO bob", "GRANT low TO CURRENT_USER");
-        assertThat(user("bob").holdings().roles()).isEqualTo(Map.of("low", false, "high", false));
-        assertThat(user("ann").holdings().roles()).isEqualTo(Map.of("low", true));
+        assertThat(user("bob").directGrants().roles()).isEqualTo(Map.of("low", false, "high", false));
+        assertThat(user("ann").directGrants().roles()).isEqualTo(Map.of("low", true));
         all.admin("REVOKE ADMIN OPTION FOR low FROM ALL");
-        assertThat(user("ann").holdings().roles()).isEqualTo(Map.of("low", false));
+        assertThat(user("ann").directGrants().roles()).isEqualTo(Map.of("low", false));
     }
 
     @Test
@@ -147,11 +147,11 @@ final class AccessChangeTest {
                 "ALTER SETTINGS PROFILE s RENAME TO z");
         NameSet mid = new NameSet(false, Set.of("mid"));
         assertThat(mentions()).containsOnly(mid);
-        assertThat(user("ann").holdings().roles()).isEqualTo(Map.of("mid", true));
+        assertThat(user("ann").directGrants().roles()).isEqualTo(Map.of("mid", true));
         assertThat(user("ann").settings().profiles()).containsExactly("z");
         all.admin("DROP ROLE mid", "CREATE ROLE mid");
         assertThat(mentions()).containsOnly(NameSet.NONE);
-        assertThat(all.directory.grantees()).allMatch(grantee -> grantee.holdings().roles().isEmpty());
+        assertThat(all.directory.grantees()).allMatch(grantee -> grantee.directGrants().roles().isEmpty());
     }
 
     private List<NameSet> mentions() {

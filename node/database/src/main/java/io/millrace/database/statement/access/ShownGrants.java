@@ -47,11 +47,11 @@ record ShownGrants(AccessListing all, Principal viewer) {
     }
 
     private List<AccessStatement> statements(Holder holder, ShowAccess.ShowGrants show) {
-        Grants grants = show.isFinal() ? withRoles(holder) : holder.holdings().grants();
+        Grants grants = show.isFinal() ? withRoles(holder) : holder.directGrants().grants();
         List<AccessStatement> statements = new ArrayList<>(
                 GrantListing.statements(show.withImplicit() ? grants.withImplicit() : grants, holder.name()));
         for (boolean withAdminOption : show.isFinal() ? List.<Boolean> of() : List.of(false, true)) {
-            List<String> roles = holder.holdings()
+            List<String> roles = holder.directGrants()
                     .roles()
                     .entrySet()
                     .stream()
@@ -68,9 +68,9 @@ record ShownGrants(AccessListing all, Principal viewer) {
 
     private Grants withRoles(Holder holder) {
         Directory directory = all.directory();
-        return directory.rolesWithin(holder.holdings().roles().keySet())
+        return directory.rolesWithin(holder.directGrants().roles().keySet())
                 .stream()
-                .map(name -> directory.roles().get(name).orElseThrow().holdings().grants())
-                .reduce(holder.holdings().grants(), Grants::plus);
+                .map(name -> directory.roles().get(name).orElseThrow().directGrants().grants())
+                .reduce(holder.directGrants().grants(), Grants::plus);
     }
 }

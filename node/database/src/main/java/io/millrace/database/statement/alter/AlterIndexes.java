@@ -114,12 +114,12 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
         }
         return () -> {
             cleared.forEach((partition, some) -> merges.clear(names(some, AlterAction.RewriteIndex.class),
-                    names(some, AlterAction.RewriteProjection.class), partition, TargetTables.PATIENCE,
+                    names(some, AlterAction.RewriteProjection.class), partition, TargetTables.TIMEOUT,
                     context.allowance()));
             built.forEach((partition, action) -> {
                 long id = merges.mutations()
                         .submit(MutationCommand.rewrite(SqlText.format(action), partition, table.schemaVersion()),
-                                TargetTables.PATIENCE);
+                                TargetTables.TIMEOUT);
                 merges.mutations().await(id, context.settings().get(QuerySettings.MUTATIONS_SYNC));
             });
         };

@@ -60,12 +60,12 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
                 new DropLimits(tables, context.settings()).checkPartition(table, partition);
                 yield () -> targets.mergesOf(table)
                         .drops()
-                        .dropPartition(partition, "DROP PARTITION", TargetTables.PATIENCE);
+                        .dropPartition(partition, "DROP PARTITION", TargetTables.TIMEOUT);
             }
             case AlterAction.DropPart(String part) -> {
                 requirePartName(part);
                 yield () -> {
-                    if (!targets.mergesOf(table).drops().dropPart(part, TargetTables.PATIENCE)) {
+                    if (!targets.mergesOf(table).drops().dropPart(part, TargetTables.TIMEOUT)) {
                         throw noSuchPart(table, part);
                     }
                 };
@@ -97,7 +97,7 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
     }
 
     void materialize(TableEntry table, Optional<String> partition, QueryContext context) {
-        retention.materialize(table, partition, TargetTables.PATIENCE, context.allowance());
+        retention.materialize(table, partition, TargetTables.TIMEOUT, context.allowance());
         targets.awaitReplicas(table, true,
                 Math.max(TargetTables.alterSync(context), context.settings().get(QuerySettings.MUTATIONS_SYNC)));
     }

@@ -51,13 +51,13 @@ public record AlterTable(TargetTables targets, AlterParts parts, StatementTask<D
     void awaitMutations(TableEntry table, List<AlterAction> actions, QueryContext context) {
         if (targets.tables().find(table.uuid()).orElse(null) instanceof MergeTreeSource source) {
             try {
-                targets.mergesOf(table).sync(TargetTables.CATALOG_PATIENCE);
+                targets.mergesOf(table).sync(TargetTables.CATALOG_TIMEOUT);
             } catch (RetriableException e) {
                 throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
                         "Nothing was changed; the statement may be sent again. Cause: " + e.getMessage(), e);
             }
             new EarlierMutations(table, source.replica().storage(), targets.mergesOf(table)).await(actions,
-                    Deadline.after(targets.ticker(), TargetTables.PATIENCE), context);
+                    Deadline.after(targets.ticker(), TargetTables.TIMEOUT), context);
         }
     }
 
@@ -91,11 +91,11 @@ public record AlterTable(TargetTables targets, AlterParts parts, StatementTask<D
             ddl.run(statement, call);
         } catch (UserException e) {
             if (e.code() == ErrorCode.TIMEOUT_EXCEEDED) { // the statement is logged, but some node lags
-                open.ifPresent(table -> table.revokeConfirmations(TargetTables.CATALOG_PATIENCE));
+                open.ifPresent(table -> table.revokeConfirmations(TargetTables.CATALOG_TIMEOUT));
             }
             throw e;
         }
-        open.ifPresent(table -> table.revokeConfirmations(TargetTables.PATIENCE));
+        open.ifPresent(table -> table.revokeConfirmations(TargetTables.TIMEOUT));
         TableEntry table = targets.appliedCatalog().require(name);
         if (appliesTtl(statement.actions(), table, context) && !targets.mergesOf(table).isStopped()) {
             try {

@@ -44,7 +44,7 @@ public record KillMutation(TargetTables targets) implements StatementTask<Statem
         var _ = select(statement, context);
         return List.of(() -> {
             // Another replica may have run the ON CLUSTER statement that made the mutation.
-            targets.merges().all().forEach(table -> table.sync(MutationSubmission.PATIENCE));
+            targets.merges().all().forEach(table -> table.sync(MutationSubmission.TIMEOUT));
             var _ = kill(statement, context);
         });
     }
@@ -62,7 +62,7 @@ public record KillMutation(TargetTables targets) implements StatementTask<Statem
                         if (!mutations.canKill(id)) {
                             return "cant_cancel";
                         }
-                        return mutations.kill(id, MutationSubmission.PATIENCE) ? "waiting" : "finished";
+                        return mutations.kill(id, MutationSubmission.TIMEOUT) ? "waiting" : "finished";
                     });
             answer.add(Stream.concat(Stream.of(status), row.stream()).toList());
         }

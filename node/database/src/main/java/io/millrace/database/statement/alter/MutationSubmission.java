@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands of one statement, which become one mutation. Owned by the statement's thread. */
 final class MutationSubmission {
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final DdlService ddl;
     private final TableEntry table;
@@ -105,7 +105,7 @@ final class MutationSubmission {
         }
         long id;
         try {
-            id = merges.mutations().submit(command, PATIENCE);
+            id = merges.mutations().submit(command, TIMEOUT);
         } catch (UnknownOutcomeException e) {
             throw new UserException(ErrorCode.UNFINISHED,
                     "The mutation may have been logged. Look in system.mutations before you send it again. Cause: "

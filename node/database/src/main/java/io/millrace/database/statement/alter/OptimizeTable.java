@@ -49,7 +49,7 @@ public record OptimizeTable(TargetTables targets, LiveTables tables) implements 
             rule = statement.isFinal() ? rule.andThen(cleanup) : rule; // as in ClickHouse
         }
         boolean skipsMerged = context.settings().get(QuerySettings.OPTIMIZE_SKIP_MERGED_PARTITIONS);
-        OptimizeRequest request = new OptimizeRequest(partition, statement.isFinal(), rule, TargetTables.PATIENCE,
+        OptimizeRequest request = new OptimizeRequest(partition, statement.isFinal(), rule, TargetTables.TIMEOUT,
                 skipsMerged);
         return List.of(() -> optimize(statement, table, request, context));
     }

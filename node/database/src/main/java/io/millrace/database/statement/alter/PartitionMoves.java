@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /** The commands of ALTER TABLE that detach, attach, move, replace or freeze parts. They run on this node. Any thread. */
 public record PartitionMoves(TargetTables targets, Partitions partitions, TableServices services) {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** Checks a command. Nothing changes until the result is run. */
     Runnable prepare(PartitionCommand command, TableEntry table, Catalog catalog, QueryContext context) {
@@ -43,7 +43,7 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, TableS
         PartitionTable own = open(table);
         Planner planner = new Planner(table, own, catalog, context);
         Consumer<PartitionChanges> work = planner.plan(command);
-        Runnable run = () -> partitions.run(own, context.allowance(), PATIENCE, work);
+        Runnable run = () -> partitions.run(own, context.allowance(), TIMEOUT, work);
         Optional<TableEntry> filled = switch (command) {
             case PartitionCommand.Attach _,PartitionCommand.AttachFrom _,PartitionCommand.ReplaceFrom _ ->
                 Optional.of(table);
@@ -53,7 +53,7 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, TableS
                 Optional.empty();
         };
         return new CheckedChange(
-                () -> partitions.run(own, context.allowance(), PATIENCE, changes -> planner.check(command, changes)),
+                () -> partitions.run(own, context.allowance(), TIMEOUT, changes -> planner.check(command, changes)),
                 filled.isEmpty() ? run : () -> targets.placements().addRows(filled.get(), run));
     }
 
@@ -164,7 +164,7 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, TableS
                     return;
                 }
                 requireEmptySourceAllowed(source, partition);
-                own.merges().drops().dropPartition(Optional.of(partition), "REPLACE PARTITION", PATIENCE);
+                own.merges().drops().dropPartition(Optional.of(partition), "REPLACE PARTITION", TIMEOUT);
             });
         }
 
@@ -181,7 +181,7 @@ public record PartitionMoves(TargetTables targets, Partitions partitions, TableS
 
         private Consumer<PartitionChanges> thenAwait(PartitionTable filled, Consumer<PartitionChanges> work) {
             return TargetTables.alterSync(context) < 2 ? work
-                    : work.andThen(_ -> filled.merges().drops().awaitReplicas(true, PATIENCE));
+                    : work.andThen(_ -> filled.merges().drops().awaitReplicas(true, TIMEOUT));
         }
 
         private PartChoice choiceOf(PartitionCommand.Parts parts) {

@@ -119,12 +119,12 @@ public record ShardChanges(AlterParts parts, LoggedDdl logged) {
         return List.of(() -> {
             TableMerges merges = parts.targets().mergesOf(table);
             if (after.changesTtl()) {
-                merges.revokeConfirmations(TargetTables.PATIENCE);
+                merges.revokeConfirmations(TargetTables.TIMEOUT);
             }
             if (!after.rewrite().isEmpty()) {
                 var _ = merges.mutations()
                         .submit(MutationCommand.rewrite(after.rewrite(), Optional.empty(), table.schemaVersion()),
-                                TargetTables.PATIENCE);
+                                TargetTables.TIMEOUT);
             }
         });
     }
@@ -143,7 +143,7 @@ public record ShardChanges(AlterParts parts, LoggedDdl logged) {
     /** @param id empty for the newest */
     public void awaitMutation(TableEntry table, OptionalLong id, long sync) {
         TableMerges merges = parts.targets().mergesOf(table);
-        merges.sync(TargetTables.PATIENCE);
+        merges.sync(TargetTables.TIMEOUT);
         OptionalLong awaited = id.isPresent() ? id
                 : parts.targets()
                         .storage()
@@ -158,7 +158,7 @@ public record ShardChanges(AlterParts parts, LoggedDdl logged) {
 
     /** Waits until the live replicas have the parts that the table has now. */
     public void awaitReplicas(TableEntry table) {
-        parts.targets().mergesOf(table).sync(TargetTables.PATIENCE);
+        parts.targets().mergesOf(table).sync(TargetTables.TIMEOUT);
         parts.targets().awaitReplicas(table, true, 2);
     }
 }

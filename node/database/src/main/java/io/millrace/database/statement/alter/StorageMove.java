@@ -39,13 +39,13 @@ record StorageMove(TargetTables targets, Tiers tiers, TableEntry table, Partitio
             }
         };
         return () -> {
-            request.move(parts.get(), target, TargetTables.PATIENCE);
+            request.move(parts.get(), target, TargetTables.TIMEOUT);
             targets.awaitReplicas(table, true, TargetTables.alterSync(context));
         };
     }
 
     private List<PartFact> part(RequestedMove request, String name, PolicyVolume target) {
-        List<PartFact> found = request.find(part -> part.name().equals(name), TargetTables.PATIENCE);
+        List<PartFact> found = request.find(part -> part.name().equals(name), TargetTables.TIMEOUT);
         if (found.isEmpty()) {
             throw AlterParts.noSuchPart(table, name);
         }
@@ -57,7 +57,7 @@ record StorageMove(TargetTables targets, Tiers tiers, TableEntry table, Partitio
 
     private List<PartFact> partition(RequestedMove request, String partition, PolicyVolume target) {
         List<PartFact> found = request.find(part -> part.tablePartition().equals(partition) && !target.holds(part),
-                TargetTables.PATIENCE);
+                TargetTables.TIMEOUT);
         // An ON CLUSTER statement also goes to shards that lack the partition, and is run again after a crash.
         if (found.isEmpty() && targets.order().isEmpty()) {
             throw alreadyThere("All parts of partition " + SqlText.string(partition) + " are");

@@ -38,8 +38,8 @@ import java.util.function.Function;
 public record TargetTables(LiveTables tables, StorageServices storage, CurrentCatalog catalog,
         Optional<SharedValues> order) {
     /** The timeout of each wait: for ZooKeeper, other replicas, running merges and missing parts. */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
-    static final Duration CATALOG_PATIENCE = Duration.ofSeconds(15);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration POLL = Duration.ofMillis(50);
 
     public TargetTables(LiveTables tables, StorageServices storage, CurrentCatalog catalog) {
@@ -72,7 +72,7 @@ public record TargetTables(LiveTables tables, StorageServices storage, CurrentCa
             return appliedCatalog(); // later DDL waits for the ON CLUSTER statement
         }
         return Retry.every(POLL)
-                .call(Deadline.after(ticker(), CATALOG_PATIENCE), List.of(RetriableException.class), () -> {
+                .call(Deadline.after(ticker(), CATALOG_TIMEOUT), List.of(RetriableException.class), () -> {
                     context.checkRunning();
                     return catalog.require();
                 }, (last, _) -> new UserException(ErrorCode.TABLE_IS_READ_ONLY,
@@ -130,7 +130,7 @@ public record TargetTables(LiveTables tables, StorageServices storage, CurrentCa
 
     void awaitReplicas(TableEntry table, boolean withParts, long sync) {
         if (sync >= 2) {
-            mergesOf(table).drops().awaitReplicas(withParts, PATIENCE);
+            mergesOf(table).drops().awaitReplicas(withParts, TIMEOUT);
         }
     }
 

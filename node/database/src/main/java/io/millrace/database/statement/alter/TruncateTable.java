@@ -24,7 +24,7 @@ public record TruncateTable(TargetTables targets, LiveTables tables) implements 
         if (table.kind().has(TableKind.Feature.REPLICA)) {
             new DropLimits(tables, context.settings()).checkTable(table);
             return List.of(() -> {
-                targets.mergesOf(table).drops().dropPartition(Optional.empty(), "TRUNCATE", TargetTables.PATIENCE);
+                targets.mergesOf(table).drops().dropPartition(Optional.empty(), "TRUNCATE", TargetTables.TIMEOUT);
                 targets.awaitReplicas(table, false, TargetTables.alterSync(context));
             });
         }

@@ -19,20 +19,20 @@ import java.util.stream.Stream;
  * The grants for the commands of ALTER TABLE, for one table. UPDATE and DELETE affect only the rows that a row policy allows. Other
  * commands that change rows or evaluate something on them require a user who sees all rows.
  */
-record AlterNeeds(QualifiedName table, RequestScope asking) {
-    static void check(QualifiedName name, List<AlterAction> actions, RequestScope asking) {
+record AlterNeeds(QualifiedName table, RequestScope scope) {
+    static void check(QualifiedName name, List<AlterAction> actions, RequestScope scope) {
         for (AlterAction action : actions) {
             boolean changesRows = action instanceof AlterAction.UpdateRows || action instanceof AlterAction.DeleteRows;
-            for (QualifiedName table : changesRows ? holdersOfRows(name, asking) : List.of(name)) {
-                new AlterNeeds(table, asking).check(action);
+            for (QualifiedName table : changesRows ? holdersOfRows(name, scope) : List.of(name)) {
+                new AlterNeeds(table, scope).check(action);
             }
         }
     }
 
     /** A view with TO passes some changes of rows on to its target. */
-    static List<QualifiedName> holdersOfRows(QualifiedName name, RequestScope asking) {
+    static List<QualifiedName> holdersOfRows(QualifiedName name, RequestScope scope) {
         return Stream.concat(Stream.of(name),
-                asking.entry(name).filter(view -> view.innerTable().isEmpty()).flatMap(TableEntry::target).stream())
+                scope.entry(name).filter(view -> view.innerTable().isEmpty()).flatMap(TableEntry::target).stream())
                 .toList();
     }
 
@@ -55,9 +55,9 @@ record AlterNeeds(QualifiedName table, RequestScope asking) {
             case AlterAction.RenameColumn a -> {
                 onAllRows(Privilege.ALTER_RENAME_COLUMN, a.from());
                 // The new name must not show what the old one hid.
-                if (asking.principal()
+                if (scope.principal()
                         .may(new Need(Privilege.SELECT,
-                                GrantTarget.column(asking.databaseOf(table), table.name(), a.to())))) {
+                                GrantTarget.column(scope.databaseOf(table), table.name(), a.to())))) {
                     onColumn(Privilege.SELECT, a.from());
                 }
             }
@@ -66,10 +66,10 @@ record AlterNeeds(QualifiedName table, RequestScope asking) {
             case AlterAction.ModifySetting a -> settings(a.settings());
             case AlterAction.ResetSetting a ->
                 settings(a.names().stream().map(name -> new Setting(name, null)).toList());
-            case AlterAction.ModifyQuery _ -> asking.require(table, Privilege.ALTER_VIEW_MODIFY_QUERY);
-            case AlterAction.ModifyRefresh _ -> asking.require(table, Privilege.ALTER_VIEW_MODIFY_REFRESH);
-            case AlterAction.ModifySecurity _ -> asking.require(table, Privilege.ALTER_VIEW_MODIFY_SQL_SECURITY);
-            case AlterAction.ModifyComment _ -> asking.require(table, Privilege.ALTER_MODIFY_COMMENT);
+            case AlterAction.ModifyQuery _ -> scope.require(table, Privilege.ALTER_VIEW_MODIFY_QUERY);
+            case AlterAction.ModifyRefresh _ -> scope.require(table, Privilege.ALTER_VIEW_MODIFY_REFRESH);
+            case AlterAction.ModifySecurity _ -> scope.require(table, Privilege.ALTER_VIEW_MODIFY_SQL_SECURITY);
+            case AlterAction.ModifyComment _ -> scope.require(table, Privilege.ALTER_MODIFY_COMMENT);
             case AlterAction.ModifyOrderBy a -> {
                 onAllRows(Privilege.ALTER_ORDER_BY);
                 stores(List.of(a.expression()));
@@ -78,39 +78,39 @@ record AlterNeeds(QualifiedName table, RequestScope asking) {
                 onAllRows(Privilege.ALTER_TTL);
                 stores(a.ttl().stream().flatMap(AlterNeeds::expressionsOf).toList());
             }
-            case AlterAction.RemoveTtl _ -> asking.require(table, Privilege.ALTER_TTL);
+            case AlterAction.RemoveTtl _ -> scope.require(table, Privilege.ALTER_TTL);
             case AlterAction.MaterializeTtl _ -> onAllRows(Privilege.ALTER_MATERIALIZE_TTL);
             case AlterAction.DropPart _,AlterAction.DropPartition _ -> onAllRows(Privilege.ALTER_DELETE);
-            case AlterAction.ApplyDeletedMask _ -> asking.require(table, Privilege.ALTER_DELETE);
+            case AlterAction.ApplyDeletedMask _ -> scope.require(table, Privilege.ALTER_DELETE);
             case AlterAction.OnPartition a -> check(a.command());
             case AlterAction.DeleteRows a -> {
-                asking.require(table, Privilege.ALTER_DELETE);
+                scope.require(table, Privilege.ALTER_DELETE);
                 mutates(List.of(a.where()));
             }
             case AlterAction.UpdateRows a -> {
-                asking.requireColumns(table, Privilege.ALTER_UPDATE,
+                scope.requireColumns(table, Privilege.ALTER_UPDATE,
                         a.assignments().stream().map(AlterAction.Assignment::column).toList());
                 mutates(List.of(a.assignments(), a.where()));
             }
             case AlterAction.AddIndex a -> {
-                asking.require(table, Privilege.ALTER_ADD_INDEX);
+                scope.require(table, Privilege.ALTER_ADD_INDEX);
                 stores(List.of(a.index().expression()));
             }
-            case AlterAction.DropIndex _ -> asking.require(table, Privilege.ALTER_DROP_INDEX);
+            case AlterAction.DropIndex _ -> scope.require(table, Privilege.ALTER_DROP_INDEX);
             case AlterAction.RewriteIndex a ->
-                asking.require(table, a.clears() ? Privilege.ALTER_CLEAR_INDEX : Privilege.ALTER_MATERIALIZE_INDEX);
+                scope.require(table, a.clears() ? Privilege.ALTER_CLEAR_INDEX : Privilege.ALTER_MATERIALIZE_INDEX);
             case AlterAction.AddProjection a -> {
-                asking.require(table, Privilege.ALTER_ADD_PROJECTION);
+                scope.require(table, Privilege.ALTER_ADD_PROJECTION);
                 stores(List.of(SyntaxTrees.components(a.projection().select()), a.projection().orderBy()));
             }
-            case AlterAction.DropProjection _ -> asking.require(table, Privilege.ALTER_DROP_PROJECTION);
-            case AlterAction.RewriteProjection a -> asking.require(table,
+            case AlterAction.DropProjection _ -> scope.require(table, Privilege.ALTER_DROP_PROJECTION);
+            case AlterAction.RewriteProjection a -> scope.require(table,
                     a.clears() ? Privilege.ALTER_CLEAR_PROJECTION : Privilege.ALTER_MATERIALIZE_PROJECTION);
             case AlterAction.AddConstraint a -> {
-                asking.require(table, Privilege.ALTER_ADD_CONSTRAINT);
+                scope.require(table, Privilege.ALTER_ADD_CONSTRAINT);
                 stores(List.of(a.constraint().condition()));
             }
-            case AlterAction.DropConstraint _ -> asking.require(table, Privilege.ALTER_DROP_CONSTRAINT);
+            case AlterAction.DropConstraint _ -> scope.require(table, Privilege.ALTER_DROP_CONSTRAINT);
         }
     }
 
@@ -119,45 +119,45 @@ record AlterNeeds(QualifiedName table, RequestScope asking) {
             case PartitionCommand.Detach _,PartitionCommand.DropDetached _ -> onAllRows(Privilege.ALTER_DELETE);
             case PartitionCommand.Attach _ -> onAllRows(Privilege.INSERT);
             case PartitionCommand.AttachFrom c -> {
-                asking.requireWhole(c.source());
-                asking.require(table, Privilege.INSERT, Privilege.ALTER_DELETE);
+                scope.requireWhole(c.source());
+                scope.require(table, Privilege.INSERT, Privilege.ALTER_DELETE);
             }
             case PartitionCommand.ReplaceFrom c -> {
-                asking.requireWhole(c.source());
+                scope.requireWhole(c.source());
                 onAllRows(Privilege.INSERT, Privilege.ALTER_DELETE);
             }
             case PartitionCommand.MoveTo c -> {
-                asking.require(table, Privilege.ALTER_MOVE_PARTITION);
-                asking.require(c.target(), Privilege.INSERT);
-                asking.requireWhole(table);
+                scope.require(table, Privilege.ALTER_MOVE_PARTITION);
+                scope.require(c.target(), Privilege.INSERT);
+                scope.requireWhole(table);
             }
             case PartitionCommand.MoveToStorage _ -> onAllRows(Privilege.ALTER_MOVE_PARTITION);
             case PartitionCommand.Freeze _ -> {
-                asking.require(table, Privilege.ALTER_FREEZE_PARTITION);
-                asking.requireWhole(table);
+                scope.require(table, Privilege.ALTER_FREEZE_PARTITION);
+                scope.requireWhole(table);
             }
-            case PartitionCommand.Unfreeze _ -> asking.require(table, Privilege.ALTER_FREEZE_PARTITION);
+            case PartitionCommand.Unfreeze _ -> scope.require(table, Privilege.ALTER_FREEZE_PARTITION);
         }
     }
 
     private void onColumn(Privilege privilege, String column) {
-        asking.requireColumns(table, privilege, List.of(column));
+        scope.requireColumns(table, privilege, List.of(column));
     }
 
     private void onAllRows(Privilege privilege, String column) {
         onColumn(privilege, column);
-        asking.requireUnfiltered(table);
+        scope.requireUnfiltered(table);
     }
 
     private void onAllRows(Privilege... privileges) {
-        asking.require(table, privileges);
-        asking.requireUnfiltered(table);
+        scope.require(table, privileges);
+        scope.requireUnfiltered(table);
     }
 
     /** @param name of a column, or of a nested table */
     private void writesDefault(Privilege privilege, String name) {
         onAllRows(privilege, name);
-        stores(asking.entry(table)
+        stores(scope.entry(table)
                 .stream()
                 .flatMap(entry -> entry.columns().stream())
                 .filter(column -> (column.name() + ".").startsWith(name + "."))
@@ -167,26 +167,26 @@ record AlterNeeds(QualifiedName table, RequestScope asking) {
 
     /** @param changed one that is reset has no value */
     private void settings(List<Setting> changed) {
-        asking.require(table, Privilege.ALTER_SETTINGS);
-        asking.entry(table)
-                .map(entry -> entry.innerTable().flatMap(asking::entry).orElse(entry))
-                .ifPresent(entry -> EngineNeeds.alter(entry, changed, asking));
+        scope.require(table, Privilege.ALTER_SETTINGS);
+        scope.entry(table)
+                .map(entry -> entry.innerTable().flatMap(scope::entry).orElse(entry))
+                .ifPresent(entry -> EngineNeeds.alter(entry, changed, scope));
     }
 
     /** The node will evaluate these on every row, and their values or errors can be seen. */
     private void stores(List<?> expressions) {
-        StoredExpressions.requireTables(expressions, asking);
-        if (StoredExpressions.requireColumns(expressions, table, false, asking)) {
-            asking.requireUnfiltered(table);
+        StoredExpressions.requireTables(expressions, scope);
+        if (StoredExpressions.requireColumns(expressions, table, false, scope)) {
+            scope.requireUnfiltered(table);
         }
     }
 
     /** Subqueries run as the principal. Only in a table with parts are they unable to read the changed row, and is a row filter applied. */
     private void mutates(List<?> expressions) {
-        boolean hasParts = asking.entry(table).filter(entry -> entry.kind().has(TableKind.Feature.PARTS)).isPresent();
-        var _ = StoredExpressions.requireColumns(expressions, table, !hasParts, asking);
+        boolean hasParts = scope.entry(table).filter(entry -> entry.kind().has(TableKind.Feature.PARTS)).isPresent();
+        var _ = StoredExpressions.requireColumns(expressions, table, !hasParts, scope);
         if (!hasParts) {
-            asking.requireUnfiltered(table);
+            scope.requireUnfiltered(table);
         }
     }
 

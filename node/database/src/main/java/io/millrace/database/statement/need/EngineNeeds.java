@@ -31,7 +31,7 @@ public final class EngineNeeds {
     private EngineNeeds() {}
 
     /** @param storage with the names in its arguments {@linkplain TableArguments#qualify qualified} */
-    static void create(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, RequestScope asking) {
+    static void create(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, RequestScope scope) {
         DdlStatement.Engine engine = storage.engine();
         Optional<TableKind> kind = Optional.ofNullable(engine)
                 .flatMap(each -> EngineName.find(each.name()))
@@ -40,19 +40,19 @@ public final class EngineNeeds {
             return;
         }
         switch (kind.get()) {
-            case KAFKA -> reachTopic(storage, asking);
-            case FILE -> file(engine, storage, asking);
-            case ICEBERG -> lake(engine, storage, asking);
-            case REDIS -> requireSource(engine, Privilege.REDIS, asking);
+            case KAFKA -> reachTopic(storage, scope);
+            case FILE -> file(engine, storage, scope);
+            case ICEBERG -> lake(engine, storage, scope);
+            case REDIS -> requireSource(engine, Privilege.REDIS, scope);
             case DISTRIBUTED -> {
-                requireSource(engine, Privilege.REMOTE, asking);
-                requireUse(storage, asking);
+                requireSource(engine, Privilege.REMOTE, scope);
+                requireUse(storage, scope);
             }
-            case BUFFER -> requireUse(storage, asking);
+            case BUFFER -> requireUse(storage, scope);
             case MERGE -> {
                 if (!engine.argumentList().isEmpty()
                         && engine.argumentList().getFirst() instanceof Literal.StringLiteral database) {
-                    requireAny(GrantTarget.database(database.value()), asking, Privilege.SELECT);
+                    requireAny(GrantTarget.database(database.value()), scope, Privilege.SELECT);
                 }
             }
             case MERGE_TREE, KEEPER_MAP, MEMORY, NULL, LOG, SET, JOIN, KEY_VALUE, DICTIONARY, VIEW, MATERIALIZED_VIEW,
@@ -60,37 +60,37 @@ public final class EngineNeeds {
                 {
                 }
         }
-        SharedPlaces.check(asking.full(name), uuid, storage, asking);
+        SharedPlaces.check(scope.full(name), uuid, storage, scope);
     }
 
     /** What a Kafka table needs for its brokers, its collection and its registry. So does a function that looks into a topic. */
-    public static void reachTopic(DdlStatement.Storage storage, RequestScope asking) {
+    public static void reachTopic(DdlStatement.Storage storage, RequestScope scope) {
         DdlStatement.Engine engine = Objects.requireNonNull(storage.engine());
         kafka(engine,
                 Stream.concat(CollectionArguments.overrides(engine).stream(), storage.settings().stream()).toList(),
-                asking);
+                scope);
     }
 
     /** @param changed without a value if it is reset */
-    static void alter(TableEntry table, List<Setting> changed, RequestScope asking) {
+    static void alter(TableEntry table, List<Setting> changed, RequestScope scope) {
         if (table.kind() != TableKind.KAFKA
                 || changed.stream().map(Setting::name).noneMatch(EngineNeeds::decidesWhatIsRead)) {
             return;
         }
         DdlStatement.Storage old = table.storage();
-        kafka(table.engine().orElseThrow(), changed, asking);
-        SecretRoutes.checkChange(old, changed, asking);
+        kafka(table.engine().orElseThrow(), changed, scope);
+        SecretRoutes.checkChange(old, changed, scope);
         changed.stream()
                 .filter(setting -> setting.name().equals(SharedPlaces.GROUP))
-                .forEach(group -> SharedPlaces.checkGroup(table, group, asking));
+                .forEach(group -> SharedPlaces.checkGroup(table, group, scope));
     }
 
     /** Checks the registry for the statement's own data or result. That of the user's profile is one that an administrator has chosen. */
-    static void useRegistry(RequestScope asking) {
-        String url = asking.context().settings().text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL);
+    static void useRegistry(RequestScope scope) {
+        String url = scope.context().settings().text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL);
         if (!url.isEmpty() && !url.equals(
-                asking.principal().rights().profile().values().text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL))) {
-            asking.principal().require(Need.source(Privilege.READ, Privilege.URL));
+                scope.principal().rights().profile().values().text(FormatSetting.FORMAT_AVRO_SCHEMA_REGISTRY_URL))) {
+            scope.principal().require(Need.source(Privilege.READ, Privilege.URL));
         }
     }
 
@@ -98,44 +98,44 @@ public final class EngineNeeds {
         return SecretRoutes.isRoute(setting) || setting.matches("kafka_(topic_list|group_name|sasl_.*)");
     }
 
-    private static void kafka(DdlStatement.Engine engine, List<Setting> written, RequestScope asking) {
-        requireSource(engine, Privilege.KAFKA, asking);
+    private static void kafka(DdlStatement.Engine engine, List<Setting> written, RequestScope scope) {
+        requireSource(engine, Privilege.KAFKA, scope);
         CollectionArguments.name(engine).ifPresent(collection -> {
-            asking.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION);
+            scope.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION);
             // A registry's URL has its own password in it, and gets none of the collection's.
             SecretRoutes.checkCollection(collection,
-                    written.stream().map(Setting::name).filter(key -> !key.equalsIgnoreCase(REGISTRY)), asking);
+                    written.stream().map(Setting::name).filter(key -> !key.equalsIgnoreCase(REGISTRY)), scope);
         });
-        nameUrls(written.stream().filter(setting -> setting.value() != null).map(Setting::name), asking);
+        nameUrls(written.stream().filter(setting -> setting.value() != null).map(Setting::name), scope);
     }
 
     /** @param keys those that a table or a named collection gets a value for */
-    static void nameUrls(Stream<String> keys, RequestScope asking) {
+    static void nameUrls(Stream<String> keys, RequestScope scope) {
         keys.forEach(key -> {
             if (key.equalsIgnoreCase(REGISTRY)) {
-                asking.principal().require(Need.source(Privilege.READ, Privilege.URL));
+                scope.principal().require(Need.source(Privilege.READ, Privilege.URL));
             } else if (key.equals(IcebergSetting.STORAGE_CATALOG_URL.key())
                     || key.equals(IcebergSetting.STORAGE_CATALOG_TYPE.key())) {
-                requireBoth(Privilege.URL, asking);
+                requireBoth(Privilege.URL, scope);
             }
         });
     }
 
     /** As for File, the grant TABLE ENGINE gives no access to the files of others, nor to a catalog, which may be any HTTP server. */
-    private static void lake(DdlStatement.Engine engine, DdlStatement.Storage storage, RequestScope asking) {
-        lakeSource(engine, asking);
+    private static void lake(DdlStatement.Engine engine, DdlStatement.Storage storage, RequestScope scope) {
+        lakeSource(engine, scope);
         CollectionArguments.name(engine)
-                .ifPresent(collection -> asking.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION));
-        if (new IcebergArguments(storage, asking.collections().get()).hasCatalog()) {
-            requireBoth(Privilege.URL, asking);
+                .ifPresent(collection -> scope.require(GrantTarget.named(collection), Privilege.NAMED_COLLECTION));
+        if (new IcebergArguments(storage, scope.collections().get()).hasCatalog()) {
+            requireBoth(Privilege.URL, scope);
         }
     }
 
-    private static void lakeSource(DdlStatement.Engine engine, RequestScope asking) {
+    private static void lakeSource(DdlStatement.Engine engine, RequestScope scope) {
         if (engine.name().equals(EngineName.ICEBERG_LOCAL.text())) {
-            requireBoth(Privilege.FILE, asking);
+            requireBoth(Privilege.FILE, scope);
         } else {
-            requireSource(engine, Privilege.S3, asking);
+            requireSource(engine, Privilege.S3, scope);
         }
     }
 
@@ -144,35 +144,35 @@ public final class EngineNeeds {
      *
      * @param keys those that a statement sets or deletes
      */
-    static void moveLakes(String collection, Stream<String> keys, RequestScope asking) {
+    static void moveLakes(String collection, Stream<String> keys, RequestScope scope) {
         if (keys.anyMatch(IcebergArguments::namesPlace)) {
-            asking.catalog()
+            scope.catalog()
                     .storedTables()
                     .filter(table -> table.kind() == TableKind.ICEBERG)
                     .flatMap(table -> table.engine().stream())
                     .filter(engine -> CollectionArguments.name(engine).equals(Optional.of(collection)))
-                    .forEach(engine -> lakeSource(engine, asking));
+                    .forEach(engine -> lakeSource(engine, scope));
         }
     }
 
-    private static void requireBoth(Privilege source, RequestScope asking) {
-        asking.principal().require(Need.source(Privilege.READ, source));
-        asking.principal().require(Need.source(Privilege.WRITE, source));
+    private static void requireBoth(Privilege source, RequestScope scope) {
+        scope.principal().require(Need.source(Privilege.READ, source));
+        scope.principal().require(Need.source(Privilege.WRITE, source));
     }
 
     /** TABLE ENGINE gives a table a file of its own, and not the files of others. */
-    private static void file(DdlStatement.Engine engine, DdlStatement.Storage storage, RequestScope asking) {
+    private static void file(DdlStatement.Engine engine, DdlStatement.Storage storage, RequestScope scope) {
         if (FileTable.namesPath(storage)) {
-            requireBoth(Privilege.FILE, asking);
+            requireBoth(Privilege.FILE, scope);
         } else {
-            requireSource(engine, Privilege.FILE, asking);
+            requireSource(engine, Privilege.FILE, scope);
         }
-        nameUrls(storage.settings().stream().map(Setting::name), asking);
+        nameUrls(storage.settings().stream().map(Setting::name), scope);
     }
 
     /** Such a table can be read and written. */
-    private static void requireSource(DdlStatement.Engine engine, Privilege source, RequestScope asking) {
-        Principal principal = asking.principal();
+    private static void requireSource(DdlStatement.Engine engine, Privilege source, RequestScope scope) {
+        Principal principal = scope.principal();
         Need ofEngine = new Need(Privilege.TABLE_ENGINE, GrantTarget.named(engine.name()));
         if (!principal.may(ofEngine) && !(principal.may(Need.source(Privilege.READ, source))
                 && principal.may(Need.source(Privilege.WRITE, source)))) {
@@ -181,14 +181,14 @@ public final class EngineNeeds {
     }
 
     /** Each query and insert is checked again, for whoever sends it. */
-    private static void requireUse(DdlStatement.Storage storage, RequestScope asking) {
+    private static void requireUse(DdlStatement.Storage storage, RequestScope scope) {
         TableArguments.destination(storage)
-                .ifPresent(table -> requireAny(asking.target(table), asking, Privilege.SELECT, Privilege.INSERT));
+                .ifPresent(table -> requireAny(scope.target(table), scope, Privilege.SELECT, Privilege.INSERT));
     }
 
-    private static void requireAny(GrantTarget target, RequestScope asking, Privilege... privileges) {
-        if (Stream.of(privileges).noneMatch(each -> asking.principal().rights().grants().hasAnyIn(each, target))) {
-            asking.require(target, privileges[0]);
+    private static void requireAny(GrantTarget target, RequestScope scope, Privilege... privileges) {
+        if (Stream.of(privileges).noneMatch(each -> scope.principal().rights().grants().hasAnyIn(each, target))) {
+            scope.require(target, privileges[0]);
         }
     }
 }

@@ -25,14 +25,14 @@ final class SecretRoutes {
     }
 
     /** @param keys those that a statement sets, deletes or overrides */
-    static void checkCollection(String collection, Stream<String> keys, RequestScope asking) {
+    static void checkCollection(String collection, Stream<String> keys, RequestScope scope) {
         if (keys.anyMatch(SecretRoutes::isRoute)) {
-            asking.require(GrantTarget.named(collection), Privilege.SHOW_NAMED_COLLECTIONS_SECRETS);
+            scope.require(GrantTarget.named(collection), Privilege.SHOW_NAMED_COLLECTIONS_SECRETS);
         }
     }
 
     /** Of a Kafka table's settings. A statement that gives the password again may send it anywhere. */
-    static void checkChange(DdlStatement.Storage old, List<Setting> changed, RequestScope asking) {
+    static void checkChange(DdlStatement.Storage old, List<Setting> changed, RequestScope scope) {
         Set<String> names = changed.stream().map(Setting::name).collect(Collectors.toSet());
         Stream<Setting> own = Stream.concat(
                 Stream.ofNullable(old.engine()).flatMap(engine -> CollectionArguments.overrides(engine).stream()),
@@ -41,12 +41,12 @@ final class SecretRoutes {
                 && changed.stream()
                         .noneMatch(setting -> SecretText.isSecret(setting.name()) && setting.value() != null);
         if (keepsPassword && names.stream().anyMatch(name -> name.startsWith("kafka_") && isRoute(name))) {
-            asking.require(GrantTarget.ALL, Privilege.DISPLAY_SECRETS_IN_SHOW_AND_SELECT);
+            scope.require(GrantTarget.ALL, Privilege.DISPLAY_SECRETS_IN_SHOW_AND_SELECT);
         }
     }
 
     /** For {@code CREATE TABLE … AS other}, which has written some of the storage and gets the rest from the other table. */
-    static void checkCopy(DdlStatement.Storage written, DdlStatement.Storage whole, RequestScope asking) {
+    static void checkCopy(DdlStatement.Storage written, DdlStatement.Storage whole, RequestScope scope) {
         DdlStatement.Engine engine = whole.engine();
         boolean inEngine = written.engine() == null && engine != null
                 && (!SecretText.shown(engine).equals(engine)
@@ -54,7 +54,7 @@ final class SecretRoutes {
         if (inEngine || whole.settings()
                 .stream()
                 .anyMatch(setting -> hasSecret(setting) && !written.settings().contains(setting))) {
-            asking.require(GrantTarget.ALL, Privilege.DISPLAY_SECRETS_IN_SHOW_AND_SELECT);
+            scope.require(GrantTarget.ALL, Privilege.DISPLAY_SECRETS_IN_SHOW_AND_SELECT);
         }
     }
 

@@ -36,14 +36,14 @@ final class SharedPlaces {
 
     /** @param text has those macros left that differ from node to node */
     private record Place(TableKind kind, String text) {
-        boolean meets(Place other, RequestScope asking) {
-            return kind == other.kind && (covers(other.here(asking)) || other.covers(here(asking)));
+        boolean meets(Place other, RequestScope scope) {
+            return kind == other.kind && (covers(other.here(scope)) || other.covers(here(scope)));
         }
 
-        private String here(RequestScope asking) {
+        private String here(RequestScope scope) {
             return MACRO.matcher(text)
                     .replaceAll(macro -> Matcher.quoteReplacement(
-                            asking.context()
+                            scope.context()
                                     .macro(macro.group().substring(1, macro.group().length() - 1))
                                     .orElse(macro.group())));
         }
@@ -55,77 +55,77 @@ final class SharedPlaces {
         }
     }
 
-    static void check(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, RequestScope asking) {
-        placeOf(name, uuid, storage, asking).ifPresent(place -> check(place, name, asking));
+    static void check(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage, RequestScope scope) {
+        placeOf(name, uuid, storage, scope).ifPresent(place -> check(place, name, scope));
         // A dropped table is displaced by a new one with its UUID, and UNDROP then cannot restore it.
-        if (asking.catalog()
+        if (scope.catalog()
                 .dropped()
                 .stream()
                 .map(DroppedTable::table)
                 .anyMatch(gone -> gone.uuid().equals(uuid) && !gone.name().equals(name)
-                        && !asking.may(gone.name(), Privilege.DROP_TABLE))) {
-            throw asking.principal().denial("DROP TABLE ON the dropped table that has the same UUID");
+                        && !scope.may(gone.name(), Privilege.DROP_TABLE))) {
+            throw scope.principal().denial("DROP TABLE ON the dropped table that has the same UUID");
         }
     }
 
     /** A macro in the consumer group may mean another's group under the new name. */
-    static void checkMove(QualifiedName before, TableEntry renamed, RequestScope asking) {
-        placeOf(renamed, asking)
-                .filter(place -> !placeOf(before, renamed.uuid(), renamed.storage(), asking).equals(Optional.of(place)))
-                .ifPresent(place -> check(place, before, asking));
+    static void checkMove(QualifiedName before, TableEntry renamed, RequestScope scope) {
+        placeOf(renamed, scope)
+                .filter(place -> !placeOf(before, renamed.uuid(), renamed.storage(), scope).equals(Optional.of(place)))
+                .ifPresent(place -> check(place, before, scope));
     }
 
     /** The tables that use a collection may get their group from it. */
-    static void checkCollection(DdlStatement.AlterNamedCollection alter, RequestScope asking) {
+    static void checkCollection(DdlStatement.AlterNamedCollection alter, RequestScope scope) {
         alter.set()
                 .stream()
                 .filter(entry -> entry.key().equals(GROUP))
-                .forEach(group -> asking.catalog()
+                .forEach(group -> scope.catalog()
                         .usersOf(alter.name())
-                        .forEach(table -> checkGroup(table, new Setting(GROUP, group.value()), asking)));
+                        .forEach(table -> checkGroup(table, new Setting(GROUP, group.value()), scope)));
     }
 
     /** @param group without a value if it is reset */
-    static void checkGroup(TableEntry table, Setting group, RequestScope asking) {
+    static void checkGroup(TableEntry table, Setting group, RequestScope scope) {
         check(table.name(), table.uuid(),
                 new DdlStatement.Storage(table.storage().engine(), null, null, null, null, List.of(), List.of(group)),
-                asking);
+                scope);
     }
 
-    private static void check(Place place, QualifiedName own, RequestScope asking) {
-        asking.catalog()
+    private static void check(Place place, QualifiedName own, RequestScope scope) {
+        scope.catalog()
                 .storedTables()
                 .filter(other -> other.kind() == place.kind() && !other.name().equals(own))
-                .filter(other -> !mayShare(other, asking))
-                .filter(other -> placeOf(other, asking).filter(theirs -> theirs.meets(place, asking)).isPresent())
+                .filter(other -> !mayShare(other, scope))
+                .filter(other -> placeOf(other, scope).filter(theirs -> theirs.meets(place, scope)).isPresent())
                 .findAny()
                 .ifPresent(other -> {
                     boolean isGroup = place.kind() == TableKind.KAFKA;
-                    throw asking.principal()
+                    throw scope.principal()
                             .denial((isGroup ? "SYSTEM SEEK CONSUMERS" : "SELECT, INSERT, DROP TABLE") + " ON "
-                                    + (asking.may(other.name(), Privilege.SHOW_TABLES)
-                                            ? asking.target(other.name()).text()
+                                    + (scope.may(other.name(), Privilege.SHOW_TABLES)
+                                            ? scope.target(other.name()).text()
                                             : "another table")
                                     + (isGroup ? ", which has the same consumer group"
                                             : ", which has the same path, and to see all its rows"));
                 });
     }
 
-    private static boolean mayShare(TableEntry other, RequestScope asking) {
+    private static boolean mayShare(TableEntry other, RequestScope scope) {
         QualifiedName name = other.name();
         return other.kind() == TableKind.KAFKA
-                ? asking.may(name, Privilege.SYSTEM_SEEK_CONSUMERS) || asking.may(name, Privilege.DROP_TABLE)
-                : asking.may(name, Privilege.INSERT) && asking.may(name, Privilege.DROP_TABLE)
-                        && asking.principal().seesWhole(other.database(), name.name());
+                ? scope.may(name, Privilege.SYSTEM_SEEK_CONSUMERS) || scope.may(name, Privilege.DROP_TABLE)
+                : scope.may(name, Privilege.INSERT) && scope.may(name, Privilege.DROP_TABLE)
+                        && scope.principal().seesWhole(other.database(), name.name());
     }
 
-    private static Optional<Place> placeOf(TableEntry table, RequestScope asking) {
-        return placeOf(table.name(), table.uuid(), table.storage(), asking);
+    private static Optional<Place> placeOf(TableEntry table, RequestScope scope) {
+        return placeOf(table.name(), table.uuid(), table.storage(), scope);
     }
 
     /** Empty also where a new UUID makes it unique. */
     private static Optional<Place> placeOf(QualifiedName name, @Nullable UUID uuid, DdlStatement.Storage storage,
-            RequestScope asking) {
+            RequestScope scope) {
         DdlStatement.Engine engine = storage.engine();
         if (engine == null) {
             return Optional.empty();
@@ -135,21 +135,21 @@ final class SharedPlaces {
         if (kind == TableKind.KEEPER_MAP) {
             return first.map(path -> new Place(kind, path.replaceAll("^/|/$", "")));
         }
-        Optional<String> written = kind == TableKind.KAFKA ? groupOf(engine, storage.settings(), asking)
+        Optional<String> written = kind == TableKind.KAFKA ? groupOf(engine, storage.settings(), scope)
                 : kind != TableKind.MERGE_TREE ? Optional.empty()
                         : EngineArguments.of(engine).replication().isEmpty() ? Optional.of("/tables/{uuid}/{shard}")
                                 : first;
         return written.filter(text -> !text.isEmpty() && (uuid != null || !text.contains("{uuid}")))
                 .map(text -> new Place(kind,
                         MACRO.matcher(text).replaceAll(macro -> Matcher.quoteReplacement(switch (macro.group()) {
-                            case "{database}" -> asking.databaseOf(name);
+                            case "{database}" -> scope.databaseOf(name);
                             case "{table}" -> name.name();
                             case "{uuid}" -> String.valueOf(uuid);
                             default -> macro.group();
                         }))));
     }
 
-    private static Optional<String> groupOf(DdlStatement.Engine engine, List<Setting> settings, RequestScope asking) {
+    private static Optional<String> groupOf(DdlStatement.Engine engine, List<Setting> settings, RequestScope scope) {
         Optional<String> collection = CollectionArguments.name(engine);
         if (collection.isEmpty() && engine.argumentList().size() > GROUP_POSITION) {
             return Optional.of(text(engine.argumentList().get(GROUP_POSITION)));
@@ -159,7 +159,7 @@ final class SharedPlaces {
                 .flatMap(setting -> Stream.ofNullable(setting.value()))
                 .reduce((_, later) -> later)
                 .map(SharedPlaces::text)
-                .or(() -> collection.map(asking.collections().get()::get).flatMap(found -> found.text(GROUP)));
+                .or(() -> collection.map(scope.collections().get()::get).flatMap(found -> found.text(GROUP)));
     }
 
     private static String text(Expression value) {

@@ -37,9 +37,9 @@ public final class StatementNeeds {
      * @param statement with its user functions expanded
      * @throws UserException ACCESS_DENIED (497)
      */
-    public static void check(Statement statement, RequestScope asking) {
+    public static void check(Statement statement, RequestScope scope) {
         if (!(statement instanceof Statement.SetSettings)) { // so that a session can unset the registry
-            EngineNeeds.useRegistry(asking);
+            EngineNeeds.useRegistry(scope);
         }
         switch (statement) {
             // Lists leave out what the principal may not see.
@@ -49,34 +49,34 @@ public final class StatementNeeds {
             // Their tasks check the grants, which depend on whose rights they concern.
             case Statement.SetRole _,Statement.CheckGrant _,ShowAccess _ -> {
             }
-            case Statement.Use s -> seeDatabase(s.database(), asking);
-            case Statement.ShowCreate s -> see(s.kind(), s.name(), Privilege.SHOW_COLUMNS, asking);
+            case Statement.Use s -> seeDatabase(s.database(), scope);
+            case Statement.ShowCreate s -> see(s.kind(), s.name(), Privilege.SHOW_COLUMNS, scope);
             case Statement.Exists s -> {
                 if (!s.temporary()) {
-                    see(s.kind(), asking.full(s.name()), Privilege.SHOW_TABLES, asking);
+                    see(s.kind(), scope.full(s.name()), Privilege.SHOW_TABLES, scope);
                 }
             }
             case Statement.Describe s -> {
                 if (s.source() instanceof FromItem.Table table
-                        && asking.context().temporaryTable(table.name()).isEmpty()) {
-                    see(null, table.name(), Privilege.SHOW_COLUMNS, asking);
+                        && scope.context().temporaryTable(table.name()).isEmpty()) {
+                    see(null, table.name(), Privilege.SHOW_COLUMNS, scope);
                 }
             }
-            case Statement.CheckTable s -> checkTable(s, asking);
-            case Statement.Insert s -> insert(s, asking);
+            case Statement.CheckTable s -> checkTable(s, scope);
+            case Statement.Insert s -> insert(s, scope);
             // Further grants depend on what KILL finds.
-            case Statement.Kill s -> onCluster(s.cluster(), asking);
+            case Statement.Kill s -> onCluster(s.cluster(), scope);
             case Statement.SystemCommand s -> {
-                onCluster(s.cluster(), asking);
-                SystemNeeds.check(s, asking);
+                onCluster(s.cluster(), scope);
+                SystemNeeds.check(s, scope);
             }
             // Their tasks check the grants, which depend on what the backup holds.
             case Statement.AboutBackups _ -> {
             }
-            case DdlStatement s when TemporaryTable.isTargetOf(s, asking.context()) -> temporary(s, asking);
+            case DdlStatement s when TemporaryTable.isTargetOf(s, scope.context()) -> temporary(s, scope);
             case DdlStatement s -> {
-                onCluster(s.cluster(), asking);
-                define(s, asking);
+                onCluster(s.cluster(), scope);
+                define(s, scope);
                 StoredExpressions.refuseTopics(s);
             }
         }
@@ -85,16 +85,16 @@ public final class StatementNeeds {
     /**
      * Checks again before a step is logged: during {@link #check}, other tables or none may have had the statement's names.
      *
-     * @param asking with the catalog that the step was made from
+     * @param scope with the catalog that the step was made from
      */
-    public static void recheck(DdlStatement statement, CatalogStep step, RequestScope asking) {
-        define(statement, asking);
+    public static void recheck(DdlStatement statement, CatalogStep step, RequestScope scope) {
+        define(statement, scope);
         for (CatalogStep.Effect effect : step.effects()) {
             if (effect instanceof CatalogStep.Effect.Appeared(TableEntry table) && table.kind() == TableKind.FILE
                     && statement instanceof DdlStatement.CreateTable create) { // AS file(…) has no engine in its text
-                EngineNeeds.create(table.name(), create.uuid(), table.storage(), asking);
+                EngineNeeds.create(table.name(), create.uuid(), table.storage(), scope);
             } else if (effect instanceof CatalogStep.Effect.Renamed(QualifiedName before, TableEntry table)) {
-                SharedPlaces.checkMove(before, table, asking);
+                SharedPlaces.checkMove(before, table, scope);
             }
         }
     }
@@ -110,151 +110,151 @@ public final class StatementNeeds {
         };
     }
 
-    private static void onCluster(@Nullable String cluster, RequestScope asking) {
+    private static void onCluster(@Nullable String cluster, RequestScope scope) {
         if (cluster != null) {
-            asking.require(GrantTarget.ALL, Privilege.CLUSTER);
+            scope.require(GrantTarget.ALL, Privilege.CLUSTER);
         }
     }
 
-    private static void define(DdlStatement statement, RequestScope asking) {
+    private static void define(DdlStatement statement, RequestScope scope) {
         switch (statement) {
             case DdlStatement.CreateDatabase s ->
-                asking.require(GrantTarget.database(s.name()), Privilege.CREATE_DATABASE);
+                scope.require(GrantTarget.database(s.name()), Privilege.CREATE_DATABASE);
             case DdlStatement.CreateTable s -> {
                 create(s.name(),
                         s.as() instanceof DdlStatement.CreateSource.OfDictionary ? Kind.DICTIONARY : Kind.TABLE,
-                        s.mode() != DdlStatement.CreateMode.CREATE, asking);
+                        s.mode() != DdlStatement.CreateMode.CREATE, scope);
                 if (s.as() instanceof DdlStatement.CreateSource.OfQuery query && query.withRows()) {
-                    asking.require(s.name(), Privilege.INSERT);
+                    scope.require(s.name(), Privilege.INSERT);
                 }
-                definition(s, asking);
+                definition(s, scope);
             }
             case DdlStatement.CreateView s -> {
-                create(s.name(), Kind.VIEW, s.orReplace(), asking);
-                StoredExpressions.requireTables(s.definition(), asking);
+                create(s.name(), Kind.VIEW, s.orReplace(), scope);
+                StoredExpressions.requireTables(s.definition(), scope);
             }
             case DdlStatement.CreateMaterializedView s -> {
-                create(s.name(), Kind.VIEW, s.orReplace(), asking);
-                StoredExpressions.requireTables(List.of(s.definition(), s.storage()), asking);
-                EngineNeeds.create(s.name(), s.uuid(), qualified(s, asking).storage(), asking);
+                create(s.name(), Kind.VIEW, s.orReplace(), scope);
+                StoredExpressions.requireTables(List.of(s.definition(), s.storage()), scope);
+                EngineNeeds.create(s.name(), s.uuid(), qualified(s, scope).storage(), scope);
             }
             case DdlStatement.Attach s -> {
                 if (s.kind() == Statement.EntityKind.DATABASE) {
-                    asking.require(GrantTarget.database(s.name().name()), Privilege.CREATE_DATABASE);
+                    scope.require(GrantTarget.database(s.name().name()), Privilege.CREATE_DATABASE);
                 } else {
-                    asking.require(s.name(), kindOf(s.name(), Kind.of(s.kind()), asking).create);
+                    scope.require(s.name(), kindOf(s.name(), Kind.of(s.kind()), scope).create);
                 }
             }
-            case DdlStatement.Drop s -> s.names().forEach(name -> drop(s.kind(), name, asking));
-            case DdlStatement.Detach s -> drop(s.kind(), s.name(), asking);
-            case DdlStatement.Undrop s -> asking.require(s.name(), Privilege.UNDROP_TABLE);
-            case DdlStatement.Rename s -> s.pairs().forEach(pair -> rename(pair.from(), pair.to(), asking));
+            case DdlStatement.Drop s -> s.names().forEach(name -> drop(s.kind(), name, scope));
+            case DdlStatement.Detach s -> drop(s.kind(), s.name(), scope);
+            case DdlStatement.Undrop s -> scope.require(s.name(), Privilege.UNDROP_TABLE);
+            case DdlStatement.Rename s -> s.pairs().forEach(pair -> rename(pair.from(), pair.to(), scope));
             case DdlStatement.Exchange s -> {
-                rename(s.left(), s.right(), asking);
-                rename(s.right(), s.left(), asking);
+                rename(s.left(), s.right(), scope);
+                rename(s.right(), s.left(), scope);
             }
             case DdlStatement.Truncate s -> {
-                asking.require(s.name(), Privilege.TRUNCATE);
-                asking.requireUnfiltered(s.name());
+                scope.require(s.name(), Privilege.TRUNCATE);
+                scope.requireUnfiltered(s.name());
             }
-            case DdlStatement.Optimize s -> optimize(s, asking);
-            case DdlStatement.AlterTable s -> AlterNeeds.check(s.name(), s.actions(), asking);
+            case DdlStatement.Optimize s -> optimize(s, scope);
+            case DdlStatement.AlterTable s -> AlterNeeds.check(s.name(), s.actions(), scope);
             case DdlStatement.DeleteFrom s ->
-                AlterNeeds.check(s.name(), List.of(new AlterAction.DeleteRows(s.partition(), s.where())), asking);
+                AlterNeeds.check(s.name(), List.of(new AlterAction.DeleteRows(s.partition(), s.where())), scope);
             case DdlStatement.CreateFunction s -> {
-                asking.require(GrantTarget.ALL, Privilege.CREATE_FUNCTION);
+                scope.require(GrantTarget.ALL, Privilege.CREATE_FUNCTION);
                 if (s.orReplace()) {
-                    asking.require(GrantTarget.ALL, Privilege.DROP_FUNCTION);
+                    scope.require(GrantTarget.ALL, Privilege.DROP_FUNCTION);
                 }
             }
-            case DdlStatement.DropFunction _ -> asking.require(GrantTarget.ALL, Privilege.DROP_FUNCTION);
+            case DdlStatement.DropFunction _ -> scope.require(GrantTarget.ALL, Privilege.DROP_FUNCTION);
             case DdlStatement.CreateNamedCollection s -> {
-                asking.require(GrantTarget.named(s.name()), Privilege.CREATE_NAMED_COLLECTION);
-                EngineNeeds.nameUrls(s.entries().stream().map(DdlStatement.CollectionEntry::key), asking);
-                EngineNeeds.moveLakes(s.name(), s.entries().stream().map(DdlStatement.CollectionEntry::key), asking);
+                scope.require(GrantTarget.named(s.name()), Privilege.CREATE_NAMED_COLLECTION);
+                EngineNeeds.nameUrls(s.entries().stream().map(DdlStatement.CollectionEntry::key), scope);
+                EngineNeeds.moveLakes(s.name(), s.entries().stream().map(DdlStatement.CollectionEntry::key), scope);
             }
             case DdlStatement.AlterNamedCollection s -> {
-                asking.require(GrantTarget.named(s.name()), Privilege.ALTER_NAMED_COLLECTION);
+                scope.require(GrantTarget.named(s.name()), Privilege.ALTER_NAMED_COLLECTION);
                 List<String> changed = Stream
                         .concat(s.set().stream().map(DdlStatement.CollectionEntry::key), s.deleted().stream())
                         .toList();
-                SecretRoutes.checkCollection(s.name(), changed.stream(), asking);
-                EngineNeeds.moveLakes(s.name(), changed.stream(), asking);
-                EngineNeeds.nameUrls(s.set().stream().map(DdlStatement.CollectionEntry::key), asking);
-                SharedPlaces.checkCollection(s, asking);
+                SecretRoutes.checkCollection(s.name(), changed.stream(), scope);
+                EngineNeeds.moveLakes(s.name(), changed.stream(), scope);
+                EngineNeeds.nameUrls(s.set().stream().map(DdlStatement.CollectionEntry::key), scope);
+                SharedPlaces.checkCollection(s, scope);
             }
             case DdlStatement.DropNamedCollection s ->
-                asking.require(GrantTarget.named(s.name()), Privilege.DROP_NAMED_COLLECTION);
+                scope.require(GrantTarget.named(s.name()), Privilege.DROP_NAMED_COLLECTION);
             // Its step checks the author's rights, at its position in the DDL log.
             case AccessStatement _ -> {
             }
         }
     }
 
-    private static void seeDatabase(String name, RequestScope asking) {
-        if (!isBuiltIn(name, asking)) {
-            asking.require(GrantTarget.database(name), Privilege.SHOW_DATABASES);
+    private static void seeDatabase(String name, RequestScope scope) {
+        if (!isBuiltIn(name, scope)) {
+            scope.require(GrantTarget.database(name), Privilege.SHOW_DATABASES);
         }
     }
 
-    private static void see(Statement.@Nullable EntityKind kind, QualifiedName name, Privilege ofTable, RequestScope asking) {
+    private static void see(Statement.@Nullable EntityKind kind, QualifiedName name, Privilege ofTable, RequestScope scope) {
         if (kind == Statement.EntityKind.DATABASE) {
-            seeDatabase(name.name(), asking);
-        } else if (!hasOwnDefinition(name, asking) && !isBuiltIn(asking.databaseOf(name), asking)) {
-            boolean isDictionary = kindOf(name, Kind.TABLE, asking) == Kind.DICTIONARY;
-            asking.require(name, isDictionary && !asking.may(name, ofTable) ? Privilege.SHOW_DICTIONARIES : ofTable);
+            seeDatabase(name.name(), scope);
+        } else if (!hasOwnDefinition(name, scope) && !isBuiltIn(scope.databaseOf(name), scope)) {
+            boolean isDictionary = kindOf(name, Kind.TABLE, scope) == Kind.DICTIONARY;
+            scope.require(name, isDictionary && !scope.may(name, ofTable) ? Privilege.SHOW_DICTIONARIES : ofTable);
         }
     }
 
     /** An external table has no definition, so SHOW CREATE and AS take that of the stored table with its name. */
-    private static boolean hasOwnDefinition(QualifiedName name, RequestScope asking) {
-        return TemporaryTable.find(name, asking.context()).flatMap(TemporaryTable::entry).isPresent();
+    private static boolean hasOwnDefinition(QualifiedName name, RequestScope scope) {
+        return TemporaryTable.find(name, scope.context()).flatMap(TemporaryTable::entry).isPresent();
     }
 
     /** The names and columns of their tables are no secret. */
-    private static boolean isBuiltIn(String database, RequestScope asking) {
+    private static boolean isBuiltIn(String database, RequestScope scope) {
         return database.equals(SystemTables.DATABASE)
                 || (SystemTables.STANDARD_DATABASES.contains(database)
-                        && asking.catalog().database(database).isEmpty());
+                        && scope.catalog().database(database).isEmpty());
     }
 
     /** Part names reveal values of rows. */
-    private static void checkTable(Statement.CheckTable check, RequestScope asking) {
-        asking.require(check.name(), Privilege.CHECK);
+    private static void checkTable(Statement.CheckTable check, RequestScope scope) {
+        scope.require(check.name(), Privilege.CHECK);
         if (check.parts() instanceof PartitionCommand.NamedPart
-                || !asking.context().settings().get(QuerySettings.CHECK_QUERY_SINGLE_VALUE_RESULT)) {
-            asking.requireWhole(check.name());
+                || !scope.context().settings().get(QuerySettings.CHECK_QUERY_SINGLE_VALUE_RESULT)) {
+            scope.requireWhole(check.name());
         }
     }
 
-    private static void insert(Statement.Insert insert, RequestScope asking) {
+    private static void insert(Statement.Insert insert, RequestScope scope) {
         switch (insert.target()) {
             case Statement.InsertTarget.TableFunction(var call) when call.name().equals(FileCall.FUNCTION) ->
-                asking.principal().require(Need.source(Privilege.WRITE, Privilege.FILE));
+                scope.principal().require(Need.source(Privilege.WRITE, Privilege.FILE));
             case Statement.InsertTarget.TableFunction(var call) when S3Call.isOne(call) ->
-                asking.principal().require(Need.source(Privilege.WRITE, Privilege.S3));
-            case Statement.InsertTarget.TableFunction _ -> asking.require(GrantTarget.ALL, Privilege.INSERT);
-            case Statement.InsertTarget.Table(QualifiedName name) when asking.context()
+                scope.principal().require(Need.source(Privilege.WRITE, Privilege.S3));
+            case Statement.InsertTarget.TableFunction _ -> scope.require(GrantTarget.ALL, Privilege.INSERT);
+            case Statement.InsertTarget.Table(QualifiedName name) when scope.context()
                     .temporaryTable(name)
                     .isPresent() ->
                 {
                 }
             case Statement.InsertTarget.Table(QualifiedName name) -> {
-                List<String> columns = insert.columns().isEmpty() ? ordinaryColumns(name, insert, asking)
+                List<String> columns = insert.columns().isEmpty() ? ordinaryColumns(name, insert, scope)
                         : insert.columns();
-                ForwardingTables.columnsWritten(asking.full(name), columns, asking.catalog()).forEach((table, written) -> {
+                ForwardingTables.columnsWritten(scope.full(name), columns, scope.catalog()).forEach((table, written) -> {
                     if (columns.isEmpty()) {
-                        asking.require(table, Privilege.INSERT);
+                        scope.require(table, Privilege.INSERT);
                     } else {
-                        asking.requireColumns(table, Privilege.INSERT, written);
+                        scope.requireColumns(table, Privilege.INSERT, written);
                     }
                 });
             }
         }
     }
 
-    private static List<String> ordinaryColumns(QualifiedName table, Statement.Insert insert, RequestScope asking) {
-        return asking.entry(table)
+    private static List<String> ordinaryColumns(QualifiedName table, Statement.Insert insert, RequestScope scope) {
+        return scope.entry(table)
                 .filter(entry -> !entry.kind().isView())
                 .stream()
                 .flatMap(entry -> entry.columns().stream())
@@ -266,108 +266,108 @@ public final class StatementNeeds {
     }
 
     /** The owner of a temporary table may do anything with it. */
-    private static void temporary(DdlStatement statement, RequestScope asking) {
+    private static void temporary(DdlStatement statement, RequestScope scope) {
         if (statement instanceof DdlStatement.CreateTable create) {
-            asking.require(GrantTarget.ALL, Privilege.CREATE_TEMPORARY_TABLE);
-            StoredExpressions.requireTables(create.definition(), asking);
+            scope.require(GrantTarget.ALL, Privilege.CREATE_TEMPORARY_TABLE);
+            StoredExpressions.requireTables(create.definition(), scope);
             if (create.as() instanceof DdlStatement.CreateSource.OfTable(QualifiedName model)
-                    && !(hasOwnDefinition(model, asking) && create.definition().isEmpty())) {
-                copy(model, asking);
+                    && !(hasOwnDefinition(model, scope) && create.definition().isEmpty())) {
+                copy(model, scope);
             }
         }
     }
 
-    private static void create(QualifiedName name, Kind kind, boolean replaces, RequestScope asking) {
+    private static void create(QualifiedName name, Kind kind, boolean replaces, RequestScope scope) {
         if (replaces) {
-            asking.require(name, kind.create, kindOf(name, kind, asking).drop);
-            asking.entry(name).ifPresent(table -> loseRows(table, asking));
+            scope.require(name, kind.create, kindOf(name, kind, scope).drop);
+            scope.entry(name).ifPresent(table -> loseRows(table, scope));
         } else {
-            asking.require(name, kind.create);
+            scope.require(name, kind.create);
         }
     }
 
-    private static void definition(DdlStatement.CreateTable written, RequestScope asking) {
-        DdlStatement.CreateTable create = qualified(written, asking);
-        StoredExpressions.requireTables(List.of(create.definition(), create.storage()), asking);
+    private static void definition(DdlStatement.CreateTable written, RequestScope scope) {
+        DdlStatement.CreateTable create = qualified(written, scope);
+        StoredExpressions.requireTables(List.of(create.definition(), create.storage()), scope);
         DdlStatement.Storage storage = create.storage();
         if (create.as() instanceof DdlStatement.CreateSource.OfTable(QualifiedName name)) {
-            Optional<TableEntry> model = copy(name, asking);
+            Optional<TableEntry> model = copy(name, scope);
             if (model.isPresent()) {
                 storage = CopiedStorage.of(create, model.get());
-                StoredExpressions.requireTables(storage, asking);
-                SecretRoutes.checkCopy(create.storage(), storage, asking);
+                StoredExpressions.requireTables(storage, scope);
+                SecretRoutes.checkCopy(create.storage(), storage, scope);
             }
         }
-        EngineNeeds.create(create.name(), create.uuid(), storage, asking);
+        EngineNeeds.create(create.name(), create.uuid(), storage, scope);
         if (create.as() instanceof DdlStatement.CreateSource.OfQuery query && query.withRows()) {
             TableArguments.destination(storage)
-                    .ifPresent(behind -> ForwardingTables.of(behind, asking.catalog())
-                            .forEach(table -> asking.require(table, Privilege.INSERT)));
+                    .ifPresent(behind -> ForwardingTables.of(behind, scope.catalog())
+                            .forEach(table -> scope.require(table, Privilege.INSERT)));
         }
     }
 
     /** The expressions of the copied table are checked as if the author had written them. */
-    private static Optional<TableEntry> copy(QualifiedName model, RequestScope asking) {
-        see(null, asking.full(model), Privilege.SHOW_COLUMNS, asking);
-        Optional<TableEntry> entry = asking.entry(model);
+    private static Optional<TableEntry> copy(QualifiedName model, RequestScope scope) {
+        see(null, scope.full(model), Privilege.SHOW_COLUMNS, scope);
+        Optional<TableEntry> entry = scope.entry(model);
         entry.ifPresent(table -> StoredExpressions.requireTables(
-                List.of(table.elements(), table.columns().stream().map(CatalogColumn::written).toList()), asking));
+                List.of(table.elements(), table.columns().stream().map(CatalogColumn::written).toList()), scope));
         return entry;
     }
 
     @SuppressWarnings("unchecked") // it keeps the kind of the statement
-    private static <S extends DdlStatement> S qualified(S statement, RequestScope asking) {
-        return (S) TableArguments.qualify(statement, asking.context().currentDatabase());
+    private static <S extends DdlStatement> S qualified(S statement, RequestScope scope) {
+        return (S) TableArguments.qualify(statement, scope.context().currentDatabase());
     }
 
-    private static void drop(Statement.EntityKind kind, QualifiedName name, RequestScope asking) {
+    private static void drop(Statement.EntityKind kind, QualifiedName name, RequestScope scope) {
         if (kind != Statement.EntityKind.DATABASE) {
-            asking.require(name, kindOf(name, Kind.of(kind), asking).drop);
-            asking.entry(name).ifPresent(table -> loseRows(table, asking));
+            scope.require(name, kindOf(name, Kind.of(kind), scope).drop);
+            scope.entry(name).ifPresent(table -> loseRows(table, scope));
             return;
         }
         GrantTarget database = GrantTarget.database(name.name());
-        asking.require(database, Privilege.DROP_DATABASE);
-        List<TableEntry> tables = asking.catalog()
+        scope.require(database, Privilege.DROP_DATABASE);
+        List<TableEntry> tables = scope.catalog()
                 .tables()
                 .filter(table -> table.database().equals(name.name()))
                 .toList();
         // The grant is required on the database, so that the denial names no table.
         tables.stream()
-                .filter(table -> !asking.may(table.name(), Kind.of(table).drop))
-                .forEach(table -> asking.require(database, Kind.of(table).drop));
-        tables.forEach(table -> loseRows(table, asking));
+                .filter(table -> !scope.may(table.name(), Kind.of(table).drop))
+                .forEach(table -> scope.require(database, Kind.of(table).drop));
+        tables.forEach(table -> loseRows(table, scope));
     }
 
     /** Dropping a table also drops its hidden rows. A row policy does not stop a user who could drop that policy first. */
-    private static void loseRows(TableEntry table, RequestScope asking) {
+    private static void loseRows(TableEntry table, RequestScope scope) {
         boolean hasRows = table.kind().has(TableKind.Feature.REPLICA) || table.innerTable().isPresent()
                 || List.of(TableKind.MEMORY, TableKind.FILE, TableKind.KEEPER_MAP).contains(table.kind());
-        if (hasRows && !asking.principal().isUnrestricted() && !asking.may(table.name(), Privilege.DROP_ROW_POLICY)) {
-            asking.requireUnfiltered(table.name());
+        if (hasRows && !scope.principal().isUnrestricted() && !scope.may(table.name(), Privilege.DROP_ROW_POLICY)) {
+            scope.requireUnfiltered(table.name());
         }
     }
 
     /** Grants and policies go by name, so under the new one the table may be open to all. */
-    private static void rename(QualifiedName from, QualifiedName to, RequestScope asking) {
-        asking.require(from, Privilege.SELECT, Privilege.DROP_TABLE);
-        asking.require(to, Privilege.CREATE_TABLE, Privilege.INSERT);
-        asking.requireWhole(from);
+    private static void rename(QualifiedName from, QualifiedName to, RequestScope scope) {
+        scope.require(from, Privilege.SELECT, Privilege.DROP_TABLE);
+        scope.require(to, Privilege.CREATE_TABLE, Privilege.INSERT);
+        scope.requireWhole(from);
     }
 
-    private static void optimize(DdlStatement.Optimize optimize, RequestScope asking) {
-        for (QualifiedName table : AlterNeeds.holdersOfRows(optimize.name(), asking)) {
-            asking.require(table, Privilege.OPTIMIZE);
+    private static void optimize(DdlStatement.Optimize optimize, RequestScope scope) {
+        for (QualifiedName table : AlterNeeds.holdersOfRows(optimize.name(), scope)) {
+            scope.require(table, Privilege.OPTIMIZE);
             if (optimize.deduplicateBy() != null) {
-                asking.requireUnfiltered(table);
+                scope.requireUnfiltered(table);
             }
         }
     }
 
     /** What a name is, if the principal may know that, and else what the statement takes it for. */
-    private static Kind kindOf(QualifiedName name, Kind written, RequestScope asking) {
-        return asking.entry(name)
-                .filter(_ -> asking.may(name, Privilege.SHOW_TABLES) || asking.may(name, Privilege.SHOW_DICTIONARIES))
+    private static Kind kindOf(QualifiedName name, Kind written, RequestScope scope) {
+        return scope.entry(name)
+                .filter(_ -> scope.may(name, Privilege.SHOW_TABLES) || scope.may(name, Privilege.SHOW_DICTIONARIES))
                 .map(Kind::of)
                 .orElse(written);
     }

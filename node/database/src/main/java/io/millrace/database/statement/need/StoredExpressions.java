@@ -36,14 +36,14 @@ public final class StoredExpressions {
      *
      * @param tree an expression or another part of a statement, or a list of them
      */
-    public static void requireTables(Object tree, RequestScope asking) {
+    public static void requireTables(Object tree, RequestScope scope) {
         SyntaxTrees.nodes(tree).forEach(node -> {
             if (node instanceof FromItem.Table table) {
-                asking.requireWhole(table.name());
+                scope.requireWhole(table.name());
             } else if (node instanceof FromItem.Function) {
-                asking.require(GrantTarget.ALL, Privilege.SELECT, Privilege.READ);
+                scope.require(GrantTarget.ALL, Privilege.SELECT, Privilege.READ);
             } else if (node instanceof Expression.FunctionCall call && !call.arguments().isEmpty()) {
-                requireTableOf(call, tree, asking);
+                requireTableOf(call, tree, scope);
             }
         });
     }
@@ -64,17 +64,17 @@ public final class StoredExpressions {
         });
     }
 
-    private static void requireTableOf(Expression.FunctionCall call, Object tree, RequestScope asking) {
+    private static void requireTableOf(Expression.FunctionCall call, Object tree, RequestScope scope) {
         if (isLookup(call)) {
             Privilege privilege = DictionaryCalls.isOne(call.name()) ? Privilege.DICT_GET : Privilege.SELECT;
-            Optional<QualifiedName> name = DictionaryUses.lookedInto(call, asking.context().currentDatabase())
+            Optional<QualifiedName> name = DictionaryUses.lookedInto(call, scope.context().currentDatabase())
                     .filter(found -> !usesAlias(call.arguments().getFirst(), found, tree));
-            asking.require(name.map(asking::target).orElse(GrantTarget.ALL), privilege);
-            name.ifPresent(asking::requireUnfiltered);
+            scope.require(name.map(scope::target).orElse(GrantTarget.ALL), privilege);
+            name.ifPresent(scope::requireUnfiltered);
         }
         setOf(call).map(StoredExpressions::asTable)
-                .filter(name -> asking.entry(name).isPresent() || SystemTables.DATABASE.equals(asking.databaseOf(name)))
-                .ifPresent(asking::requireWhole);
+                .filter(name -> scope.entry(name).isPresent() || SystemTables.DATABASE.equals(scope.databaseOf(name)))
+                .ifPresent(scope::requireWhole);
     }
 
     /**
@@ -83,16 +83,16 @@ public final class StoredExpressions {
      * @param inSubqueries whether a name in a subquery may mean a column of this table
      * @return whether it reads any
      */
-    static boolean requireColumns(Object tree, QualifiedName table, boolean inSubqueries, RequestScope asking) {
-        ReadColumns read = new ReadColumns(asking.entry(table), inSubqueries);
+    static boolean requireColumns(Object tree, QualifiedName table, boolean inSubqueries, RequestScope scope) {
+        ReadColumns read = new ReadColumns(scope.entry(table), inSubqueries);
         read.visit(tree, false);
         if (read.hasAll) {
-            asking.require(table, Privilege.SELECT);
+            scope.require(table, Privilege.SELECT);
         }
         read.unknown.removeAll(read.defined);
         read.columns.addAll(read.unknown);
         if (!read.columns.isEmpty()) {
-            asking.requireColumns(table, Privilege.SELECT, read.columns);
+            scope.requireColumns(table, Privilege.SELECT, read.columns);
         }
         return read.hasAll || !read.columns.isEmpty();
     }

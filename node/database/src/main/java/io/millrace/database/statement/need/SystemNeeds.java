@@ -10,33 +10,33 @@ import io.millrace.sql.syntax.SystemAction;
 final class SystemNeeds {
     private SystemNeeds() {}
 
-    static void check(Statement.SystemCommand command, RequestScope asking) {
+    static void check(Statement.SystemCommand command, RequestScope scope) {
         QualifiedName name = command.target();
         Privilege privilege = privilegeOf(command.action());
         if (name == null || privilege.level() == Privilege.Level.GLOBAL
                 || command.action().words().matches(".* (VIEWS|REPLICAS|BACKGROUND)")) {
-            asking.require(GrantTarget.ALL, privilege);
+            scope.require(GrantTarget.ALL, privilege);
         } else if (command.action() == SystemAction.DROP_REPLICA) {
-            asking.require(switch (String.join(" ", command.modifiers())) {
-                case "FROM TABLE" -> asking.target(name);
+            scope.require(switch (String.join(" ", command.modifiers())) {
+                case "FROM TABLE" -> scope.target(name);
                 case "FROM DATABASE" -> GrantTarget.database(name.name());
                 default -> GrantTarget.ALL;
             }, privilege);
         } else if (command.action().words().contains(" DATABASE ")) {
-            asking.require(GrantTarget.database(name.name()), privilege);
+            scope.require(GrantTarget.database(name.name()), privilege);
         } else if (privilege == Privilege.SYSTEM_BACKGROUND) {
-            boolean isView = asking.may(name, Privilege.SHOW_TABLES)
-                    && asking.entry(name).filter(table -> table.kind().isView()).isPresent();
-            asking.require(name, isView ? Privilege.SYSTEM_VIEWS : Privilege.SYSTEM_STREAMING_ENGINES);
+            boolean isView = scope.may(name, Privilege.SHOW_TABLES)
+                    && scope.entry(name).filter(table -> table.kind().isView()).isPresent();
+            scope.require(name, isView ? Privilege.SYSTEM_VIEWS : Privilege.SYSTEM_STREAMING_ENGINES);
         } else if (privilege == Privilege.SYSTEM_MERGES || privilege == Privilege.SYSTEM_TTL_MERGES) {
-            AlterNeeds.holdersOfRows(name, asking).forEach(table -> asking.require(table, privilege));
+            AlterNeeds.holdersOfRows(name, scope).forEach(table -> scope.require(table, privilege));
         } else {
-            asking.require(name, privilege);
+            scope.require(name, privilege);
         }
         // Whichever table they name, these recover the whole cluster.
         if (command.action() == SystemAction.RESTORE_REPLICA
                 || command.action() == SystemAction.RESTORE_DATABASE_REPLICA) {
-            asking.require(GrantTarget.ALL, Privilege.SYSTEM_RECOVER);
+            scope.require(GrantTarget.ALL, Privilege.SYSTEM_RECOVER);
         }
     }
 

@@ -14,11 +14,11 @@ public record AfterBacklog<S extends Statement>(ClusterQueueRunner orders, State
         implements
             StatementTask<S> {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     @Override
     public QueryResult run(S statement, StatementCall call) {
-        orders.awaitBacklog(PATIENCE, () -> {
+        orders.awaitBacklog(TIMEOUT, () -> {
             call.context().checkRunning();
             return true;
         }).ifPresent(why -> {

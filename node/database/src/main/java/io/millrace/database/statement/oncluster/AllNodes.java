@@ -74,7 +74,7 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
             case Statement.SystemCommand _ -> true;
             case Statement.Kill kill ->
                 kill.target() == Statement.KillTarget.QUERY || (kill.mode() == Statement.KillMode.TEST
-                        && !desk().isOneShard());
+                        && !onCluster().isOneShard());
             case DdlStatement.Truncate truncate -> !TemporaryTable.isTargetOf(truncate, context)
                     && isOfNode(truncate.name().inDatabase(context.currentDatabase()));
             default -> false;
@@ -205,7 +205,7 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
         };
     }
 
-    private OnClusterContext desk() {
+    private OnClusterContext onCluster() {
         return new OnClusterContext(logged);
     }
 }

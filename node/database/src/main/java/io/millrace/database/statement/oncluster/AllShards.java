@@ -45,11 +45,11 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     @Override
     public boolean takes(Statement statement, QueryContext context) {
         if (!OnClusterStatement.isOnCluster(statement) || !ShardChanges.changesRows(statement)
-                || desk().storage().rescue().isOn()
+                || onCluster().storage().rescue().isOn()
                 || (statement instanceof DdlStatement ddl && TemporaryTable.isTargetOf(ddl, context))) {
             return false;
         }
-        Topology topology = desk().storage().topologies().fresh();
+        Topology topology = onCluster().storage().topologies().fresh();
         if (OnClusterStatement.isForEachReplica(statement)) {
             return !topology.isOneShard() || topology.own().nodes().size() > 1;
         }
@@ -92,7 +92,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         var _ = changes.prepare(statement, context, values);
         boolean isMaintenance = OnClusterStatement.isMaintenance(statement);
         if (!isMaintenance && (values.isPartial() || OnClusterStatement.dependsOnRows(statement))
-                && desk().nodesBehind().isEmpty()) {
+                && onCluster().nodesBehind().isEmpty()) {
             checkInShards(statement, OnClusterAttributes.of(Kind.CHECK, statement, catalog, context).with(values), catalog,
                     context);
         }
@@ -113,7 +113,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             Catalog place = tries == 0 ? checked : catalog(statement, context);
             requireSameMeaning(statement, terms, checked, place, context);
-            Optional<HostReport> report = desk().giveInPlace(statement, terms, place, lane, context);
+            Optional<HostReport> report = onCluster().giveInPlace(statement, terms, place, lane, context);
             if (report.isPresent()) {
                 return report.get();
             }
@@ -124,7 +124,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     /** A stopped shard cannot refuse the statement. Nor can a late one, if the user does not wait for such shards. */
     private void checkInShards(Statement statement, OnClusterAttributes terms, Catalog checked, QueryContext context) {
         try {
-            desk().check(statement, terms, checked, context,
+            onCluster().check(statement, terms, checked, context,
                     shard -> OnClusterStatement.needsRowsInEachShard(statement, context)
                             || (shard.isLate() && HostReport.isLateAnError(context)));
         } catch (UserException e) {
@@ -144,9 +144,9 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         StatementNeeds.check(statement, new RequestScope(context, now, changes.logged().tables()::collections));
     }
 
-    private void requireSameRights(Principal asker) {
-        Rights now = changes.logged().tables().principals().resolve(asker).rights();
-        if (!now.grants().equals(asker.rights().grants()) || !now.rowFilters().equals(asker.rights().rowFilters())) {
+    private void requireSameRights(Principal initiator) {
+        Rights now = changes.logged().tables().principals().resolve(initiator).rights();
+        if (!now.grants().equals(initiator.rights().grants()) || !now.rowFilters().equals(initiator.rights().rowFilters())) {
             throw overtaken("the user's rights or the row policies were changed");
         }
     }
@@ -209,7 +209,7 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
                 .toList();
     }
 
-    private OnClusterContext desk() {
+    private OnClusterContext onCluster() {
         return new OnClusterContext(changes.logged());
     }
 }

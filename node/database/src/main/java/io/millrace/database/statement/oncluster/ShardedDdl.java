@@ -29,7 +29,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
 
     @Override
     public boolean takes(DdlStatement statement, QueryContext context) {
-        return !desk().isOneShard() && dependsOnRows(statement, context);
+        return !onCluster().isOneShard() && dependsOnRows(statement, context);
     }
 
     private boolean dependsOnRows(DdlStatement statement, QueryContext context) {
@@ -49,7 +49,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
         Catalog before = catalog();
         changes.logged().check(statement, context);
         DdlStatement checked = forShards(statement);
-        desk().check(checked, OnClusterAttributes.of(Kind.CHECK, checked, before, context), before, context,
+        onCluster().check(checked, OnClusterAttributes.of(Kind.CHECK, checked, before, context), before, context,
                 HostReport.Line::isLate);
         try {
             QueryResult result = statement instanceof DdlStatement.CreateMaterializedView view && view.populate()
@@ -91,7 +91,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
                 .filter(now -> now.uuid().equals(old.uuid()))
                 .map(now -> ShardChanges.AfterAlter.of(alter.actions(), old, now, context))
                 .filter(ShardChanges.AfterAlter::isNeeded)
-                .map(work -> desk().give(alter, OnClusterAttributes.of(Kind.FOLLOW, alter, after, context).with(work), after, "",
+                .map(work -> onCluster().give(alter, OnClusterAttributes.of(Kind.FOLLOW, alter, after, context).with(work), after, "",
                         context));
     }
 
@@ -99,7 +99,7 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
         return changes.logged().catalog().catalog();
     }
 
-    private OnClusterContext desk() {
+    private OnClusterContext onCluster() {
         return new OnClusterContext(changes.logged());
     }
 }

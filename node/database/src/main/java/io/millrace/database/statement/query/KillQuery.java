@@ -24,7 +24,7 @@ import java.util.Set;
 /** KILL QUERY, for the statements of this node. Any thread. */
 public record KillQuery(Activity activity, LiveTables tables) implements StatementTask<Statement.Kill> {
     private static final Duration PAUSE = Duration.ofMillis(10);
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @Override
     public boolean takes(Statement.Kill statement, QueryContext context) {
@@ -50,7 +50,7 @@ public record KillQuery(Activity activity, LiveTables tables) implements Stateme
             }
             chosen.forEach(query -> query.context().cancel());
         }
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         List<List<String>> rows = new ArrayList<>();
         for (Activity.RunningQuery query : chosen) {
             String status = switch (statement.mode()) {

@@ -42,7 +42,7 @@ public final class AsyncInserts implements AutoCloseable {
     /** Each waiter occupies a sleeping thread. */
     private static final int MAX_WAITERS = 1024;
     private static final Duration IDLE_LIFE = Duration.ofSeconds(30);
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final AsyncInsertLog log;
     private final Counter queuedCount;
@@ -131,13 +131,13 @@ public final class AsyncInserts implements AutoCloseable {
         if (hasEarlyAnswers()) {
             flush(flusher -> !flusher.queue.isStuck(ticker.nanoTime()) && flusher.queue.inserts()
                     .anyMatch(insert -> !insert.isAwaited && insert.rows.tables().anyMatch(isWanted)),
-                    BatchQueue.PATIENCE);
+                    BatchQueue.TIMEOUT);
         }
     }
 
     /** Waits a short time for all inserts. */
     public void flushBeforeDdl() {
-        flush(flusher -> !flusher.queue.isStuck(ticker.nanoTime()), BatchQueue.PATIENCE);
+        flush(flusher -> !flusher.queue.isStuck(ticker.nanoTime()), BatchQueue.TIMEOUT);
     }
 
     /**
@@ -197,11 +197,11 @@ public final class AsyncInserts implements AutoCloseable {
             isClosed = true;
             return flushers.values().stream().map(flusher -> flusher.thread).toList();
         });
-        if (!flush(_ -> true, CLOSE_PATIENCE)) {
+        if (!flush(_ -> true, CLOSE_TIMEOUT)) {
             LOG.error("The node stops before {} asynchronous inserts are stored", log.waitingCount());
             threads.forEach(Thread::interrupt);
         }
-        Deadline deadline = Deadline.after(ticker, BatchQueue.PATIENCE);
+        Deadline deadline = Deadline.after(ticker, BatchQueue.TIMEOUT);
         for (Thread thread : threads) {
             thread.join(Duration.ofNanos(deadline.remainingNs()));
         }

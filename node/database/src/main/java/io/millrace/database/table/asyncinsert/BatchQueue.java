@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Groups inserts into batches, and decides when each is due. It has no clock and no lock of its own. */
 final class BatchQueue<T> {
     /** A flush that takes longer than this counts as stuck. */
-    static final Duration PATIENCE = Duration.ofSeconds(5);
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_BACKLOG = 3;
 
     private final BatchLimits limits;
@@ -97,7 +97,7 @@ final class BatchQueue<T> {
     }
 
     boolean isStuck(long nowNs) {
-        return flushingSinceNs.isPresent() && nowNs - flushingSinceNs.getAsLong() > PATIENCE.toNanos();
+        return flushingSinceNs.isPresent() && nowNs - flushingSinceNs.getAsLong() > TIMEOUT.toNanos();
     }
 
     /** Whether flushes succeed and keep up. If not, no insert is answered early. */

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /** For reads whose result is kept: a replica that lags would leave rows out of it for good. */
 public final class ReplicaCatchUp {
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private ReplicaCatchUp() {}
 
@@ -36,8 +36,8 @@ public final class ReplicaCatchUp {
         if (merges.isEmpty() || parts == null || storage.rescue().isOn()) {
             return;
         }
-        long lastBlock = merges.get().sync(PATIENCE);
-        Deadline deadline = Deadline.after(storage.ticker(), PATIENCE);
+        long lastBlock = merges.get().sync(TIMEOUT);
+        Deadline deadline = Deadline.after(storage.ticker(), TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofMillis(500));
         while (parts.swap().isPending() || !missing(parts, lastBlock).isEmpty()) {
             Allowance.checkCurrent();

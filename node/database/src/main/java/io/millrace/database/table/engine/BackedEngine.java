@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Log, TinyLog, StripeLog, Set, Join and EmbeddedRocksDB: replicated parts of a {@link BackingTable}. */
 final class BackedEngine implements SmallEngine {
     /** The timeout of each wait: for ZooKeeper, running merges, missing parts and other replicas. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final TableEntry entry;
     private final ServerDefaults server;
@@ -104,12 +104,12 @@ final class BackedEngine implements SmallEngine {
         }
         mergeAll(edits.stream().map(MergeRule.class::cast).reduce(MergeRule.KEEP_ALL, MergeRule::andThen), context);
         if (context.settings().get(QuerySettings.MUTATIONS_SYNC) >= 2) {
-            merges().drops().awaitReplicas(true, PATIENCE);
+            merges().drops().awaitReplicas(true, TIMEOUT);
         }
     }
 
     private void mergeAll(MergeRule rule, QueryContext context) {
-        merges().optimize(new OptimizeRequest(Optional.empty(), true, rule, PATIENCE, false), context.allowance());
+        merges().optimize(new OptimizeRequest(Optional.empty(), true, rule, TIMEOUT, false), context.allowance());
     }
 
     private TableMerges merges() {

@@ -76,7 +76,7 @@ public final class LetterReplay {
 
     private static final int BATCH_LETTERS = PoisonSearch.MAX_REJECTIONS;
     private static final long BATCH_BYTES = 8 << 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** @param remaining letters that still fail */
@@ -126,7 +126,7 @@ public final class LetterReplay {
         }
         if (!awaited.isEmpty()) {
             context.checkRunning();
-            newFields.addColumns(kafka.entry(), kafka.settings().reading().newFields(), awaited, PATIENCE);
+            newFields.addColumns(kafka.entry(), kafka.settings().reading().newFields(), awaited, TIMEOUT);
         }
         return new Report(replayed, remaining, firstError);
     }
@@ -274,7 +274,7 @@ public final class LetterReplay {
                         Stream::empty),
                 shards)) {
             CommitOutcome outcome = Retry.every(PAUSE)
-                    .call(Deadline.after(services.storage().ticker(), PATIENCE),
+                    .call(Deadline.after(services.storage().ticker(), TIMEOUT),
                             List.of(RetriableException.class, UnknownOutcomeException.class),
                             () -> commitUnlessStale(writes, new LedgerAdvance(key, held, next)),
                             (last, _) -> new UnknownOutcomeException("a commit was not confirmed: " + last.getMessage(),
@@ -283,7 +283,7 @@ public final class LetterReplay {
                 throw new RetriableException("another replay of this table has taken over");
             }
             ledger = new Versioned<>(next, Objects.requireNonNull(committed.ledgerVersions().get(key)));
-            writes.awaitCopies(PATIENCE);
+            writes.awaitCopies(TIMEOUT);
         }
     }
 }

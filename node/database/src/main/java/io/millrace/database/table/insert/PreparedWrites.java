@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  * The rows of one block for all targets of a plan, prepared: parts written, nothing visible. Owned by the inserting thread.
  */
 final class PreparedWrites implements PreparedInsert {
-    private static final Duration COPIES_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration COPIES_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * How a block is written.
@@ -176,8 +176,8 @@ final class PreparedWrites implements PreparedInsert {
             BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
         List<InsertTarget> targets = new ArrayList<>();
         for (InsertPlan.Routed r : block.own()) {
-            BiConsumer<Outbox, Outbox.Admitted> toOutbox = (outbox, parcel) -> {
-                targets.add(outboxes.add(outbox, parcel, r, hashed, hashes));
+            BiConsumer<Outbox, Outbox.Admitted> toOutbox = (outbox, outboxPart) -> {
+                targets.add(outboxes.add(outbox, outboxPart, r, hashed, hashes));
                 var _ = note(r, targets.getLast().hash(), block);
             };
             switch (r.table().write(r.block(), terms.ranges(), terms.maxPartitions())) {
@@ -192,7 +192,7 @@ final class PreparedWrites implements PreparedInsert {
                 case TableWrite.Messages(KafkaAccess topic, Outbox outbox) -> {
                     Optional<Outbox.Admitted> admitted = r.viewPath().isEmpty() ? Optional.empty()
                             : outbox.admit(topic, r.block(), terms.ranges());
-                    admitted.ifPresentOrElse(parcel -> toOutbox.accept(outbox, parcel),
+                    admitted.ifPresentOrElse(outboxPart -> toOutbox.accept(outbox, outboxPart),
                             () -> beforeCommit.add(r.viewPath().isEmpty() ? () -> topic.produce(r.block())
                                     : () -> topic.deliver(r.block())));
                 }
@@ -254,12 +254,12 @@ final class PreparedWrites implements PreparedInsert {
 
     @Override
     public void awaitCopies() {
-        awaitCopies(COPIES_PATIENCE);
+        awaitCopies(COPIES_TIMEOUT);
     }
 
-    void awaitCopies(Duration patience) {
-        quorum.awaitCopies(patience);
-        holders.awaitCopies(() -> rules.limits().get().quorum(), patience);
+    void awaitCopies(Duration maxWait) {
+        quorum.awaitCopies(maxWait);
+        holders.awaitCopies(() -> rules.limits().get().quorum(), maxWait);
     }
 
     /** Writes the rows that the commit left out as duplicates although they were dropped since; empty if there are none. */

@@ -103,8 +103,8 @@ public final class StagedInsert implements AutoCloseable {
                     .ifPresentOrElse(messages -> parts.add(messages.replica(), messages.rows()),
                             () -> topic.deliver(rows));
             case TableWrite.Outgoing(OutboxDestination destination, Outbox outbox) -> {
-                Outbox.Admitted parcel = outbox.admit(destination, rows, List.of()).orElseThrow();
-                parts.add(parcel.replica(), parcel.rows());
+                Outbox.Admitted outboxPart = outbox.admit(destination, rows, List.of()).orElseThrow();
+                parts.add(outboxPart.replica(), outboxPart.rows());
             }
             case TableWrite.BeforeCommit write -> write.send().run();
             case TableWrite.AfterCommit write -> {

@@ -54,7 +54,7 @@ public final class AttachedRows implements RowAdapter {
         MergeRecipe recipe = new MergeTreeRecipe(table.meaning().layout(), table.added(), table.keys(),
                 () -> MergeRule.KEEP_ALL, MergeRule.KEEP_ALL, MergeSettings.DEFAULT, table.mutator());
         return new PartitionTable(entry.name().toString(), table.replica(), merges, recipe,
-                new AttachedRows(entry, table, contexts), new StorageNames(entry, policies).landing());
+                new AttachedRows(entry, table, contexts), new StorageNames(entry, policies).targetDisk());
     }
 
     /** Stored values of a MATERIALIZED column are not computed again. */

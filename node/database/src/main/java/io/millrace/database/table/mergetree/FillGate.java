@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Keeps queries away from a new replica until it has the table's parts, and from any replica that lacks a part that they may need. */
 final class FillGate {
     /** The timeout is enough for a small table or part. With a large one, the client should soon try another node. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private FillGate() {}
 
@@ -29,7 +29,7 @@ final class FillGate {
      * @throws UserException ALL_REPLICAS_ARE_STALE (369)
      */
     static PartSnapshot snapshot(MergeTreeSource table, ScanRequest request, QueryContext context) {
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
         while (!table.replica().firstFill().isReadableButForAbsentParts()) {
             context.checkRunning();

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
 /** Runs the steps in {@code package-info}, for one table at a time on a thread of its own. Any thread. */
 public final class ColumnAdder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ColumnAdder.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final String STOPPING = "This node is stopping, and adds no columns";
 
@@ -132,7 +132,7 @@ public final class ColumnAdder implements AutoCloseable {
     }
 
     private void await(BooleanSupplier condition, String otherwise) {
-        Deadline deadline = Deadline.after(services.storage().ticker(), PATIENCE);
+        Deadline deadline = Deadline.after(services.storage().ticker(), TIMEOUT);
         while (!condition.getAsBoolean()) {
             if (deadline.isPassed() || !deadline.sleep(PAUSE)) {
                 throw new RetriableException(otherwise);

@@ -39,7 +39,7 @@ public final class NewFields {
     private final TableServices services;
     private final Supplier<Catalog> catalogs;
     private final Function<TableEntry, TableEngine> engines;
-    private final NewFieldRegistry book = new NewFieldRegistry();
+    private final NewFieldRegistry registry = new NewFieldRegistry();
     private volatile List<KafkaEngine> tables = List.of();
     /** Null until the node can run statements. */
     private volatile @Nullable ColumnAdder adder;
@@ -65,7 +65,7 @@ public final class NewFields {
     /** Takes the tables that are open now, and forgets the fields of all others. */
     public void follow(Collection<TableEngine> open) {
         tables = open.stream().filter(KafkaEngine.class::isInstance).map(KafkaEngine.class::cast).toList();
-        book.retain(tables.stream().map(table -> table.entry().uuid()).collect(Collectors.toSet()));
+        registry.retain(tables.stream().map(table -> table.entry().uuid()).collect(Collectors.toSet()));
     }
 
     /** Whether messages with these fields must not be committed under this definition of their table. */
@@ -80,7 +80,7 @@ public final class NewFields {
         Set<String> admitted = new FieldAdmission(new ColumnPath(catalog, table), settings.maxAddedColumns(), engines)
                 .admit(fields)
                 .keySet();
-        book.announce(table.uuid(), fields.stream().filter(field -> admitted.contains(field.name())).toList());
+        registry.announce(table.uuid(), fields.stream().filter(field -> admitted.contains(field.name())).toList());
         return !admitted.isEmpty();
     }
 
@@ -95,7 +95,7 @@ public final class NewFields {
 
     /** Counts the unknown fields of committed messages. */
     public void count(TableEntry table, List<UnknownField> fields) {
-        book.count(table.uuid(), fields);
+        registry.count(table.uuid(), fields);
     }
 
     public List<NewFieldStatus> status() {
@@ -106,7 +106,7 @@ public final class NewFields {
     private List<NewFieldStatus> status(KafkaEngine kafka) {
         TableEntry table = kafka.entry();
         NewFieldSettings settings = kafka.settings().reading().newFields();
-        List<UnknownField> fields = book.of(table.uuid());
+        List<UnknownField> fields = registry.of(table.uuid());
         if (fields.isEmpty()) {
             return List.of();
         }

@@ -16,11 +16,11 @@ final class LeasedSender implements AutoCloseable {
     private final OutboxDestination destination;
     private final OutboxSender sender;
     private final Hold lease;
-    private final Optional<Watch> urges;
+    private final Optional<Watch> flushRequests;
     private final Topologies topologies;
 
-    /** @param onUrge must not block */
-    LeasedSender(OutboxTable table, OutboxDestination destination, StorageServices storage, Runnable onUrge) {
+    /** @param onFlushRequest must not block */
+    LeasedSender(OutboxTable table, OutboxDestination destination, StorageServices storage, Runnable onFlushRequest) {
         ReplicaContext node = storage.context();
         String id = table.readSenderId();
         this.table = table;
@@ -28,7 +28,7 @@ final class LeasedSender implements AutoCloseable {
         this.destination = destination;
         this.sender = destination.newSender(table, id);
         this.lease = new Leases(node.znodes(), node.ephemerals()).contend(id, storage.nodeName());
-        this.urges = destination.rules().gathers() ? Optional.of(table.urge().watch(onUrge)) : Optional.empty();
+        this.flushRequests = destination.rules().gathers() ? Optional.of(table.requestFlush().watch(onFlushRequest)) : Optional.empty();
     }
 
     boolean isFor(OutboxDestination current) {
@@ -53,13 +53,13 @@ final class LeasedSender implements AutoCloseable {
         return table.head()
                 .filter(first -> destination.rules().isDue(table.totals(), table.ageOf(first))
                         || topologies.current().own().state() == ShardState.LEAVING
-                        || first.fact().minBlock() <= table.urge().read())
+                        || first.fact().minBlock() <= table.requestFlush().read())
                 .isPresent();
     }
 
     @Override
     public void close() {
-        urges.ifPresent(Watch::close);
+        flushRequests.ifPresent(Watch::close);
         try (lease) {
             sender.close();
         }

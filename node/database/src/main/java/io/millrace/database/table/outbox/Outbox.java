@@ -48,9 +48,9 @@ import org.slf4j.LoggerFactory;
 public final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
     private static final String MARKS = "outboxes";
-    private static final Duration INSERT_PATIENCE = Duration.ofMinutes(2);
+    private static final Duration INSERT_TIMEOUT = Duration.ofMinutes(2);
     /** A short timeout: a consumer offers its block again, and shows the reason meanwhile. */
-    private static final Duration CONSUMER_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CONSUMER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final UUID id;
@@ -186,7 +186,7 @@ public final class Outbox {
      */
     public Optional<Admitted> admit(OutboxDestination encoder, Block rows, List<SourceRange> ranges) {
         boolean isFromKafka = !ranges.isEmpty();
-        return refusing(isFromKafka, () -> choose(isFromKafka ? CONSUMER_PATIENCE : INSERT_PATIENCE)).map(open -> {
+        return refusing(isFromKafka, () -> choose(isFromKafka ? CONSUMER_TIMEOUT : INSERT_TIMEOUT)).map(open -> {
             InsertRows packed = pack(encoder, rows, ranges);
             // Not retriable: a consumer must give this block up, or no seek could pass it.
             destination.requireSendable(packed.block());
@@ -214,12 +214,12 @@ public final class Outbox {
         }
     }
 
-    private Optional<OutboxTable> choose(Duration patience) {
+    private Optional<OutboxTable> choose(Duration maxWait) {
         requireOpen();
         if (destination.delivery() == ViewDelivery.AT_LEAST_ONCE) {
             return Optional.empty();
         }
-        Optional<String> obstacle = table == null ? create(patience) : Optional.empty();
+        Optional<String> obstacle = table == null ? create(maxWait) : Optional.empty();
         if (obstacle.isPresent() && destination.delivery() == ViewDelivery.EXACTLY_ONCE) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
                     "Table " + destination.table() + " has kafka_view_delivery = 'exactly_once', but "
@@ -232,9 +232,9 @@ public final class Outbox {
         return table();
     }
 
-    private Optional<String> create(Duration patience) {
+    private Optional<String> create(Duration maxWait) {
         CompletableFuture<Optional<String>> answer = worker().create();
-        if (!await(() -> answer.isDone() || isClosed, patience)) {
+        if (!await(() -> answer.isDone() || isClosed, maxWait)) {
             throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
                     destination.kind().notCreatedYet(destination.table()));
         }
@@ -255,27 +255,27 @@ public final class Outbox {
     public void awaitSent(TargetResult result) {
         OutboxTable open = table().orElseThrow();
         long index = result instanceof TargetResult.Logged logged ? logged.logIndex() : open.sync();
-        if (!awaitPassed(open, index, INSERT_PATIENCE)) {
+        if (!awaitPassed(open, index, INSERT_TIMEOUT)) {
             throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
                     "The rows are inserted, but " + destination.kind().notArrivedYet() + ". Do not insert them again. "
                             + backlog());
         }
     }
 
-    private boolean awaitPassed(OutboxTable open, long index, Duration patience) {
+    private boolean awaitPassed(OutboxTable open, long index, Duration maxWait) {
         AtomicBoolean isUrged = new AtomicBoolean(!destination.rules().gathers());
         return await(() -> {
             ReplicaPhase phase = open.replica().view().phase();
             if (open.hasPassed(index) || phase == ReplicaPhase.CLOSED || phase == ReplicaPhase.GONE) {
                 return true;
             }
-            isUrged.set(isUrged.get() || open.urge().tryRaise(index));
+            isUrged.set(isUrged.get() || open.requestFlush().tryRaise(index));
             return false;
-        }, patience) && open.hasPassed(index);
+        }, maxWait) && open.hasPassed(index);
     }
 
-    private boolean await(BooleanSupplier condition, Duration patience) {
-        Deadline deadline = Deadline.after(storage.ticker(), patience);
+    private boolean await(BooleanSupplier condition, Duration maxWait) {
+        Deadline deadline = Deadline.after(storage.ticker(), maxWait);
         Signal changes = worker().changes();
         try {
             for (long seen = changes.count(); !condition.getAsBoolean(); seen = changes.count()) {
@@ -297,27 +297,27 @@ public final class Outbox {
      * @throws UserException TIMEOUT_EXCEEDED (159) if some are left
      */
     public void flush() {
-        if (!drains(INSERT_PATIENCE)) {
+        if (!drains(INSERT_TIMEOUT)) {
             throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "The outbox is not flushed yet. " + backlog());
         }
     }
 
     /** Before a DROP: waits briefly for the committed parts to be sent, and throws if some are left. */
     public void requireSent() {
-        if (!drains(destination.kind().dropPatience)) {
+        if (!drains(destination.kind().dropTimeout)) {
             throw new UserException(ErrorCode.TABLE_WAS_NOT_DROPPED, "Nothing was dropped. " + backlog()
                     + ". Try again later, or discard them with "
                     + destination.kind().howToDiscard(destination.table()));
         }
     }
 
-    private boolean drains(Duration patience) {
+    private boolean drains(Duration maxWait) {
         if (table == null && worker != null && storage.context().znodes().exists(path().log())) {
             open(); // another node has just created it
         }
         OutboxTable open = table;
         return open == null || open.replica().view().phase() == ReplicaPhase.GONE
-                || awaitPassed(open, open.sync(), patience);
+                || awaitPassed(open, open.sync(), maxWait);
     }
 
     /** Discards the unsent messages. Returns false if the table has no outbox. */
@@ -372,8 +372,8 @@ public final class Outbox {
         isClosed = true;
         OutboxTable open = table;
         OutboxKind kind = destination.kind();
-        if (open != null && open.head().isPresent() && (kind.detachPatience.isZero()
-                || !awaitPassed(open, open.replica().view().appliedIndex(), kind.detachPatience))) {
+        if (open != null && open.head().isPresent() && (kind.detachTimeout.isZero()
+                || !awaitPassed(open, open.replica().view().appliedIndex(), kind.detachTimeout))) {
             LOG.warn("Table {} stops with {} unsent {}", destination.table(), open.totals().rowCount(), kind.items);
         }
         release(destination);

@@ -14,17 +14,17 @@ public enum OutboxKind {
     final String statusTable;
     /** Names the settings that bound the outbox. */
     final String limits;
-    final Duration dropPatience;
-    final Duration detachPatience;
+    final Duration dropTimeout;
+    final Duration detachTimeout;
 
-    OutboxKind(String items, String receiver, String statusTable, String limits, Duration dropPatience,
-            Duration detachPatience) {
+    OutboxKind(String items, String receiver, String statusTable, String limits, Duration dropTimeout,
+            Duration detachTimeout) {
         this.items = items;
         this.receiver = receiver;
         this.statusTable = statusTable;
         this.limits = limits;
-        this.dropPatience = dropPatience;
-        this.detachPatience = detachPatience;
+        this.dropTimeout = dropTimeout;
+        this.detachTimeout = detachTimeout;
     }
 
     String notCreatedYet(String table) {

@@ -16,16 +16,16 @@ public interface OutboxQueue {
      * @param schemaVersion of the table when it was made
      * @param isHere        false until it is fetched
      */
-    record Parcel(long index, String mark, long sizeBytes, int schemaVersion, boolean isHere) {}
+    record OutboxPart(long index, String mark, long sizeBytes, int schemaVersion, boolean isHere) {}
 
     /** In log order. */
-    List<Parcel> first(int most);
+    List<OutboxPart> first(int most);
 
     /** The last one with this index or a lower one. */
-    Optional<Parcel> lastUpTo(long index);
+    Optional<OutboxPart> lastUpTo(long index);
 
     /** The blocks have those of the columns that the part has. */
-    void read(Parcel parcel, List<TableColumn> columns, Consumer<Block> to);
+    void read(OutboxPart outboxPart, List<TableColumn> columns, Consumer<Block> to);
 
     /** Applies all that was committed before this call. Returns the applied log index. */
     long sync();
@@ -38,14 +38,14 @@ public interface OutboxQueue {
      *
      * @param enoughBytes it takes no further part once it has this much
      */
-    default List<Parcel> batch(int most, long enoughBytes) {
-        List<Parcel> parcels = first(most);
+    default List<OutboxPart> batch(int most, long enoughBytes) {
+        List<OutboxPart> outboxParts = first(most);
         int count = 0;
         long sizeBytes = 0;
-        while (count < parcels.size() && parcels.get(count).isHere() && sizeBytes < enoughBytes) {
-            sizeBytes += parcels.get(count++).sizeBytes();
+        while (count < outboxParts.size() && outboxParts.get(count).isHere() && sizeBytes < enoughBytes) {
+            sizeBytes += outboxParts.get(count++).sizeBytes();
         }
-        return parcels.subList(0, count);
+        return outboxParts.subList(0, count);
     }
 
     /**

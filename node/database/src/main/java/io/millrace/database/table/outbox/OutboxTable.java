@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 final class OutboxTable implements OutboxQueue {
     static final String ID_PREFIX = "millrace-outbox-";
     private static final String PARTITION = "all";
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final StorageServices storage;
     private final OutboxKind kind;
@@ -105,7 +105,7 @@ final class OutboxTable implements OutboxQueue {
                 .text();
     }
 
-    FlushRequests urge() {
+    FlushRequests requestFlush() {
         return new FlushRequests(storage.context().znodes(), replica.path());
     }
 
@@ -134,27 +134,27 @@ final class OutboxTable implements OutboxQueue {
     }
 
     @Override
-    public List<Parcel> first(int most) {
-        return index().first(PARTITION, most).stream().map(OutboxTable::parcelOf).toList();
+    public List<OutboxPart> first(int most) {
+        return index().first(PARTITION, most).stream().map(OutboxTable::outboxPartOf).toList();
     }
 
     @Override
-    public Optional<Parcel> lastUpTo(long index) {
-        return index().lastBefore(PARTITION, index + 1).map(OutboxTable::parcelOf);
+    public Optional<OutboxPart> lastUpTo(long index) {
+        return index().lastBefore(PARTITION, index + 1).map(OutboxTable::outboxPartOf);
     }
 
-    private static Parcel parcelOf(PartRecord part) {
-        return new Parcel(part.fact().minBlock(), Long.toHexString(part.lineage()), part.fact().sizeBytes(),
+    private static OutboxPart outboxPartOf(PartRecord part) {
+        return new OutboxPart(part.fact().minBlock(), Long.toHexString(part.lineage()), part.fact().sizeBytes(),
                 part.fact().schemaVersion(), part.state().hasBytes());
     }
 
     @Override
-    public void read(Parcel parcel, List<TableColumn> columns, Consumer<Block> to) {
-        try (PartSnapshot snapshot = index().between(PARTITION, parcel.index(), parcel.index() + 1)
+    public void read(OutboxPart outboxPart, List<TableColumn> columns, Consumer<Block> to) {
+        try (PartSnapshot snapshot = index().between(PARTITION, outboxPart.index(), outboxPart.index() + 1)
                 .stream()
                 .findFirst()
                 .flatMap(part -> index().snapshotOf(List.of(part.partId())))
-                .orElseThrow(() -> new RetriableException("block " + parcel.index() + " is no longer on this node"))) {
+                .orElseThrow(() -> new RetriableException("block " + outboxPart.index() + " is no longer on this node"))) {
             PartManifest manifest = snapshot.parts().getFirst().manifest();
             TableScan scan = snapshot.scan(
                     new ReadRequest(columns.stream().filter(column -> manifest.column(column.id()) != null).toList()));
@@ -166,16 +166,16 @@ final class OutboxTable implements OutboxQueue {
 
     @Override
     public long sync() {
-        return merges.sync(PATIENCE);
+        return merges.sync(TIMEOUT);
     }
 
     @Override
     public void dropUpTo(long index) {
-        merges.drop(part -> part.maxBlock() <= index, "sent to " + kind.receiver, PATIENCE);
+        merges.drop(part -> part.maxBlock() <= index, "sent to " + kind.receiver, TIMEOUT);
     }
 
     void truncate() {
-        merges.drops().dropPartition(Optional.empty(), "TRUNCATE", PATIENCE);
+        merges.drops().dropPartition(Optional.empty(), "TRUNCATE", TIMEOUT);
     }
 
     void close() {

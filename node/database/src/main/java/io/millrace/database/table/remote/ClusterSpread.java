@@ -95,7 +95,7 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
                 context.parameters(), context.currentDatabase(), context.now(), context.serverZone(),
                 context.depth() + 1, context.mayBePartial());
         Optional<ScanPredicate> filter = scan.flatMap(ScanRequest::predicate);
-        return ShardAnswers.open(reads.asker(), attempt -> stricter.apply(round(filter, attempt, settings), attempt),
+        return ShardAnswers.open(reads.initiator(), attempt -> stricter.apply(round(filter, attempt, settings), attempt),
                 work,
                 settings.isSet(QuerySettings.SKIP_UNAVAILABLE_SHARDS)
                         ? settings.get(QuerySettings.SKIP_UNAVAILABLE_SHARDS)
@@ -123,7 +123,7 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
     }
 
     private AskedShard nearest(List<AskedShard> all) {
-        String self = reads.asker().self().name();
+        String self = reads.initiator().self().name();
         return all.stream()
                 .filter(shard -> shard.nodes().stream().anyMatch(node -> node.name().equals(self)))
                 .findFirst()

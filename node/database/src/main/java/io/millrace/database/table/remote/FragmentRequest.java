@@ -21,10 +21,10 @@ import java.util.TreeMap;
 /**
  * What the initiator sends to a replica (step 1).
  *
- * @param patience     how long the replica may wait for its log and for parts
+ * @param maxWait     how long the replica may wait for its log and for parts
  * @param acceptsStale whether it shall answer although it lacks rows after that time
  */
-record FragmentRequest(Work work, int shardNumber, Duration patience, boolean acceptsStale) {
+record FragmentRequest(Work work, int shardNumber, Duration maxWait, boolean acceptsStale) {
     /**
      * What is the same for all shards. Nobody changes the array.
      *
@@ -57,7 +57,7 @@ record FragmentRequest(Work work, int shardNumber, Duration patience, boolean ac
 
     /** All but the fragment. */
     byte[] encode() {
-        return Head.CODEC.encode(new Head(shardNumber, patience, acceptsStale, work.readsAsItIs(), work.initial(),
+        return Head.CODEC.encode(new Head(shardNumber, maxWait, acceptsStale, work.readsAsItIs(), work.initial(),
                 work.owner(), work.user(), work.principal(), work.settings(), new TreeMap<>(work.parameters()),
                 work.database(), work.now(), work.zone(), work.depth(), work.mayBePartial()));
     }
@@ -68,10 +68,10 @@ record FragmentRequest(Work work, int shardNumber, Duration patience, boolean ac
         return new FragmentRequest(
                 new Work(fragment, head.readsAsItIs, head.initial, head.owner, head.user, head.principal, head.settings,
                         head.parameters, head.database, head.now, head.zone, head.depth, head.mayBePartial),
-                head.shardNumber, head.patience, head.acceptsStale);
+                head.shardNumber, head.maxWait, head.acceptsStale);
     }
 
-    private record Head(int shardNumber, Duration patience, boolean acceptsStale, boolean readsAsItIs,
+    private record Head(int shardNumber, Duration maxWait, boolean acceptsStale, boolean readsAsItIs,
             InitialQuery initial, QueryOwner owner, String user, Principal principal, SettingValues settings,
             Map<String, String> parameters, String database, Instant now, ZoneId zone, int depth,
             boolean mayBePartial) {

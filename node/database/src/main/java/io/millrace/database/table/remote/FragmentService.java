@@ -113,7 +113,7 @@ public final class FragmentService {
                 throw new RetriableException("it has given the query up, and may be stopping", e);
             }
             failure = e;
-            throw forAsker(e, call);
+            throw forInitiator(e, call);
         } finally {
             context.allowance().close();
             tracked.end(QueryProgress.NONE, failure);
@@ -121,7 +121,7 @@ public final class FragmentService {
         call.send(last.encode()); // so that the fragment is in the log once the caller has the whole answer
     }
 
-    private static RuntimeException forAsker(Throwable failure, PeerCall call) {
+    private static RuntimeException forInitiator(Throwable failure, PeerCall call) {
         if (failure instanceof RetriableException retriable) {
             return retriable;
         }
@@ -211,9 +211,9 @@ public final class FragmentService {
                 .withNodesSettings(work.settings());
     }
 
-    private TrackedQuery track(Work work, QueryContext context, String asker) {
+    private TrackedQuery track(Work work, QueryContext context, String initiator) {
         Session session = new Session(work.database());
-        session.client(new ClientFacts(ClientFacts.Door.TCP, work.initial().address(), "Millrace node", "", asker, ""));
+        session.client(new ClientFacts(ClientFacts.Interface.TCP, work.initial().address(), "Millrace node", "", initiator, ""));
         TrackedQuery tracked = activity.track(new QueryRequest(context.queryId(), session, context.principal(),
                 InputStream.nullInputStream(), context.settings(), Map.of()));
         // A view may ask for each block from Kafka, and those are not logged.

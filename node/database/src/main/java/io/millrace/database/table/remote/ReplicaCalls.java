@@ -30,16 +30,16 @@ final class ReplicaCalls implements Runnable {
     /** The timeout to connect, which also covers a replica that is behind in the DDL log or in ON CLUSTER statements. */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
     /** How long a replica may wait for parts while another replica may have them. */
-    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(1);
-    private static final Duration LAST_PATIENCE = Duration.ofSeconds(5);
-    private static final Duration PATIENCE_IF_STORED = Duration.ofSeconds(15);
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration LAST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT_IF_STORED = Duration.ofSeconds(15);
     /** Heartbeats find a peer that is gone, and the query's thread closes the call at its own deadline. */
     private static final Duration LONG_WAIT = Duration.ofMinutes(1);
     /** The errors that concern one replica only, so that another may still answer. */
     private static final Set<ErrorCode> OF_ONE_REPLICA = Set.of(ErrorCode.UNKNOWN_TABLE, ErrorCode.CORRUPTED_DATA,
             ErrorCode.ALL_REPLICAS_ARE_STALE, ErrorCode.REPLICA_IS_NOT_IN_QUORUM, ErrorCode.ROCKSDB_ERROR);
 
-    private final FragmentCaller asker;
+    private final FragmentCaller initiator;
     private final AskedShard shard;
     private final List<NodeInfo> replicas;
     private final Work work;
@@ -51,8 +51,8 @@ final class ReplicaCalls implements Runnable {
     private @Nullable UserException refusal;
 
     /** @param replicas those that run, in the order in which they are asked */
-    ReplicaCalls(FragmentCaller asker, AskedShard shard, List<NodeInfo> replicas, Work work, ShardStream stream) {
-        this.asker = asker;
+    ReplicaCalls(FragmentCaller initiator, AskedShard shard, List<NodeInfo> replicas, Work work, ShardStream stream) {
+        this.initiator = initiator;
         this.shard = shard;
         this.replicas = replicas;
         this.work = work;
@@ -73,12 +73,12 @@ final class ReplicaCalls implements Runnable {
 
     private boolean askInTurn() {
         boolean hasChoice = replicas.size() > 1;
-        FragmentRequest first = new FragmentRequest(work, shard.number(), FIRST_PATIENCE, false);
+        FragmentRequest first = new FragmentRequest(work, shard.number(), FIRST_TIMEOUT, false);
         if (hasChoice && replicas.stream().anyMatch(node -> ask(node, FragmentService.NAME, first))) {
             return true;
         }
         FragmentRequest last = new FragmentRequest(work, shard.number(),
-                work.mayBePartial() ? LAST_PATIENCE : PATIENCE_IF_STORED, work.mayBePartial()
+                work.mayBePartial() ? LAST_TIMEOUT : TIMEOUT_IF_STORED, work.mayBePartial()
                         && work.settings().get(QuerySettings.FALLBACK_TO_STALE_REPLICAS_FOR_DISTRIBUTED_QUERIES));
         // One that was not ready, or is being drained, is better than none.
         List<NodeInfo> leastStaleFirst = replicas.stream()
@@ -95,14 +95,14 @@ final class ReplicaCalls implements Runnable {
             return true;
         }
         String reason;
-        try (PeerCall call = asker.calls()
+        try (PeerCall call = initiator.calls()
                 .open(node, service,
-                        Deadline.after(asker.ticker(), OPEN_TIMEOUT))) {
+                        Deadline.after(initiator.ticker(), OPEN_TIMEOUT))) {
             Optional<Stale> lack = stream.use(call) ? exchange(call, request) : Optional.empty();
             if (lack.isEmpty()) {
                 return true;
             }
-            asker.health().lackedRows(node.name());
+            initiator.health().lackedRows(node.name());
             missingRows.put(node, lack.get().missingRows());
             reason = lack.get().reason();
         } catch (PeerLostException | RetriableException e) {
@@ -112,7 +112,7 @@ final class ReplicaCalls implements Runnable {
             if (e instanceof RetriableException) {
                 unready.add(node);
             }
-            asker.health().failed(node.name());
+            initiator.health().failed(node.name());
             reason = "does not answer (" + e.getMessage() + ")";
         } catch (UserException e) {
             UserException named = new UserException(e.code(),
@@ -142,7 +142,7 @@ final class ReplicaCalls implements Runnable {
         request.send(call);
         while (true) {
             awaitRoom(isOver);
-            Optional<byte[]> message = call.poll(Deadline.after(asker.ticker(), LONG_WAIT));
+            Optional<byte[]> message = call.poll(Deadline.after(initiator.ticker(), LONG_WAIT));
             switch (message.map(FragmentReply::decode).orElse(FragmentReply.Progress.NONE)) {
                 case Stale lack -> {
                     return Optional.of(lack);

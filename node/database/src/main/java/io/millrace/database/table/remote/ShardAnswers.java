@@ -37,7 +37,7 @@ final class ShardAnswers implements TableSpread.Answers {
     /** The poll interval: cancelling a query raises no signal. */
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
-    private final FragmentCaller asker;
+    private final FragmentCaller initiator;
     private final IntFunction<Round> rounds;
     private final Work work;
     private final boolean skipsAbsent;
@@ -60,14 +60,14 @@ final class ShardAnswers implements TableSpread.Answers {
      */
     record Round(List<AskedShard> shards, List<List<NodeInfo>> replicas, Predicate<List<Opened>> holds) {}
 
-    private ShardAnswers(FragmentCaller asker, IntFunction<Round> rounds, Work work, boolean skipsAbsent, QueryContext context) {
-        this.asker = asker;
+    private ShardAnswers(FragmentCaller initiator, IntFunction<Round> rounds, Work work, boolean skipsAbsent, QueryContext context) {
+        this.initiator = initiator;
         this.rounds = rounds;
         this.work = work;
         this.skipsAbsent = skipsAbsent;
         this.context = context;
         this.limits = ReadLimits.ofAllShards(context);
-        this.signal = asker.threads().newSignal();
+        this.signal = initiator.threads().newSignal();
     }
 
     /**
@@ -75,9 +75,9 @@ final class ShardAnswers implements TableSpread.Answers {
      *
      * @param rounds gets the number of the attempt, from 0
      */
-    static ShardAnswers open(FragmentCaller asker, IntFunction<Round> rounds, Work work, boolean skipsAbsent,
+    static ShardAnswers open(FragmentCaller initiator, IntFunction<Round> rounds, Work work, boolean skipsAbsent,
             QueryContext context) {
-        ShardAnswers answers = new ShardAnswers(asker, rounds, work, skipsAbsent, context);
+        ShardAnswers answers = new ShardAnswers(initiator, rounds, work, skipsAbsent, context);
         try {
             answers.askUntilAgreed();
             return answers;
@@ -88,7 +88,7 @@ final class ShardAnswers implements TableSpread.Answers {
     }
 
     private void askUntilAgreed() {
-        Deadline deadline = Deadline.after(asker.ticker(), AGREEMENT_TIMEOUT);
+        Deadline deadline = Deadline.after(initiator.ticker(), AGREEMENT_TIMEOUT);
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(100));
         for (int attempt = 0; !askAll(rounds.apply(attempt)); attempt++) {
             close();
@@ -110,11 +110,11 @@ final class ShardAnswers implements TableSpread.Answers {
         for (int i = 0; i < shards.size(); i++) {
             // A repeatable task calls nobody back when memory is short, so it may be used under a lock.
             ShardStream stream = new ShardStream(context.allowance().forRepeatableTask(), maxBytes, signal,
-                    asker.threads().newSignal());
+                    initiator.threads().newSignal());
             streams.add(stream);
-            var _ = asker.threads()
+            var _ = initiator.threads()
                     .startLight("shard-read",
-                            new ReplicaCalls(asker, shards.get(i), round.replicas().get(i), work, stream));
+                            new ReplicaCalls(initiator, shards.get(i), round.replicas().get(i), work, stream));
         }
         await(() -> streams.stream().allMatch(each -> each.opened().isPresent() || each.absence().isPresent()));
         List<Opened> answers = streams.stream().flatMap(each -> each.opened().stream()).toList();

@@ -51,7 +51,7 @@ public final class ShardReads implements ClusterTables {
     private final ServerDefaults server;
     private final TableResolver tables;
     private final Supplier<Catalog> catalog;
-    private final FragmentCaller asker;
+    private final FragmentCaller initiator;
     private final AtomicLong turns = new AtomicLong();
     private volatile @Nullable Activity activity;
 
@@ -62,12 +62,12 @@ public final class ShardReads implements ClusterTables {
         this.catalog = catalog;
         NodeInfo self = NodeInfo.of(storage.nodeName(), storage.context().fence().installationId(),
                 storage.context().fence().instanceId(), "", 0, Map.of(), Map.of());
-        this.asker = new FragmentCaller(self, storage.calls(), storage.context().threads(), storage.ticker(),
+        this.initiator = new FragmentCaller(self, storage.calls(), storage.context().threads(), storage.ticker(),
                 new ReplicaHealth(storage.ticker()));
     }
 
     public ReplicaHealth health() {
-        return asker.health();
+        return initiator.health();
     }
 
     /** A table as queries see it: the same, unless it leads through a Distributed table. */
@@ -232,7 +232,7 @@ public final class ShardReads implements ClusterTables {
 
     /** For each shard the nodes that run, in the order in which they are asked. */
     List<List<NodeInfo>> replicasOf(List<AskedShard> shards, SettingValues settings) {
-        NodeInfo self = asker.self();
+        NodeInfo self = initiator.self();
         ReplicaOrder order = new ReplicaOrder(self.name(), settings,
                 node -> health().errors(node) + health().slowdowns(node), turns.getAndIncrement(),
                 ThreadLocalRandom.current());
@@ -292,7 +292,7 @@ public final class ShardReads implements ClusterTables {
         return catalog.get();
     }
 
-    FragmentCaller asker() {
-        return asker;
+    FragmentCaller initiator() {
+        return initiator;
     }
 }

@@ -51,7 +51,7 @@ final class WholeSnapshots implements AutoCloseable {
         this.storage = storage;
         this.request = request;
         this.context = context;
-        this.deadline = Deadline.after(storage.ticker(), request.patience());
+        this.deadline = Deadline.after(storage.ticker(), request.maxWait());
     }
 
     Map<UUID, PlacementMark> marks() {
@@ -160,7 +160,7 @@ final class WholeSnapshots implements AutoCloseable {
                 .fetches()
                 .stream()
                 .filter(fetch -> fetch.table().tableId().equals(replica.tableId()))
-                .filter(fetch -> replica.changes().isUnavailable(fetch.part().partId(), request.patience())
+                .filter(fetch -> replica.changes().isUnavailable(fetch.part().partId(), request.maxWait())
                         || (maxDelaySeconds > 0
                                 && Duration.ofNanos(nowNs - fetch.queuedAtNs()).toSeconds() >= maxDelaySeconds))
                 .map(fetch -> fetch.part().partId())

@@ -237,13 +237,13 @@ final class ExpiringTable {
     }
 
     /** See {@link Retention#materialize}. */
-    void materialize(TableMerges merges, Optional<String> only, Duration patience, Allowance allowance) {
-        long lastBlock = merges.sync(patience);
+    void materialize(TableMerges merges, Optional<String> only, Duration maxWait, Allowance allowance) {
+        long lastBlock = merges.sync(maxWait);
         long now = node.nowSeconds();
         for (String partition : only.map(List::of).orElseGet(index::partitions)) {
             // By block range, which a rewritten part keeps.
             Set<List<Long>> rewritten = new HashSet<>();
-            Deadline deadline = node.deadline(patience);
+            Deadline deadline = node.deadline(maxWait);
             while (true) {
                 allowance.checkRunning();
                 Set<PartId> expired = new HashSet<>();
@@ -258,7 +258,7 @@ final class ExpiringTable {
                     } else if (due.firstSeconds() <= now && !onlyDropsParts && !rewritten.contains(range)) {
                         if (merges.rewrite(part.partId(), new Recipe(this::confirmRule), allowance)) {
                             rewritten.add(range);
-                            deadline = node.deadline(patience);
+                            deadline = node.deadline(maxWait);
                         } else {
                             waiting.add(part.fact().name());
                         }
@@ -271,11 +271,11 @@ final class ExpiringTable {
                 if (!waiting.isEmpty() && (deadline.isPassed() || !deadline.sleep(POLL))) {
                     throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
                             "Cannot apply the TTL of " + entry.name() + " within "
-                                    + patience.toSeconds() + " s: part " + waiting.getFirst()
+                                    + maxWait.toSeconds() + " s: part " + waiting.getFirst()
                                     + " is being merged, mutated or fetched");
                 }
             }
         }
-        merges.sync(patience); // fails if the table was closed, and so only looked empty
+        merges.sync(maxWait); // fails if the table was closed, and so only looked empty
     }
 }

@@ -127,16 +127,16 @@ public final class Retention implements TableRetention, AutoCloseable {
      * Applies the TTL to all that was inserted before the call, on the caller's thread. Throws as {@link TableMerges} does.
      *
      * @param partition empty for all
-     * @param patience  the timeout of each wait for ZooKeeper, running merges and missing parts
+     * @param maxWait  the timeout of each wait for ZooKeeper, running merges and missing parts
      */
-    public void materialize(TableEntry entry, Optional<String> partition, Duration patience, Allowance allowance) {
+    public void materialize(TableEntry entry, Optional<String> partition, Duration maxWait, Allowance allowance) {
         ExpiringTable table = tables.get(entry.uuid());
         Optional<TableMerges> open = merges.find(entry.uuid());
         if (table == null || open.isEmpty()) {
             throw new UserException(ErrorCode.INCORRECT_QUERY,
                     "Cannot MATERIALIZE TTL: table " + entry.name() + " has no valid TTL");
         }
-        table.materialize(open.get(), partition, patience, allowance);
+        table.materialize(open.get(), partition, maxWait, allowance);
     }
 
     public CurrentCatalog catalog() {

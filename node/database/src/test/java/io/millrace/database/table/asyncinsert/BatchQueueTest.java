@@ -69,6 +69,6 @@ final class BatchQueueTest {
         queue.endFlush(true);
         assertThat(queue.isHealthy(0)).isTrue();
         queue.beginFlush(0);
-        assertThat(queue.isHealthy(BatchQueue.PATIENCE.toNanos() + 1)).isFalse();
+        assertThat(queue.isHealthy(BatchQueue.TIMEOUT.toNanos() + 1)).isFalse();
     }
 }

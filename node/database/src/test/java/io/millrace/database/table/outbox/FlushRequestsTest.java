@@ -16,14 +16,14 @@ final class FlushRequestsTest {
     void theIndexOnlyRisesNeedsItsOutboxAndKeepsItsFormat() throws IOException {
         try (Znodes znodes = new MemoryZooKeeper(InstantSource.system()).connect()) {
             TablePath outbox = new TablePath("/tables/t/01");
-            FlushRequests urge = new FlushRequests(znodes, outbox);
+            FlushRequests requestFlush = new FlushRequests(znodes, outbox);
             znodes.ensurePath(outbox.path());
-            assertThat(urge.tryRaise(1)).isFalse();
+            assertThat(requestFlush.tryRaise(1)).isFalse();
 
             znodes.ensurePath(outbox.structure());
-            assertThat(urge.tryRaise(5) && urge.tryRaise(1L << 40) && urge.tryRaise(6)).isTrue();
+            assertThat(requestFlush.tryRaise(5) && requestFlush.tryRaise(1L << 40) && requestFlush.tryRaise(6)).isTrue();
 
-            assertThat(urge.read()).isEqualTo(1L << 40);
+            assertThat(requestFlush.read()).isEqualTo(1L << 40);
             GoldenFile.check("urged-v1.txt",
                     (znodes.read(outbox.urged()).orElseThrow().text() + "\n").getBytes(StandardCharsets.UTF_8));
         }

@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 final class OutboxRulesTest {
     @Test
     void anHourOfOneConsumerStaysUnderFiveThousandParcels() {
-        int parcelCount = 0;
-        for (long nowMs = 0; nowMs < Duration.ofHours(1).toMillis(); parcelCount++) {
-            nowMs += Math.max(100, OutboxRules.leastBlockAge(parcelCount).toMillis());
+        int outboxPartCount = 0;
+        for (long nowMs = 0; nowMs < Duration.ofHours(1).toMillis(); outboxPartCount++) {
+            nowMs += Math.max(100, OutboxRules.leastBlockAge(outboxPartCount).toMillis());
         }
-        assertThat(parcelCount).isBetween(4000, 5000);
+        assertThat(outboxPartCount).isBetween(4000, 5000);
     }
 
     @Test

@@ -74,7 +74,7 @@ public final class FromAnalyzer {
      * On a shard, for the source of a fragment. The initiator has checked the grants of a table that it names, since only it knows which of
      * the columns the user reads, and which a policy or an ALIAS. Row policies, and the grants of tables behind it, are checked here.
     */
-    public FromClause analyzeForAsker(@Nullable FromItem from) {
+    public FromClause analyzeForInitiator(@Nullable FromItem from) {
         if (!(from instanceof FromItem.Table t)) {
             return analyze(from);
         }

@@ -93,17 +93,17 @@ public final class SpreadSelect {
     }
 
     /** Returns {@code onShards}. */
-    public Bound orAfterMerge(Bound onShards, Supplier<Bound> onAsker) {
+    public Bound orAfterMerge(Bound onShards, Supplier<Bound> onInitiator) {
         if (noMerge == 0) {
-            merged.put(onShards, onAsker);
+            merged.put(onShards, onInitiator);
         }
         return onShards;
     }
 
     /** Null for an expression that does not depend on the shard. */
     public @Nullable Bound afterMerge(Bound expression) {
-        Supplier<Bound> onAsker = merged.isEmpty() ? null : merged.get(expression);
-        return onAsker == null ? null : onAsker.get();
+        Supplier<Bound> onInitiator = merged.isEmpty() ? null : merged.get(expression);
+        return onInitiator == null ? null : onInitiator.get();
     }
 
     private Bound ofRow(String sql, DataType type) {

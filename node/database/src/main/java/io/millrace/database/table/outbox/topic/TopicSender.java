@@ -2,7 +2,7 @@ package io.millrace.database.table.outbox.topic;
 
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.database.table.outbox.OutboxQueue;
-import io.millrace.database.table.outbox.OutboxQueue.Parcel;
+import io.millrace.database.table.outbox.OutboxQueue.OutboxPart;
 import io.millrace.database.table.outbox.OutboxRules;
 import io.millrace.database.table.outbox.OutboxSender;
 import io.millrace.ingest.produce.PackedMessages;
@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /** The steps of sending to a topic. */
 public final class TopicSender implements OutboxSender {
     public static final TableLayout LAYOUT = TableLayout.of(PackedMessages.SCHEMA, List.of());
-    private static final int MAX_PARCELS = 1000;
-    public static final OutboxRules RULES = new OutboxRules(MAX_PARCELS, 1L << 30, Duration.ZERO, 0);
+    private static final int MAX_OUTBOX_PARTS = 1000;
+    public static final OutboxRules RULES = new OutboxRules(MAX_OUTBOX_PARTS, 1L << 30, Duration.ZERO, 0);
     private static final Logger LOG = LoggerFactory.getLogger(TopicSender.class);
     /** A transaction takes no further part once it has this much. */
     private static final long TRANSACTION_BYTES = 8 << 20;
@@ -61,7 +61,7 @@ public final class TopicSender implements OutboxSender {
             dropSent();
             return true;
         }
-        List<Parcel> batch = queue.batch(MAX_PARCELS, TRANSACTION_BYTES);
+        List<OutboxPart> batch = queue.batch(MAX_OUTBOX_PARTS, TRANSACTION_BYTES);
         int largestBytes = batch.stream().mapToInt(this::largestMessageBytes).max().orElse(0);
         if (open == null || !open.isFor(largestBytes)) {
             takeOver(largestBytes);
@@ -70,7 +70,7 @@ public final class TopicSender implements OutboxSender {
         if (batch.isEmpty()) {
             return false;
         }
-        batch.forEach(parcel -> queue.read(parcel, LAYOUT.columns(), open::send)); // step 3
+        batch.forEach(outboxPart -> queue.read(outboxPart, LAYOUT.columns(), open::send)); // step 3
         failpoints.reach(OutboxFailpoints.AFTER_SEND);
         open.commit(new Progress(batch.getLast().index(), batch.getLast().mark())); // step 4
         progress = batch.getLast().index();
@@ -79,9 +79,9 @@ public final class TopicSender implements OutboxSender {
         return true;
     }
 
-    private int largestMessageBytes(Parcel parcel) {
+    private int largestMessageBytes(OutboxPart outboxPart) {
         IntStream.Builder sizes = IntStream.builder();
-        queue.read(parcel, List.of(Objects.requireNonNull(LAYOUT.column(PackedMessages.SIZE))),
+        queue.read(outboxPart, List.of(Objects.requireNonNull(LAYOUT.column(PackedMessages.SIZE))),
                 rows -> sizes.add(PackedMessages.largestBytes(rows)));
         return sizes.build().max().orElse(0);
     }

@@ -107,7 +107,7 @@ final class TopicSenderTest {
 
         private final class Replica implements OutboxQueue {
             private final TopicSender sender = new TopicSender(this, Client::new, Model.this::reach);
-            private List<Parcel> seen = List.of();
+            private List<OutboxPart> seen = List.of();
             private boolean isWorking;
 
             void work() {
@@ -124,27 +124,27 @@ final class TopicSenderTest {
 
             void follow() {
                 seen = outbox.stream()
-                        .map(index -> new Parcel(index, "m" + index, 3 << 20, 0, isCalm || random.nextInt(5) > 0))
-                        .filter(parcel -> parcel.isHere() || flaw != Flaw.HIDES_MISSING_PARCELS)
+                        .map(index -> new OutboxPart(index, "m" + index, 3 << 20, 0, isCalm || random.nextInt(5) > 0))
+                        .filter(outboxPart -> outboxPart.isHere() || flaw != Flaw.HIDES_MISSING_PARCELS)
                         .toList();
             }
 
             @Override
-            public List<Parcel> first(int most) {
+            public List<OutboxPart> first(int most) {
                 return seen.stream().limit(most).toList();
             }
 
             @Override
-            public Optional<Parcel> lastUpTo(long index) {
-                return seen.reversed().stream().filter(parcel -> parcel.index() <= index).findFirst();
+            public Optional<OutboxPart> lastUpTo(long index) {
+                return seen.reversed().stream().filter(outboxPart -> outboxPart.index() <= index).findFirst();
             }
 
             @Override
-            public void read(Parcel parcel, List<TableColumn> columns, Consumer<Block> to) {
-                assertThat(parcel.isHere()).isTrue();
+            public void read(OutboxPart outboxPart, List<TableColumn> columns, Consumer<Block> to) {
+                assertThat(outboxPart.isHere()).isTrue();
                 to.accept(columns.size() == 1
-                        ? new Block(SIZE, List.of(new IntColumn(new int[] {(int) (parcel.index() % 7 / 6)}, 0, 1)), 1)
-                        : new Block(INDEX, List.of(new LongColumn(new long[] {parcel.index()}, 0, 1)), 1));
+                        ? new Block(SIZE, List.of(new IntColumn(new int[] {(int) (outboxPart.index() % 7 / 6)}, 0, 1)), 1)
+                        : new Block(INDEX, List.of(new LongColumn(new long[] {outboxPart.index()}, 0, 1)), 1));
             }
 
             @Override
