@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
 /** What {@code millrace admin} has answered, on both of its streams. */
-record AdminRun(int status, String text) {
-    static AdminRun of(TestNode node, String... arguments) {
+public record AdminRun(int status, String text) {
+    public static AdminRun of(TestNode node, String... arguments) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         int status = AdminCli
@@ -19,7 +19,7 @@ record AdminRun(int status, String text) {
         return new AdminRun(status, bytes.toString(StandardCharsets.UTF_8));
     }
 
-    void expect(int expectedStatus, String... pieces) {
+    public void expect(int expectedStatus, String... pieces) {
         assertThat(status).as(text).isEqualTo(expectedStatus);
         Stream.of(pieces).forEach(piece -> assertThat(text).contains(piece));
     }

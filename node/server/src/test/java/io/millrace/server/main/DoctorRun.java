@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
 /** Runs {@code millrace doctor} against a node. */
-final class DoctorRun {
+public final class DoctorRun {
     private DoctorRun() {}
 
     /** What it has printed on both of its streams, and then "status" and its exit status. */
-    static String report(TestNode node, String user, String... options) {
+    public static String report(TestNode node, String user, String... options) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
         String[] words = Stream

@@ -15,6 +15,7 @@ import com.clickhouse.data.ClickHouseFormat;
 import com.clickhouse.jdbc.Driver;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.server.it.access.SignOnCases;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;

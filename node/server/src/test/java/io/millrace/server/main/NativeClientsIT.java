@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real clients of the native protocol against a node: housepower's JDBC driver, and clickhouse-client if it is installed. */
-final class NativeClientsIT {
+public final class NativeClientsIT {
     /** Types that both clients know, each with a value. */
     private static final String TYPES = """
             Int8 | -128
@@ -56,7 +56,7 @@ final class NativeClientsIT {
             Array(Nullable(String)) | ['a',NULL]
             Tuple(UInt8, String) | (1,'t')
             """;
-    static final String JDBC_TYPES = TYPES + """
+    public static final String JDBC_TYPES = TYPES + """
             Date32 | '1950-01-01'
             DateTime64(3, 'UTC') | '2024-02-29 01:02:03.456'
             IPv4 | '1.2.3.4'
@@ -77,14 +77,14 @@ final class NativeClientsIT {
         node.close();
     }
 
-    static String create(String table, String types) {
+    public static String create(String table, String types) {
         List<String> lines = types.lines().toList();
         return IntStream.range(0, lines.size())
                 .mapToObj(i -> "c" + i + " " + lines.get(i).replaceFirst(" \\|.*", ""))
                 .collect(Collectors.joining(", ", "CREATE TABLE " + table + " (", ") ENGINE = MergeTree ORDER BY c0"));
     }
 
-    static String row(String types) {
+    public static String row(String types) {
         return types.lines().map(line -> line.replaceFirst(".*\\| ", "")).collect(Collectors.joining(",", "(", ")"));
     }
 
@@ -93,7 +93,7 @@ final class NativeClientsIT {
                 + "?max_block_size=1000&connect_timeout=60", new Properties());
     }
 
-    static List<String> column(ResultSet rows, String name) throws SQLException {
+    public static List<String> column(ResultSet rows, String name) throws SQLException {
         List<String> values = new ArrayList<>();
         while (rows.next()) {
             values.add(String.valueOf(rows.getObject(name)));
@@ -146,7 +146,7 @@ final class NativeClientsIT {
         }
     }
 
-    static boolean isInstalled(String program) {
+    public static boolean isInstalled(String program) {
         return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }

@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** {@code millrace server} in a process of its own, killed at the end. Owned by the test's thread. */
-final class NodeProcess implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+public final class NodeProcess implements AutoCloseable {
+    public static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern LISTENS = Pattern.compile("listens on http://127.0.0.1:(\\d+)");
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -26,7 +26,7 @@ final class NodeProcess implements AutoCloseable {
     private final int port;
 
     /** @param more keys of its configuration, in YAML */
-    NodeProcess(Path dir, int heapMegabytes, String more) throws IOException, InterruptedException {
+    public NodeProcess(Path dir, int heapMegabytes, String more) throws IOException, InterruptedException {
         log = dir.resolve("millrace.log");
         Path config = Files.writeString(dir.resolve("config.yaml"), """
                 display_name: n1
@@ -61,34 +61,34 @@ final class NodeProcess implements AutoCloseable {
         }
     }
 
-    void awaitLogged(String pattern) throws IOException, InterruptedException {
+    public void awaitLogged(String pattern) throws IOException, InterruptedException {
         await(log, Pattern.compile(pattern));
     }
 
-    Path log() {
+    public Path log() {
         return log;
     }
 
-    Process process() {
+    public Process process() {
         return process;
     }
 
-    int port() {
+    public int port() {
         return port;
     }
 
     /** @param parameters of the URL, as {@code name=value&…} */
-    HttpResponse<String> send(String parameters, HttpRequest.Builder request) throws IOException, InterruptedException {
+    public HttpResponse<String> send(String parameters, HttpRequest.Builder request) throws IOException, InterruptedException {
         return client.send(request.uri(URI.create("http://127.0.0.1:" + port + "/?" + parameters))
                 .timeout(TIMEOUT)
                 .build(), BodyHandlers.ofString());
     }
 
-    HttpResponse<String> send(String parameters, String statement) throws IOException, InterruptedException {
+    public HttpResponse<String> send(String parameters, String statement) throws IOException, InterruptedException {
         return send(parameters, HttpRequest.newBuilder().POST(BodyPublishers.ofString(statement)));
     }
 
-    String ask(String statement) throws IOException, InterruptedException {
+    public String ask(String statement) throws IOException, InterruptedException {
         return send("", statement).body().strip();
     }
 

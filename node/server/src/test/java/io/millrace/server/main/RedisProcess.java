@@ -9,25 +9,25 @@ import java.nio.charset.StandardCharsets;
 import redis.clients.jedis.Jedis;
 
 /** A redis-server on a free port. It keeps nothing on disk. Without the program, the test is skipped. */
-final class RedisProcess implements AutoCloseable {
-    static final String PASSWORD = "sesame";
+public final class RedisProcess implements AutoCloseable {
+    public static final String PASSWORD = "sesame";
 
     private final int port;
     private Process process;
 
     /** Does not start it. */
-    RedisProcess() throws IOException {
+    public RedisProcess() throws IOException {
         assumeTrue(NativeClientsIT.isInstalled("redis-server"), "redis-server is not installed");
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
     }
 
-    String engine(int database, String password) {
+    public String engine(int database, String password) {
         return " ENGINE = Redis('127.0.0.1:%d', %d, '%s', 1) PRIMARY KEY k".formatted(port, database, password);
     }
 
-    void restart() throws IOException {
+    public void restart() throws IOException {
         close();
         process = new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port", Integer.toString(port), "--save",
                 "", "--requirepass", PASSWORD).start();
@@ -38,7 +38,7 @@ final class RedisProcess implements AutoCloseable {
         }
     }
 
-    Jedis connect() {
+    public Jedis connect() {
         Jedis client = new Jedis("127.0.0.1", port);
         client.auth(PASSWORD);
         return client;

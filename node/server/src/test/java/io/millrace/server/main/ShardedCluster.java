@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * Nodes of several shards in the test's process, on one ZooKeeper. After each start and stop, all running nodes have seen it. For the
  * test's thread; the nodes that it hands out are for any.
  */
-final class ShardedCluster implements AutoCloseable {
+public final class ShardedCluster implements AutoCloseable {
     private final Path directory;
     private final String commonKeys;
     private final EmbeddedZooKeeper zooKeeper;
@@ -32,14 +32,14 @@ final class ShardedCluster implements AutoCloseable {
     private final Map<String, TestNode> running = new LinkedHashMap<>();
 
     /** What {@code millrace admin} did. The text has both of its streams. */
-    record AdminRun(int exitCode, String text) {}
+    public record AdminRun(int exitCode, String text) {}
 
     /**
      * Without nodes yet.
      *
      * @param commonKeys configuration of every node, in YAML, each line with its line break
      */
-    ShardedCluster(Path directory, String commonKeys) throws IOException {
+    public ShardedCluster(Path directory, String commonKeys) throws IOException {
         this.directory = directory;
         this.commonKeys = commonKeys;
         zooKeeper = EmbeddedZooKeeper.start(directory.resolve("zookeeper"), "127.0.0.1", 0);
@@ -47,7 +47,7 @@ final class ShardedCluster implements AutoCloseable {
     }
 
     /** {@code of(dir, "", 2, 1)} starts the nodes {@code s1r1} and {@code s1r2} in shard {@code 01}, and {@code s2r1} in {@code 02}. */
-    static ShardedCluster of(Path directory, String commonKeys, int... replicasByShard)
+    public static ShardedCluster of(Path directory, String commonKeys, int... replicasByShard)
             throws IOException, InterruptedException {
         ShardedCluster cluster = new ShardedCluster(directory, commonKeys);
         try {
@@ -63,18 +63,18 @@ final class ShardedCluster implements AutoCloseable {
         }
     }
 
-    TestNode add(String name, String shard) throws IOException, InterruptedException {
+    public TestNode add(String name, String shard) throws IOException, InterruptedException {
         return add(name, shard, "");
     }
 
     /** Starts a new node, or a stopped one with this configuration, and waits until it takes statements. */
-    TestNode add(String name, String shard, String keys) throws IOException, InterruptedException {
+    public TestNode add(String name, String shard, String keys) throws IOException, InterruptedException {
         keysByNode.put(name, "macros: {shard: '" + shard + "'}\n" + commonKeys + keys);
         return start(name);
     }
 
     /** Starts a stopped node again, on its data directory and on new ports. */
-    TestNode start(String name) throws IOException, InterruptedException {
+    public TestNode start(String name) throws IOException, InterruptedException {
         TestNode node = TestNode.member(directory.resolve(name), name, zooKeeper,
                 Objects.requireNonNull(keysByNode.get(name), name));
         running.put(name, node);
@@ -83,38 +83,38 @@ final class ShardedCluster implements AutoCloseable {
         return node;
     }
 
-    void stop(String name) throws IOException, InterruptedException {
+    public void stop(String name) throws IOException, InterruptedException {
         node(name).close();
         running.remove(name);
         awaitSeen();
     }
 
-    TestNode restart(String name) throws IOException, InterruptedException {
+    public TestNode restart(String name) throws IOException, InterruptedException {
         stop(name);
         return start(name);
     }
 
     /** One that runs. */
-    TestNode node(String name) {
+    public TestNode node(String name) {
         return Objects.requireNonNull(running.get(name), () -> name + " does not run");
     }
 
     /** Those that run, in the order of their starts. */
-    List<TestNode> nodes() {
+    public List<TestNode> nodes() {
         return List.copyOf(running.values());
     }
 
-    EmbeddedZooKeeper zooKeeper() {
+    public EmbeddedZooKeeper zooKeeper() {
         return zooKeeper;
     }
 
     /** The cluster's tree, through a session of the test's own. */
-    Znodes znodes() {
+    public Znodes znodes() {
         return znodes;
     }
 
     /** Runs {@code millrace admin} against a node. */
-    AdminRun admin(String name, String... arguments) {
+    public AdminRun admin(String name, String... arguments) {
         String address = new StartRetry(Ticker.SYSTEM, () -> false, _ -> {})
                 .untilDone("connecting", () -> Members.live(znodes))
                 .stream()

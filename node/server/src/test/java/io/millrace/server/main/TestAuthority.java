@@ -21,7 +21,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 
 /** Makes certificates in a directory, in no time: {@code name.crt} and {@code name.key}; its own is {@code authority.crt}. */
-final class TestAuthority {
+public final class TestAuthority {
     private static final byte[] ECDSA_SHA256 = sequence(object(0x2a, 0x86, 0x48, 0xce, 0x3d, 4, 3, 2));
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'")
             .withZone(ZoneOffset.UTC);
@@ -33,12 +33,12 @@ final class TestAuthority {
     private long serial = 1;
 
     /** For nodes on this machine. */
-    TestAuthority(Path directory, String name) throws Exception {
+    public TestAuthority(Path directory, String name) throws Exception {
         this(directory, name, "localhost");
     }
 
     /** @param host that certificates are for; with {@code localhost} also for its address */
-    TestAuthority(Path directory, String name, String host) throws Exception {
+    public TestAuthority(Path directory, String name, String host) throws Exception {
         this.host = host;
         this.directory = Files.createDirectories(directory);
         this.name = name;
@@ -47,14 +47,14 @@ final class TestAuthority {
     }
 
     /** @param life from now; negative for one that has expired */
-    void issue(String subject, Duration life) throws Exception {
+    public void issue(String subject, Duration life) throws Exception {
         KeyPair own = newKeys();
         write(subject + ".key", "PRIVATE KEY", own.getPrivate().getEncoded());
         write(subject + ".crt", "CERTIFICATE", certificate(subject, own.getPublic(), life, sequence(hostNames())));
     }
 
     /** As a user's: without a host, or with one and for clientAuth only. */
-    void issueToClient(String subject, boolean namesHost) throws Exception {
+    public void issueToClient(String subject, boolean namesHost) throws Exception {
         KeyPair own = newKeys();
         byte[] extensions = !namesHost ? sequence(sequence(object(0x55, 0x1d, 0x13), der(4, sequence())))
                 : sequence(hostNames(), sequence(object(0x55, 0x1d, 0x25),
@@ -63,7 +63,7 @@ final class TestAuthority {
         write(subject + ".crt", "CERTIFICATE", certificate(subject, own.getPublic(), Duration.ofDays(30), extensions));
     }
 
-    String file(String fileName) {
+    public String file(String fileName) {
         return directory.resolve(fileName).toString();
     }
 

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** A whole node in the test's process, on free ports, and an HTTP client for it. Any thread. */
-final class TestNode implements AutoCloseable {
+public final class TestNode implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
@@ -51,28 +51,28 @@ final class TestNode implements AutoCloseable {
      * @param data its data directory; the configuration file is written beside it
      * @param keys more of its configuration, in YAML
      */
-    static TestNode alone(Path data, String keys) throws IOException {
+    public static TestNode alone(Path data, String keys) throws IOException {
         return new TestNode(data, "n1", keys);
     }
 
     /** As {@link #alone}, without one feature. */
-    static TestNode without(Class<? extends Feature> left, Path data) throws IOException {
+    public static TestNode without(Class<? extends Feature> left, Path data) throws IOException {
         return new TestNode(data, "n1", "", feature -> !left.isInstance(feature));
     }
 
     /** @param keys may name a ZooKeeper */
-    static TestNode named(Path data, String name, String keys) throws IOException {
+    public static TestNode named(Path data, String name, String keys) throws IOException {
         return new TestNode(data, name, keys);
     }
 
     /** One node of a cluster. */
-    static TestNode member(Path data, String name, EmbeddedZooKeeper zooKeeper, String keys) throws IOException {
+    public static TestNode member(Path data, String name, EmbeddedZooKeeper zooKeeper, String keys) throws IOException {
         return new TestNode(data, name,
                 "zookeeper: {node: [{host: 127.0.0.1, port: " + zooKeeper.port() + "}]}\n" + keys);
     }
 
     /** Writes the configuration file. Only the name, the path and the ports are kept. */
-    Path configure(String keys) throws IOException {
+    public Path configure(String keys) throws IOException {
         return Files.writeString(data.resolveSibling(data.getFileName() + ".yaml"), """
                 display_name: %s
                 path: %s
@@ -82,36 +82,36 @@ final class TestNode implements AutoCloseable {
                 """.formatted(name, data) + keys);
     }
 
-    int httpPort() {
+    public int httpPort() {
         return server.httpPort();
     }
 
     /** @param key of the configuration: rpc_port or interserver_http_port */
-    int innerPort(String key) {
+    public int innerPort(String key) {
         return server.innerPorts().get(key);
     }
 
-    int tcpPort() {
+    public int tcpPort() {
         return server.tcpPorts().get("tcp");
     }
 
-    HttpClient client() {
+    public HttpClient client() {
         return client;
     }
 
     /** @param parameters of the URL, as {@code name=value&…} */
-    HttpRequest.Builder request(String parameters) {
+    public HttpRequest.Builder request(String parameters) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort() + "/?" + parameters))
                 .timeout(TIMEOUT);
     }
 
-    HttpResponse<String> send(String parameters, String statement) throws IOException, InterruptedException {
+    public HttpResponse<String> send(String parameters, String statement) throws IOException, InterruptedException {
         return client.send(request(parameters).POST(HttpRequest.BodyPublishers.ofString(statement)).build(),
                 HttpResponse.BodyHandlers.ofString());
     }
 
     /** The status and the text of a page such as {@code /ready}. */
-    String page(String path) throws IOException, InterruptedException {
+    public String page(String path) throws IOException, InterruptedException {
         HttpResponse<String> response = client.send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort() + path)).build(),
                 HttpResponse.BodyHandlers.ofString());
@@ -119,23 +119,23 @@ final class TestNode implements AutoCloseable {
     }
 
     /** The rows or the error, without the last line break. */
-    String ask(String parameters, String statement) throws IOException, InterruptedException {
+    public String ask(String parameters, String statement) throws IOException, InterruptedException {
         return send(parameters, statement).body().strip();
     }
 
-    String ask(String statement) throws IOException, InterruptedException {
+    public String ask(String statement) throws IOException, InterruptedException {
         return ask("", statement);
     }
 
     /** Each statement must succeed and answer nothing. */
-    void run(String... statements) throws IOException, InterruptedException {
+    public void run(String... statements) throws IOException, InterruptedException {
         for (String statement : statements) {
             assertThat(ask(statement)).as(statement).isEmpty();
         }
     }
 
     /** Repeats the statement until it gives this answer. */
-    void await(String statement, String answer) throws IOException, InterruptedException {
+    public void await(String statement, String answer) throws IOException, InterruptedException {
         Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
         String last = ask(statement);
         while (!last.equals(answer) && !deadline.isPassed() && deadline.sleep(POLL_INTERVAL)) {
@@ -145,7 +145,7 @@ final class TestNode implements AutoCloseable {
     }
 
     /** Waits until the node asks for the end of its process. */
-    int awaitExitStatus() {
+    public int awaitExitStatus() {
         return assertTimeoutPreemptively(TIMEOUT, end::await);
     }
 
