@@ -333,7 +333,8 @@ public abstract class ServicesContract extends ServicesFixture {
         Znodes client = connect();
         try (Ephemerals keeper = new Ephemerals(client, Duration.ofMillis(50))) {
             keeper.start(TestLoops.on(Threads.PLATFORM));
-            assertThatThrownBy(() -> keeper.start(TestLoops.on(Threads.PLATFORM))).isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(() -> keeper.start(TestLoops.on(Threads.PLATFORM)))
+                    .isInstanceOf(IllegalStateException.class);
             Hold hold = new Members(client, keeper).register(node("n1", "inst1", "run1"));
             expire(client);
             await(() -> client.read("/nodes/n1").filter(z -> z.ephemeralOwner() == client.sessionId()).isPresent());

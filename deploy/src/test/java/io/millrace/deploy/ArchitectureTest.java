@@ -59,9 +59,11 @@ final class ArchitectureTest {
     private static final String BELOW_FEATURES = BELOW_CATALOG + " catalog database";
     private static final String FEATURES = " backup lake rebalance pipelines";
     private static final List<MavenModule> MODULES = List.of(
-            new MavenModule("coordination", "", "failure failpoint meter thread", "time loop", "tls codec", "znode egress",
+            new MavenModule("coordination", "", "failure failpoint meter thread", "time loop", "tls codec",
+                    "znode egress",
                     "zkrecovery", "ephemeral fence table",
-                    "keyvalue lease ledger member", "log", "replica ddl shard", "commit oncluster", "zookeeper embedded"),
+                    "keyvalue lease ledger member", "log", "replica ddl shard", "commit oncluster",
+                    "zookeeper embedded"),
             new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",
                     "cast registry sort", "input"),
             new MavenModule("replication/storage", "coordination values", "part object", "medium call sst",

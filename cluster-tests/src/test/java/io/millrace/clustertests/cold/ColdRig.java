@@ -63,7 +63,8 @@ final class ColdRig implements SeriesRig, AutoCloseable {
         cluster.startAll();
         Topics.create(cluster.bootstrap(), Warehouse.TOPIC, Warehouse.TOPIC_PARTITIONS);
         Warehouse.create(nodes().getFirst().sql().within(TIMEOUT));
-        producer = new RecordingProducer(cluster.bootstrap(), Warehouse.TOPIC, registry, new Random(seed), Long.MAX_VALUE,
+        producer = new RecordingProducer(cluster.bootstrap(), Warehouse.TOPIC, registry, new Random(seed),
+                Long.MAX_VALUE,
                 MESSAGES_PER_SECOND);
         churn = new Churn(nodes());
     }

@@ -57,7 +57,8 @@ class ExactlyOnceIT {
         createTables(cluster);
         ProducerRecordBook registry = new ProducerRecordBook(PARTITIONS);
         List<FaultPlan> plans = FaultPlan.draw(SEED, MESSAGES, PARTITIONS, KILLS, BLACKOUTS, PAUSES);
-        try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "exact", registry, new Random(SEED),
+        try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "exact", registry,
+                new Random(SEED),
                 MESSAGES, RATE)) {
             producer.start();
             Faults faults = new Faults(cluster, producer, registry, "exact_queue", "exact");
@@ -151,7 +152,8 @@ class ExactlyOnceIT {
         System.out.println("exactly once: " + files + " part files are the same on all nodes");
     }
 
-    private static void compare(Node node, String table, String body, ProducerRecordBook registry, List<String> differences)
+    private static void compare(Node node, String table, String body, ProducerRecordBook registry,
+            List<String> differences)
             throws IOException, InterruptedException {
         TableComparison comparison = TableComparison.of(node.sql().within(Duration.ofMinutes(5)), table,
                 new TableComparison.Columns("partition", "offset", "sequence", body), registry);

@@ -77,12 +77,16 @@ class TableComparisonTest {
         String row = "1\t1\t13\tx\n";
         String all = ROW_00 + ROW_01 + ROW_10;
         for (String rows : List.of(all, all + row)) {
-            assertThat(TableComparison.of(new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8)), true, registry)
-                    .isEqual()).isTrue();
+            assertThat(
+                    TableComparison.of(new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8)), true, registry)
+                            .isEqual())
+                    .isTrue();
         }
         for (String rows : List.of(all + row + "1\t2\t13\tx\n", all + "0\t2\t13\tx\n")) {
-            assertThat(TableComparison.of(new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8)), true, registry)
-                    .isEqual()).isFalse();
+            assertThat(
+                    TableComparison.of(new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8)), true, registry)
+                            .isEqual())
+                    .isFalse();
         }
     }
 

@@ -102,7 +102,8 @@ public final class Topics {
     }
 
     /** Compares the committed messages of partition 0 with a record. Each is a TabSeparated row of partition, offset, sequence and body. */
-    public static TableComparison compare(String bootstrap, String topic, ProducerRecordBook registry) throws IOException {
+    public static TableComparison compare(String bootstrap, String topic, ProducerRecordBook registry)
+            throws IOException {
         ByteArrayOutputStream rows = new ByteArrayOutputStream();
         read(Map.of(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap, ConsumerConfig.ISOLATION_LEVEL_CONFIG,
                 "read_committed"), topic, record -> rows.writeBytes(record.value()));

@@ -140,7 +140,8 @@ class SoakIT {
                           missed: %s
                           at the end: %s
                           at most: %s""",
-                (System.nanoTime() - startNs) / 60e9, SEED, NODES, rig.registry().count(), faults, fired, calms, compared,
+                (System.nanoTime() - startNs) / 60e9, SEED, NODES, rig.registry().count(), faults, fired, calms,
+                compared,
                 misses, bounds.replace("\n", "\n            "), picture.peaks()));
     }
 }

@@ -161,7 +161,8 @@ class UpgradeIT {
     }
 
     /** Waits until this share of the messages is sent, and every node has stored it. */
-    private void awaitIngestion(RecordingProducer producer, ProducerRecordBook registry, double share) throws Exception {
+    private void awaitIngestion(RecordingProducer producer, ProducerRecordBook registry, double share)
+            throws Exception {
         send(producer, registry, share);
         long sentCount = registry.count();
         for (Node node : cluster.nodes()) {

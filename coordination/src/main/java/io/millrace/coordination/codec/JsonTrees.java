@@ -91,7 +91,8 @@ final class JsonTrees {
                 Map<?, ?> object = as(Map.class, json, name);
                 Object[] arguments = new Object[record.components().size()];
                 record.components()
-                        .forEach(each -> arguments[each.position()] = read(each.shape(), get(object, each), each.name()));
+                        .forEach(each -> arguments[each.position()] = read(each.shape(), get(object, each),
+                                each.name()));
                 yield record.constructor().apply(arguments);
             }
             case TypeShape.OneOf oneOf -> {
@@ -114,8 +115,9 @@ final class JsonTrees {
         if (storedAs(map.key()) instanceof TypeShape.Scalar keys) {
             boolean isNumber = keys == TypeShape.Scalar.INT || keys == TypeShape.Scalar.LONG;
             Map<?, ?> object = as(Map.class, json, name);
-            object.forEach((key, value) -> entries.put(read(map.key(), isNumber ? Long.valueOf((String) key) : key, name),
-                    read(map.value(), value, name)));
+            object.forEach(
+                    (key, value) -> entries.put(read(map.key(), isNumber ? Long.valueOf((String) key) : key, name),
+                            read(map.value(), value, name)));
         } else {
             for (Object entry : as(List.class, json, name)) {
                 if (!(entry instanceof List<?> pair) || pair.size() != 2) {

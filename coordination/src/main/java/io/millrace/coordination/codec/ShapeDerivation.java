@@ -92,7 +92,8 @@ record ShapeDerivation(List<StoredAs<?, ?>> given) {
                     value -> ((OptionalLong) value).stream().boxed().findFirst(),
                     stored -> ((Optional<?>) stored).stream().mapToLong(Long.class::cast).findFirst());
         } else if (type.isEnum()) {
-            return new TypeShape.Converted(TypeShape.Scalar.TEXT, value -> ((Enum<?>) value).name(), name -> constant(type, name));
+            return new TypeShape.Converted(TypeShape.Scalar.TEXT, value -> ((Enum<?>) value).name(),
+                    name -> constant(type, name));
         } else if (type.isRecord()) {
             return ofRecord(type);
         } else if (type.isSealed()) {
@@ -122,7 +123,8 @@ record ShapeDerivation(List<StoredAs<?, ?>> given) {
             return new TypeShape.ListOf(inner.getFirst());
         } else if (type == Set.class || type == SortedSet.class) {
             return new TypeShape.Converted(new TypeShape.ListOf(inner.getFirst()), set -> inOrder((Set<?>) set),
-                    list -> type == Set.class ? Collections.unmodifiableSequencedSet(new LinkedHashSet<>((List<?>) list))
+                    list -> type == Set.class
+                            ? Collections.unmodifiableSequencedSet(new LinkedHashSet<>((List<?>) list))
                             : Collections.unmodifiableSortedSet(new TreeSet<>((List<?>) list)));
         } else if (type == Map.class || type == SortedMap.class) {
             return new TypeShape.Converted(new TypeShape.MapOf(inner.getFirst(), inner.getLast()),
@@ -168,7 +170,8 @@ record ShapeDerivation(List<StoredAs<?, ?>> given) {
         method.setAccessible(true);
         Function<Object, Object> accessor = value -> call(() -> method.invoke(value));
         String name = declared.getName();
-        return new TypeShape.Component(nameOf(declared, name.matches("is[A-Z].*") ? lowerFirst(name.substring(2)) : name),
+        return new TypeShape.Component(
+                nameOf(declared, name.matches("is[A-Z].*") ? lowerFirst(name.substring(2)) : name),
                 shapeOf(declared.getGenericType()), position, accessor, marks.inline(),
                 Optional.of(marks.orElse()).filter(json -> !json.isEmpty()).map(PlainJson::readValue),
                 marks.omitDefault());

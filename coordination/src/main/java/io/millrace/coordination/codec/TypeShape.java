@@ -25,7 +25,8 @@ public sealed interface TypeShape {
     record OptionalOf(TypeShape present) implements TypeShape {}
 
     record Converted(TypeShape stored, Function<Object, Object> toStored, Function<Object, Object> fromStored)
-            implements TypeShape {}
+            implements
+                TypeShape {}
 
     /** @param components in the order in which they are written */
     record RecordOf(List<Component> components, Function<Object[], Object> constructor) implements TypeShape {}

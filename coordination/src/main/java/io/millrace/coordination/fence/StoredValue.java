@@ -27,7 +27,9 @@ public record StoredValue<T>(WriterFence fence, String path, JsonCodec<T> codec)
     }
 
     public Optional<Versioned<T>> readVersioned() {
-        return fence.znodes().read(path).map(znode -> new Versioned<>(codec.parse(znode.text(), path), znode.version()));
+        return fence.znodes()
+                .read(path)
+                .map(znode -> new Versioned<>(codec.parse(znode.text(), path), znode.version()));
     }
 
     /** See {@link Znodes#watch}. */

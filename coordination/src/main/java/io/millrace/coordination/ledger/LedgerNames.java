@@ -96,7 +96,8 @@ public final class LedgerNames {
     /** The id of the Kafka cluster that a ledger counts for; empty if that is not recorded. */
     public String clusterOf(LedgerKey key) {
         return !key.cluster().isEmpty() ? key.cluster()
-                : znodes.read(path(key)).map(znode -> NameOwner.CODEC.parse(znode.text(), path(key)).cluster())
+                : znodes.read(path(key))
+                        .map(znode -> NameOwner.CODEC.parse(znode.text(), path(key)).cluster())
                         .orElse("");
     }
 

@@ -171,7 +171,8 @@ public final class Loop implements AutoCloseable {
             }
             LOG.debug("{} waits: {}", spec.name(), e.getMessage());
             failed(LoopStatus.State.WAITING, Objects.toString(e.getMessage(), e.toString()));
-            pause = backOff(spec.interval().compareTo(LONGEST_OUTAGE_PAUSE) < 0 ? spec.interval() : LONGEST_OUTAGE_PAUSE);
+            pause = backOff(
+                    spec.interval().compareTo(LONGEST_OUTAGE_PAUSE) < 0 ? spec.interval() : LONGEST_OUTAGE_PAUSE);
         } catch (RuntimeException | OutOfMemoryError e) {
             if (spec.onFailure() == OnFailure.STOP_NODE) {
                 throw e;
@@ -185,7 +186,8 @@ public final class Loop implements AutoCloseable {
     }
 
     private Duration backOff(Duration longest) {
-        return Duration.ofNanos(Math.min(longest.toNanos(), FIRST_RETRY.toNanos() << Math.min(status.failureCount() - 1, 10)));
+        return Duration
+                .ofNanos(Math.min(longest.toNanos(), FIRST_RETRY.toNanos() << Math.min(status.failureCount() - 1, 10)));
     }
 
     private void failed(LoopStatus.State state, String error) {

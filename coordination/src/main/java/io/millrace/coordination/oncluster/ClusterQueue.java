@@ -66,7 +66,8 @@ public record ClusterQueue(Znodes znodes, WriterFence fence) {
                         (last, _) -> new RetriableException("other orders keep coming first", last));
     }
 
-    private record Append(ClusterStatement order, int newest, List<ZnodeOp> checks, ClusterQueue log) implements FencedWrite<Long> {
+    private record Append(ClusterStatement order, int newest, List<ZnodeOp> checks,
+            ClusterQueue log) implements FencedWrite<Long> {
 
         @Override
         public List<ZnodeOp> ops() {

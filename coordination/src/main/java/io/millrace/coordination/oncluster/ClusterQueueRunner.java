@@ -298,7 +298,8 @@ public final class ClusterQueueRunner implements AutoCloseable {
         } catch (RuntimeException | StackOverflowError e) { // as in a local statement, even a bug fails only the statement
             boolean wasCutOff = absences.get() != absencesBefore || !orders.znodes().sessionState().isConnected();
             int maxTries = number <= backlogEnd ? MAX_BACKLOG_TRIES : MAX_TRIES;
-            if (loop.isStopping() || wasCutOff || (work().mayPass(e) && failures.merge(number, 1, Integer::sum) < maxTries)) {
+            if (loop.isStopping() || wasCutOff
+                    || (work().mayPass(e) && failures.merge(number, 1, Integer::sum) < maxTries)) {
                 throw new RetriableException("order " + number + " was interrupted: " + e.getMessage(), e);
             }
             DdlResult result = work().describe(e);

@@ -59,7 +59,7 @@ public final class Tables {
                 persistent(table.schema(), TableSchema.CODEC.text(schema)),
                 persistent(table.log(), LogHead.CODEC.text(head)), persistent(head.directory(table), ""),
                 persistent(table.truncated(), TruncationMark.CODEC.text(TruncationMark.NONE)),
-                        persistent(table.blocks(), ""),
+                persistent(table.blocks(), ""),
                 persistent(table.structure(), ""), persistent(table.replicas(), ""));
         while (true) {
             try {
@@ -271,7 +271,7 @@ public final class Tables {
             try {
                 znodes.multi(List.of(head.sameLife(table), new ZnodeOp.SetData(table.log(),
                         LogHead.CODEC.text(new LogHead(head.incarnation(), head.generation(), true)),
-                                log.get().version())));
+                        log.get().version())));
             } catch (ZnodeConflictException | UnknownOutcomeException e) {
                 LOG.debug("dropping {}: looking again at what its head says now: {}", table, e.getMessage());
             }

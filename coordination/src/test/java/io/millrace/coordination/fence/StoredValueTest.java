@@ -27,7 +27,8 @@ final class StoredValueTest {
     private final StoredValue<Count> count = of(znodes, "a", "first");
 
     private static StoredValue<Count> of(Znodes session, String node, String instance) {
-        return new StoredValue<>(WriterFence.open(session, new ManualTicker(), node, node, instance, Duration.ofSeconds(5)),
+        return new StoredValue<>(
+                WriterFence.open(session, new ManualTicker(), node, node, instance, Duration.ofSeconds(5)),
                 "/some/count", JsonCodec.of("count", 1, Count.class));
     }
 
@@ -59,7 +60,8 @@ final class StoredValueTest {
     @Test
     void nothingIsWrittenByASupersededProcessOrBesideAFailingOperation() {
         assertThatThrownBy(() -> count.replace(Optional.empty(), new Count(1),
-                () -> List.of(new ZnodeOp.Check("/missing", Znodes.ANY_VERSION)))).isInstanceOf(RetriableException.class);
+                () -> List.of(new ZnodeOp.Check("/missing", Znodes.ANY_VERSION))))
+                .isInstanceOf(RetriableException.class);
         StoredValue<Count> successor = of(zooKeeper.connect(), "a", "second");
         assertThatThrownBy(() -> count.update(StoredValueTest::increment)).isInstanceOf(SupersededException.class);
         assertThat(successor.read()).isEmpty();

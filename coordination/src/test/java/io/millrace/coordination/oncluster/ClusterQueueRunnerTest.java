@@ -80,9 +80,10 @@ final class ClusterQueueRunnerTest {
             var _ = new Members(znodes, ephemerals)
                     .register(NodeInfo.of(name, name, fence.instanceId(), "0", 0, Map.of(), Map.of("shard", shard)));
             orders = new ClusterQueue(znodes, fence);
-            runner = new ClusterQueueRunner(orders, shard, topologies, this, TestLoops.on(this), point -> atFailpoint.accept(point), (_, e) -> {
-                throw new AssertionError(e);
-            });
+            runner = new ClusterQueueRunner(orders, shard, topologies, this, TestLoops.on(this),
+                    point -> atFailpoint.accept(point), (_, e) -> {
+                        throw new AssertionError(e);
+                    });
             var _ = runner.lookForBacklog();
             runner.start(this, () -> {});
         }
@@ -177,8 +178,9 @@ final class ClusterQueueRunnerTest {
     }
 
     private long log(String statement, long ddlIndex, boolean isForEachReplica, String lane) {
-        return initiator.orders.log(new ClusterStatement(UUID.randomUUID().toString(), "a1", statement, ddlIndex, List.of("b"),
-                isForEachReplica, lane, Map.of()), Deadline.after(ticker, Duration.ofSeconds(5)));
+        return initiator.orders
+                .log(new ClusterStatement(UUID.randomUUID().toString(), "a1", statement, ddlIndex, List.of("b"),
+                        isForEachReplica, lane, Map.of()), Deadline.after(ticker, Duration.ofSeconds(5)));
     }
 
     private long log(String statement) {
@@ -274,7 +276,8 @@ final class ClusterQueueRunnerTest {
         Deadline deadline = Deadline.after(ticker, Duration.ofSeconds(5));
         LoggedStatement revoke = LoggedStatement.of("t", "a1", "REVOKE", Map.of());
         LongFunction<Optional<Long>> logAt = index -> initiator.orders
-                .logInPlace(new ClusterStatement("o" + index, "a1", "x", index, List.of("b"), false, "", Map.of()), deadline);
+                .logInPlace(new ClusterStatement("o" + index, "a1", "x", index, List.of("b"), false, "", Map.of()),
+                        deadline);
 
         List<ZnodeOp> atStart = List.of(ddl.endsAt(DdlLog.START).orElseThrow());
         long first = ddl.append(revoke, deadline);
@@ -393,7 +396,8 @@ final class ClusterQueueRunnerTest {
 
     @Test
     void textsAreThoseOfTheGoldenFiles() throws IOException {
-        ClusterStatement order = new ClusterStatement("tok", "n1", "TRUNCATE TABLE t", 7, List.of("01", "02"), false, "",
+        ClusterStatement order = new ClusterStatement("tok", "n1", "TRUNCATE TABLE t", 7, List.of("01", "02"), false,
+                "",
                 Map.of("user", "u"));
         assertThat(ClusterStatement.CODEC.text(order)).isEqualTo(file("order"));
         assertThat(ClusterStatement.CODEC.parse(file("order"), "")).isEqualTo(order);

@@ -28,7 +28,8 @@ public final class MetadataAnswers {
     public MetadataAnswers(Map<Node, MetadataResponse> answers) {
         this.all = answers.entrySet()
                 .stream()
-                .map(each -> new BrokerAnswer(each.getKey(), each.getValue(), listedByCount(each.getKey(), answers.values()),
+                .map(each -> new BrokerAnswer(each.getKey(), each.getValue(),
+                        listedByCount(each.getKey(), answers.values()),
                         epochSum(each.getValue())))
                 .sorted(Comparator.comparingLong(BrokerAnswer::listedByCount)
                         .thenComparingLong(BrokerAnswer::epochSum)

@@ -75,7 +75,8 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         this.memory = new ConsumerMemory(setup.memory(), source::rouse);
         this.filler = new BlockFiller(setup.blocks(), setup.subscription(), timing, assignment, log, memory);
         this.turns = new MemoryBackoff(memory, source, assignment, filler, pipeline, timing.nowNs());
-        this.steering = new ConsumerControl(setup.subscription(), timing, setup.pauses(), assignment, acquisition, filler, log,
+        this.steering = new ConsumerControl(setup.subscription(), timing, setup.pauses(), assignment, acquisition,
+                filler, log,
                 seeks);
         this.display = new StateDisplay(timing, setup.pauses(), source, assignment, topicWatch, parking, log);
         this.blockBackoff = timing.newBackoff();

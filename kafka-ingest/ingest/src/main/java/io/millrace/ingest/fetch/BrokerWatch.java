@@ -104,12 +104,13 @@ final class BrokerWatch {
             }
             return; // the next request starts a new session
         }
-        answer.responseData(session.sessionTopicNames(), IdleLogWatcher.FIRST_VERSION_WITH_IDS).forEach((partition, told) -> {
-            Watched watched = logs.get(partition);
-            if (watched != null && hasChanged(watched.log().bounds(), told)) {
-                watched.alarms().forEach(LogSubscription::goOff);
-            }
-        });
+        answer.responseData(session.sessionTopicNames(), IdleLogWatcher.FIRST_VERSION_WITH_IDS)
+                .forEach((partition, told) -> {
+                    Watched watched = logs.get(partition);
+                    if (watched != null && hasChanged(watched.log().bounds(), told)) {
+                        watched.alarms().forEach(LogSubscription::goOff);
+                    }
+                });
     }
 
     private boolean hasChanged(LogBounds known, FetchResponseData.PartitionData told) {

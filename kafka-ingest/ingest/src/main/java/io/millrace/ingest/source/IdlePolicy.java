@@ -30,7 +30,8 @@ final class IdlePolicy {
     private boolean isResting = true;
     private OptionalLong turnNs = OptionalLong.empty();
 
-    IdlePolicy(BrokerFetcher fetcher, IdleLogWatcher logWatcher, StaggeredStart turns, Runnable onChange, Predicate<LogEnd> isOutOfSync) {
+    IdlePolicy(BrokerFetcher fetcher, IdleLogWatcher logWatcher, StaggeredStart turns, Runnable onChange,
+            Predicate<LogEnd> isOutOfSync) {
         this.fetcher = fetcher;
         this.logWatcher = logWatcher;
         this.turns = turns;
@@ -62,7 +63,8 @@ final class IdlePolicy {
     /** Ends the idle state if there is work and the staggered start time has come. */
     void endIfDue(boolean hasOtherWork) {
         if (turnNs.isEmpty()
-                && (hasOtherWork || (subscription != null && subscription.isOver()) || watched.stream().anyMatch(isOutOfSync))) {
+                && (hasOtherWork || (subscription != null && subscription.isOver())
+                        || watched.stream().anyMatch(isOutOfSync))) {
             turnNs = OptionalLong.of(turns.take(System.nanoTime()));
         }
         if (turnInNs() <= 0) {

@@ -32,7 +32,8 @@ final class SharedBrokers implements AutoCloseable {
     private final Shared shared;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private record Shared(PooledLink link, Map<IsolationLevel, IdleLogWatcher> logWatchers, Map<IsolationLevel, LeaderMonitor> surveys,
+    private record Shared(PooledLink link, Map<IsolationLevel, IdleLogWatcher> logWatchers,
+            Map<IsolationLevel, LeaderMonitor> surveys,
             StaggeredStart turns, int shareCount) {
         Shared plus(int shares) {
             return new Shared(link, logWatchers, surveys, turns, shareCount + shares);

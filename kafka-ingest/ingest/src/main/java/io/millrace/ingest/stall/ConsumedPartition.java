@@ -7,7 +7,8 @@ package io.millrace.ingest.stall;
  * @param committedOffset negative while the ledger is not taken
  * @param isThoughtDone   whether the consumer believes that it has read everything
  */
-public record ConsumedPartition(int consumerIndex, String waitsIn, long committedOffset, long readOffset, boolean isThoughtDone) {
+public record ConsumedPartition(int consumerIndex, String waitsIn, long committedOffset, long readOffset,
+        boolean isThoughtDone) {
     boolean isRunning() {
         return waitsIn.isEmpty();
     }

@@ -46,7 +46,8 @@ public final class StallWatch {
      * @param seen  the table's topic partitions, without the paused ones
      * @param nowMs of a clock that never goes back
      */
-    public List<Stall> look(Map<TopicPartition, ObservedPartition> seen, Map<TopicPartition, ConsumedPartition> held, long nowMs) {
+    public List<Stall> look(Map<TopicPartition, ObservedPartition> seen, Map<TopicPartition, ConsumedPartition> held,
+            long nowMs) {
         clocks.keySet().retainAll(seen.keySet());
         Map<TopicPartition, Long> ofGroup = askGroup(seen, held);
         seen.forEach((partition, observed) -> advance(clocksOf(partition), observed.endOffsetExclusive(),
@@ -74,7 +75,8 @@ public final class StallWatch {
         return clocks.computeIfAbsent(partition, _ -> new PartitionClocks());
     }
 
-    private Map<TopicPartition, Long> askGroup(Map<TopicPartition, ObservedPartition> seen, Map<TopicPartition, ConsumedPartition> held) {
+    private Map<TopicPartition, Long> askGroup(Map<TopicPartition, ObservedPartition> seen,
+            Map<TopicPartition, ConsumedPartition> held) {
         Set<TopicPartition> asked = new HashSet<>();
         seen.forEach((partition, observed) -> {
             ConsumedPartition here = held.get(partition);
@@ -91,7 +93,8 @@ public final class StallWatch {
         }
     }
 
-    private void advance(PartitionClocks clock, long end, @Nullable ConsumedPartition here, long groupOffset, long nowMs) {
+    private void advance(PartitionClocks clock, long end, @Nullable ConsumedPartition here, long groupOffset,
+            long nowMs) {
         if (here == null || here.committedOffset() < 0) {
             clock.reachedInGroup(groupOffset);
         } else {
@@ -107,7 +110,8 @@ public final class StallWatch {
         clock.run(isDoubtful || clock.isBehind(end), nowMs);
     }
 
-    private Optional<Stall> judge(TopicPartition partition, ObservedPartition observed, ConsumedPartition here, long nowMs) {
+    private Optional<Stall> judge(TopicPartition partition, ObservedPartition observed, ConsumedPartition here,
+            long nowMs) {
         PartitionClocks clock = clocksOf(partition);
         if (clock.uncommittedForMs(nowMs) >= commitTimeoutMs) {
             return Optional.of(stall(partition, observed, clock.uncommittedForMs(nowMs),
@@ -134,7 +138,8 @@ public final class StallWatch {
                 .orElse("it has no leader");
     }
 
-    private List<Stall> judgeElsewhere(Map<TopicPartition, ObservedPartition> unread, boolean isNothingHeld, long nowMs) {
+    private List<Stall> judgeElsewhere(Map<TopicPartition, ObservedPartition> unread, boolean isNothingHeld,
+            long nowMs) {
         Set<TopicPartition> ofOthers = new HashSet<>();
         String cause;
         try {

@@ -40,8 +40,9 @@ final class MetadataAnswersTest {
     @Test
     void aFencedBrokerIsNotBelievedAboutATopicThatWasCreatedAgain() {
         Uuid newId = new Uuid(2, 2);
-        MetadataAnswers brokerAnswers = new MetadataAnswers(Map.of(FIRST, answer(List.of(FIRST, SECOND), ID, FIRST, 9), SECOND,
-                answer(List.of(SECOND), newId, SECOND, 0)));
+        MetadataAnswers brokerAnswers = new MetadataAnswers(
+                Map.of(FIRST, answer(List.of(FIRST, SECOND), ID, FIRST, 9), SECOND,
+                        answer(List.of(SECOND), newId, SECOND, 0)));
         assertThat(brokerAnswers.leaders()).isEqualTo(Map.of(A, new PartitionLeader(newId, 0, Optional.of(SECOND))));
         assertThat(brokerAnswers.brokers()).containsExactly(SECOND);
     }

@@ -37,7 +37,8 @@ import java.util.function.Supplier;
  * @param schedule likewise
  */
 public record BackupFeature(Supplier<BackupConfig> config, Supplier<Optional<BackupSchedule>> schedule)
-        implements Feature {
+        implements
+            Feature {
     private static final String NO_BACKUPS = "The schedule of backups has failed: {}";
 
     @Override

@@ -75,7 +75,8 @@ public record BackupJob(@Stored(inline = true) Start start, Status status, Strin
      *
      * @param instanceId the run of the node's process
      */
-    public record Start(@Stored(inline = true) Request wanted, String queryId, String user, String node, String instanceId,
+    public record Start(@Stored(inline = true) Request wanted, String queryId, String user, String node,
+            String instanceId,
             @Stored("startedAtMs") long atMs) {}
 
     /** Files and their bytes. */

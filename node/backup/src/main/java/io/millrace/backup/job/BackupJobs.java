@@ -72,9 +72,11 @@ public final class BackupJobs implements AutoCloseable {
      * @throws UserException the id is taken, another RESTORE is running, or the node has too many jobs
      */
     public Run begin(BackupJob.Request wanted, QueryContext context, boolean countsAsGood) {
-        Run run = new Run(new BackupJob.Start(wanted, StatementWatch.shortened(context.queryId()), context.currentUser(),
-                fence.node(),
-                fence.instanceId(), clock.millis()), context, countsAsGood);
+        Run run = new Run(
+                new BackupJob.Start(wanted, StatementWatch.shortened(context.queryId()), context.currentUser(),
+                        fence.node(),
+                        fence.instanceId(), clock.millis()),
+                context, countsAsGood);
         admit(run);
         if (!fence.rescue().isOn()) {
             try {

@@ -147,7 +147,8 @@ record OffsetDecision(List<PlanLine> lines, Set<UUID> held, List<GroupRestore> r
                     boolean joins = topics.containsKey(group) || Stream
                             .concat(Stream.of(table.table()), facts.after().viewsOf(table.name()).stream())
                             .anyMatch(each -> facts.staged(each.name()).isPresent());
-                    if (joins && !isConsumedHere && facts.present().look(table, group) instanceof GroupDescription.Seen seen
+                    if (joins && !isConsumedHere
+                            && facts.present().look(table, group) instanceof GroupDescription.Seen seen
                             && !seen.members().isEmpty()) {
                         hasStrangers = true;
                         lines.add(refusal(table.name(), "Group " + group + " of " + table.name()

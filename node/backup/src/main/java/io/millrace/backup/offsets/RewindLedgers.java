@@ -92,7 +92,8 @@ final class RewindLedgers {
     }
 
     Optional<GroupDescription.Topic> topic(String name) {
-        return look instanceof GroupDescription.Seen seen ? Optional.ofNullable(seen.topics().get(name)) : Optional.empty();
+        return look instanceof GroupDescription.Seen seen ? Optional.ofNullable(seen.topics().get(name))
+                : Optional.empty();
     }
 
     /** The ledgers that a group has now for these topics, by the keys of the rewound group. */

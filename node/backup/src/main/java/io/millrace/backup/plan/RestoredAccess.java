@@ -242,7 +242,11 @@ record RestoredAccess(RestoreRequest request, RestoreSource source, Directory pr
         // What a replaced one loses is revoked, which takes the same option.
         Stream.concat(Stream.of(grantee), present.grantee(grantee.name()).stream())
                 .flatMap(
-                        each -> each.directGrants().grants().minus(author().rights().grants().grantable()).lines().stream())
+                        each -> each.directGrants()
+                                .grants()
+                                .minus(author().rights().grants().grantable())
+                                .lines()
+                                .stream())
                 .filter(line -> !line.isRevoke())
                 .findFirst()
                 .ifPresent(line -> {
@@ -253,8 +257,9 @@ record RestoredAccess(RestoreRequest request, RestoreSource source, Directory pr
 
     private static AccessEntity withId(AccessEntity entity, UUID id) {
         return switch (entity) {
-            case StoredUser e -> new StoredUser(id, e.name(), e.directGrants(), e.methods(), e.hosts(), e.defaultRoles(),
-                    e.defaultDatabase(), e.grantees(), e.settings());
+            case StoredUser e ->
+                new StoredUser(id, e.name(), e.directGrants(), e.methods(), e.hosts(), e.defaultRoles(),
+                        e.defaultDatabase(), e.grantees(), e.settings());
             case Role e -> new Role(id, e.name(), e.directGrants(), e.settings());
             case RowPolicy e -> new RowPolicy(id, e.name(), e.database(), e.table(), e.isRestrictive(), e.condition(),
                     e.definer(), e.to());

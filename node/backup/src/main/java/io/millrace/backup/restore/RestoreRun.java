@@ -88,7 +88,8 @@ final class RestoreRun {
     private final List<String> shards;
     private Set<UUID> held = Set.of();
 
-    RestoreRun(Services services, Restores.Request wanted, BackupReader reader, QueryContext context, BackupWatch watch) {
+    RestoreRun(Services services, Restores.Request wanted, BackupReader reader, QueryContext context,
+            BackupWatch watch) {
         this.services = services;
         this.storage = services.ofTables().storage();
         storage.rescue().requireOff();
@@ -133,7 +134,9 @@ final class RestoreRun {
         new LentCredentials(services.ofTables()).check(request.author(), plan.before(), plan.after());
         new LentAlters(services.ofTables()).check(request.author(), plan.before(), plan.after());
         if (refusals(plan.lines()).isEmpty()) {
-            plan = plan.withLines(new RunnableCheck(services.tables(), services.ofTables(), plan, request.author()).lines())
+            plan = plan
+                    .withLines(
+                            new RunnableCheck(services.tables(), services.ofTables(), plan, request.author()).lines())
                     .withLines(services.loader().check(plan, reader, settings));
         }
         return new Planned(plan, refusals(plan.lines()).isEmpty() ? Optional.of(planOffsets(plan)) : Optional.empty());

@@ -94,7 +94,8 @@ final class RowSurvey {
             }
         }
         amounts.values().removeIf(Map::isEmpty); // an empty replica must not hide the problem of another one
-        return new PresentRows.OfNode(storage.nodeName(), storage.macros().shard(), storage.replicas().diskRoom().freeBytes(),
+        return new PresentRows.OfNode(storage.nodeName(), storage.macros().shard(),
+                storage.replicas().diskRoom().freeBytes(),
                 amounts, problems);
     }
 

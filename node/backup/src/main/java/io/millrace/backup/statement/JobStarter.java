@@ -43,7 +43,8 @@ public record JobStarter(BackupJobs jobs, StorageServices storage) {
         return call.rows(answer);
     }
 
-    static BackupJob.Request wanted(BackupJob.Kind kind, JobSettings job, WrittenPlaces.Named named, BackupClause clause) {
+    static BackupJob.Request wanted(BackupJob.Kind kind, JobSettings job, WrittenPlaces.Named named,
+            BackupClause clause) {
         Map<String, String> shown = SecretText.shown(Settings.texts(clause.settings()));
         shown.remove(BackupClause.PASSWORD);
         shown.remove("id");

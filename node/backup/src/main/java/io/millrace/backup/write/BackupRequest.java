@@ -16,7 +16,8 @@ import java.util.function.BiFunction;
  * @param bytesPerSecond of all nodes together; 0 for no limit
  * @param partitionIds   empty for ALL
  */
-record BackupRequest(List<BackupElement> elements, BackupPlace place, Optional<BackupPlace> base, BackupSettings settings,
+record BackupRequest(List<BackupElement> elements, BackupPlace place, Optional<BackupPlace> base,
+        BackupSettings settings,
         long bytesPerSecond,
         BiFunction<TableEntry, PartitionChoice, Optional<String>> partitionIds, Principal author) {
     BackupNeeds needs() {

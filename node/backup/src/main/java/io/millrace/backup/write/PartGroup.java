@@ -67,7 +67,8 @@ record PartGroup(List<CutPart> parts) {
         String name = parts.size() == 1 ? names
                 : "parts/pack-"
                         + UUID.nameUUIDFromBytes(names.getBytes(StandardCharsets.UTF_8)).toString().replace("-", "");
-        return new FileRequest(cut, holder, name, parts.stream().map(part -> FileRequest.Wanted.of(part.fact())).toList(),
+        return new FileRequest(cut, holder, name,
+                parts.stream().map(part -> FileRequest.Wanted.of(part.fact())).toList(),
                 key);
     }
 }

@@ -180,7 +180,8 @@ final class BackupJobsTest {
 
     @Test
     void theFormatsStay() throws IOException {
-        BackupJob.Request wanted = new BackupJob.Request("1", Kind.BACKUP, "File('b')", "File('a')", Map.of("async", "1"));
+        BackupJob.Request wanted = new BackupJob.Request("1", Kind.BACKUP, "File('b')", "File('a')",
+                Map.of("async", "1"));
         BackupJob job = new BackupJob(new BackupJob.Start(wanted, "q", "u", "a", "a-1", 5), Status.BACKUP_CREATED, "p",
                 new BackupJob.Counts(new BackupJob.Amount(3, 30), new BackupJob.Amount(1, 10),
                         new BackupJob.Amount(2, 20)),

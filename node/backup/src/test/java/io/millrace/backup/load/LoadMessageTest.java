@@ -35,7 +35,8 @@ final class LoadMessageTest {
                 new LoadMessage.Offer(), new LoadMessage.Apply(), new LoadMessage.Read(1, 2),
                 new LoadMessage.Notice("text"),
                 new LoadMessage.Done(outcomes),
-                new LoadMessage.TokenGiven(new FenceToken("n1", 3), List.of(new JointCommit.Entries(new TablePath("/t/1"),
+                new LoadMessage.TokenGiven(new FenceToken("n1", 3), List.of(new JointCommit.Entries(
+                        new TablePath("/t/1"),
                         other,
                         Map.of("a", 4),
                         List.of(new LogEntry.PartsDropped("token", "r1", List.of(new PartId(5, 6)), "RESTORE"))))))) {

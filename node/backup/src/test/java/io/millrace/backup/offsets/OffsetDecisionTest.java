@@ -232,7 +232,8 @@ final class OffsetDecisionTest {
                         REWOUND, "NOTICE|events of default.queue does not exist"),
                 row("a new partition", plain().restore("t")
                         .kafka(new GroupDescription.Seen("cluster", Map.of("events",
-                                new GroupDescription.Topic("id", Map.of(0, new LogBounds(0, 150), 1, new LogBounds(0, 9)))),
+                                new GroupDescription.Topic("id",
+                                        Map.of(0, new LogBounds(0, 150), 1, new LogBounds(0, 9)))),
                                 Map.of(),
                                 List.of())),
                         REWOUND, "NOTICE|no position for events-1"),

@@ -192,7 +192,8 @@ final class RestoreScene implements PresentPositions {
         Catalog after = Catalogs.after(before.plus(saved.onlyTables(table -> unchanged.contains(table.name()))),
                 restoring.toArray(String[]::new));
         List<RestoredTable> tables = wishes.stream()
-                .map(wanted -> new RestoredTable(Catalogs.table(saved, wanted.saved()), Catalogs.table(after, wanted.name()),
+                .map(wanted -> new RestoredTable(Catalogs.table(saved, wanted.saved()),
+                        Catalogs.table(after, wanted.name()),
                         wanted.action(), before.entry(named(wanted.name())), !settings.isStructureOnly(),
                         wanted.partitions(), false))
                 .toList();

@@ -38,7 +38,8 @@ class RestoreMessagesTest {
                 Map.of(new UUID(0, 2), "not open"));
         GoldenFile.check("restore-question-v2.txt", RowSurvey.SERVICE.questions().encode(question));
         GoldenFile.check("restore-answer-v2.txt", RowSurvey.SERVICE.answers().encode(answer));
-        assertThat(RowSurvey.SERVICE.questions().decode(GoldenFile.read("restore-question-v2.txt"))).isEqualTo(question);
+        assertThat(RowSurvey.SERVICE.questions().decode(GoldenFile.read("restore-question-v2.txt")))
+                .isEqualTo(question);
         assertThat(RowSurvey.SERVICE.answers().decode(GoldenFile.read("restore-answer-v2.txt"))).isEqualTo(answer);
     }
 }

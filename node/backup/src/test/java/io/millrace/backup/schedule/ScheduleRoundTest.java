@@ -31,7 +31,7 @@ final class ScheduleRoundTest {
     private Instant now = Instant.parse("2026-01-05T10:20:00Z");
     private final StoredValue<ScheduleState> stored = ScheduleState.znode(
             WriterFence.open(new MemoryZooKeeper(() -> now).connect(), Ticker.SYSTEM, "n1",
-            "installation", "instance", Duration.ofSeconds(10)));
+                    "installation", "instance", Duration.ofSeconds(10)));
     private BackupSchedule schedule = schedule(2, Duration.ZERO);
     private BackupPlace folder = BUCKET;
     /** Whether each is finished, by name. */

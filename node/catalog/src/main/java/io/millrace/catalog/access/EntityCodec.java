@@ -56,7 +56,8 @@ public final class EntityCodec {
             @Stored(inline = true) DirectGrants directGrants, List<LoginMethod> methods, List<Host> hosts,
             NameSet defaultRoles, String defaultDatabase, NameSet grantees) {
         static UserForm of(StoredUser user) {
-            return new UserForm(user.id(), user.name(), user.settings(), user.directGrants(), user.methods(), user.hosts(),
+            return new UserForm(user.id(), user.name(), user.settings(), user.directGrants(), user.methods(),
+                    user.hosts(),
                     user.defaultRoles(), user.defaultDatabase(), user.grantees());
         }
 

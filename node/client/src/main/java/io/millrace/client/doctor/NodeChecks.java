@@ -97,7 +97,8 @@ final class NodeChecks {
             if (isFailing || failures >= LASTING_FAILURES) {
                 found.add(Finding.of(isFailing ? Level.FAIL : Level.WARN,
                         "Task " + row.path("name").asText() + " on " + row.path("node").asText() + " has failed "
-                                + Finding.count(failures, "time") + " in a row while " + row.path("purpose").asText() + ".",
+                                + Finding.count(failures, "time") + " in a row while " + row.path("purpose").asText()
+                                + ".",
                         row.path("last_exception").asText(),
                         isFailing ? "It tries again by itself. The node's log has the details." : ""));
             }

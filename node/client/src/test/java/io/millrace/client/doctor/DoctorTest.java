@@ -103,7 +103,8 @@ final class DoctorTest {
                         "consecutive_failures", 1, "last_exception", "a bug"),
                 row("state", "WAITING", "consecutive_failures", 9)));
         assertThat(levels(found)).containsExactly(Level.FAIL, Level.WARN);
-        assertThat(found.getFirst().text()).isEqualTo("Task rebalance on b has failed 1 time in a row while moving rows.");
+        assertThat(found.getFirst().text())
+                .isEqualTo("Task rebalance on b has failed 1 time in a row while moving rows.");
         assertThat(found.getFirst().remedy()).contains("a bug");
     }
 

@@ -25,7 +25,8 @@ public final class FrozenOffsets implements OffsetNote {
     private final StorageServices storage;
     private final Consumer<String> notices;
 
-    private FrozenOffsets(TableEntry table, List<TableEntry> feeders, LiveTables live, TableServices services, Consumer<String> notices) {
+    private FrozenOffsets(TableEntry table, List<TableEntry> feeders, LiveTables live, TableServices services,
+            Consumer<String> notices) {
         this.table = table;
         this.feeders = feeders;
         this.ledgers = new TableLedgers(live, services, feeders, List.of());
@@ -41,7 +42,8 @@ public final class FrozenOffsets implements OffsetNote {
     public static Optional<OffsetNote> of(TableEntry table, Catalog catalog, LiveTables live, TableServices services,
             Consumer<String> notices) {
         List<TableEntry> feeders = new FeedingTables(catalog).of(table);
-        return feeders.isEmpty() ? Optional.empty() : Optional.of(new FrozenOffsets(table, feeders, live, services, notices));
+        return feeders.isEmpty() ? Optional.empty()
+                : Optional.of(new FrozenOffsets(table, feeders, live, services, notices));
     }
 
     @Override

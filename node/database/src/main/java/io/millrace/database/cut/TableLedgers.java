@@ -58,7 +58,8 @@ final class TableLedgers {
     }
 
     static TableLedgers ofAll(LiveTables live, TableServices services, Catalog catalog, List<Shard> shards) {
-        return new TableLedgers(live, services, catalog.tables().filter(table -> table.kind() == TableKind.KAFKA).toList(),
+        return new TableLedgers(live, services,
+                catalog.tables().filter(table -> table.kind() == TableKind.KAFKA).toList(),
                 shards);
     }
 

@@ -19,7 +19,8 @@ record RefreshServices(LiveTables tables, TableServices services, CurrentCatalog
         Semaphore places, Counter successes, Counter failures) {
     private static final int MAX_RUNNING = 8;
 
-    static RefreshServices of(LiveTables tables, TableServices services, CurrentCatalog catalog, QueryResources resources, Meters meters) {
+    static RefreshServices of(LiveTables tables, TableServices services, CurrentCatalog catalog,
+            QueryResources resources, Meters meters) {
         return new RefreshServices(tables, services, catalog, resources, new Semaphore(MAX_RUNNING),
                 meters.counter("ClickHouseProfileEvents_RefreshableViewRefreshSuccess",
                         "Refreshes of views that this node has committed."),

@@ -37,7 +37,8 @@ public final class Refreshes implements AutoCloseable {
     private final List<Loop> loops = new ArrayList<>();
     private boolean isClosed;
 
-    public Refreshes(LiveTables tables, TableServices services, CurrentCatalog catalog, QueryResources resources, Meters meters) {
+    public Refreshes(LiveTables tables, TableServices services, CurrentCatalog catalog, QueryResources resources,
+            Meters meters) {
         this.shared = RefreshServices.of(tables, services, catalog, resources, meters);
         meters.gauge("ClickHouseMetrics_RefreshableViews", "Refreshable views.", tasks::size);
         meters.gauge("ClickHouseMetrics_RefreshingViews", "Refreshes that run on this node.",

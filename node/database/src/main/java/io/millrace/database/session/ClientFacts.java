@@ -6,7 +6,8 @@ import java.net.InetAddress;
 public record ClientFacts(Interface door, InetAddress address, String name, String osUser, String hostName,
         String userAgent, String quotaKey, String forwardedFor) {
     /** The node itself. */
-    public static final ClientFacts LOCAL = new ClientFacts(Interface.LOCAL, InetAddress.getLoopbackAddress(), "", "", "",
+    public static final ClientFacts LOCAL = new ClientFacts(Interface.LOCAL, InetAddress.getLoopbackAddress(), "", "",
+            "",
             "");
 
     /** The interface through which statements arrive. */
@@ -29,7 +30,8 @@ public record ClientFacts(Interface door, InetAddress address, String name, Stri
         return new ClientFacts(Interface.HTTP, address, "", "", "", userAgent);
     }
 
-    public ClientFacts(Interface door, InetAddress address, String name, String osUser, String hostName, String userAgent) {
+    public ClientFacts(Interface door, InetAddress address, String name, String osUser, String hostName,
+            String userAgent) {
         this(door, address, name, osUser, hostName, userAgent, "", "");
     }
 

@@ -61,7 +61,8 @@ public final class StatementRunner implements QueryService {
     private final Instant startedAt = Instant.now();
 
     public StatementRunner(Supplier<DatabaseConfig> config, StatementTasks tasks, CatalogHolder catalog,
-            LiveTables tables, RescueMode rescue, AsyncInserts asyncInserts, QueryResources resources, Activity activity,
+            LiveTables tables, RescueMode rescue, AsyncInserts asyncInserts, QueryResources resources,
+            Activity activity,
             AuditTrail audit, Meters meters) {
         this.config = config;
         this.tasks = tasks;

@@ -137,7 +137,8 @@ final class DiskTables {
         return policies;
     }
 
-    static RowTable warnings(NodeFacts node, StorageFacts storage, IdleLimits limits, Supplier<List<ShardWarning>> others) {
+    static RowTable warnings(NodeFacts node, StorageFacts storage, IdleLimits limits,
+            Supplier<List<ShardWarning>> others) {
         return new RowTable("warnings", WARNINGS, """
                 message String
                 message_format_string LowCardinality(String)

@@ -14,7 +14,8 @@ import java.util.UUID;
 
 /** What may be shown of a user, whether SQL or the configuration has made it. It has no password and no hash. */
 public record ListedUser(UUID id, String name, String storage, List<Login> logins, List<Host> hosts,
-        NameSet defaultRoles, String defaultDatabase, NameSet grantees, ProfileElements settings, DirectGrants directGrants) {
+        NameSet defaultRoles, String defaultDatabase, NameSet grantees, ProfileElements settings,
+        DirectGrants directGrants) {
     public ListedUser {
         logins = List.copyOf(logins);
         hosts = List.copyOf(hosts);

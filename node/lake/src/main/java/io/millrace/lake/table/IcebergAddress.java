@@ -85,7 +85,8 @@ final class IcebergAddress {
             throw arguments.unsupported("Only Parquet files are written. Leave the format out");
         }
         if (!keys.getOrDefault(IcebergArguments.COMPRESSION, "auto").matches("(?i)auto|none")) {
-            throw arguments.unsupported("Parquet files are not compressed as a whole. Leave the compression method out");
+            throw arguments
+                    .unsupported("Parquet files are not compressed as a whole. Leave the compression method out");
         }
         if (!IcebergSetting.ICEBERG_FORMAT_VERSION.isUsualIn(keys)) {
             throw arguments.unsupported("Only iceberg_format_version = 2 is written");
@@ -97,8 +98,9 @@ final class IcebergAddress {
         if (hasCatalog() && !IcebergSetting.STORAGE_CATALOG_TYPE.in(keys).equalsIgnoreCase("rest")) {
             throw arguments.unsupported("The only storage_catalog_type is 'rest'");
         }
-        Stream.of(IcebergArguments.CATALOG_HOSTS, IcebergArguments.CATALOG_SECRETS, List.of(IcebergSetting.STORAGE_WAREHOUSE,
-                IcebergSetting.STORAGE_AUTH_SCOPE, IcebergSetting.ICEBERG_TABLE_NAME))
+        Stream.of(IcebergArguments.CATALOG_HOSTS, IcebergArguments.CATALOG_SECRETS,
+                List.of(IcebergSetting.STORAGE_WAREHOUSE,
+                        IcebergSetting.STORAGE_AUTH_SCOPE, IcebergSetting.ICEBERG_TABLE_NAME))
                 .flatMap(List::stream)
                 .filter(setting -> !hasCatalog() && !setting.isUsualIn(keys))
                 .findFirst()

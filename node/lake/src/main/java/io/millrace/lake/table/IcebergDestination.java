@@ -179,6 +179,7 @@ public final class IcebergDestination implements OutboxDestination, LakeSender.T
 
     @Override
     public OutboxStatus.OfLake details() {
-        return new OutboxStatus.OfLake(rules.maxOutboxParts(), rules.maxBytes(), Objects.requireNonNull(lastCommit.get()));
+        return new OutboxStatus.OfLake(rules.maxOutboxParts(), rules.maxBytes(),
+                Objects.requireNonNull(lastCommit.get()));
     }
 }

@@ -78,7 +78,8 @@ final class OwnShares {
         waiting.keySet().retainAll(consumed);
         if (histories.size() > consumed.size()) {
             Set<UUID> existing = node.catalog().tables().map(TableEntry::uuid).collect(Collectors.toSet());
-            histories.entrySet().removeIf(each -> !existing.contains(each.getKey()) || each.getValue().hasExpired(nowMs));
+            histories.entrySet()
+                    .removeIf(each -> !existing.contains(each.getKey()) || each.getValue().hasExpired(nowMs));
         }
     }
 

@@ -80,7 +80,8 @@ final class TransientKafkaTable {
                 overrides.add(setting);
             }
         });
-        return of(name, Stream.concat(Stream.of(named), overrides.stream().map(TransientKafkaTable::pair)), blanks, services);
+        return of(name, Stream.concat(Stream.of(named), overrides.stream().map(TransientKafkaTable::pair)), blanks,
+                services);
     }
 
     private static Expression pair(Setting setting) {

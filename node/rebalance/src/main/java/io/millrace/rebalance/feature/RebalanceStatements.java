@@ -35,7 +35,8 @@ record RebalanceStatements(Rebalancer rebalancer) {
         OptionalLong rate = settings.containsKey(RebalanceClause.RATE)
                 ? OptionalLong.of(rateOf(settings.get(RebalanceClause.RATE)))
                 : OptionalLong.empty();
-        Rebalancer.Request wanted = new Rebalancer.Request(Set.copyOf(clause.removedShards()), Set.copyOf(clause.keptShards()),
+        Rebalancer.Request wanted = new Rebalancer.Request(Set.copyOf(clause.removedShards()),
+                Set.copyOf(clause.keptShards()),
                 clause.tables().stream().map(call::fullName).toList());
         String dryRun = settings.getOrDefault(RebalanceClause.DRY_RUN, "0");
         if (SettingType.BOOL.canonical(RebalanceClause.DRY_RUN, dryRun).equals("1")) {
@@ -55,7 +56,8 @@ record RebalanceStatements(Rebalancer rebalancer) {
     private static long rateOf(String text) {
         long rate = Long.parseUnsignedLong(SettingType.UINT64.canonical(RebalanceClause.RATE, text));
         if (rate < 0) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, RebalanceClause.RATE + " is " + text + "; give 0 for no limit");
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    RebalanceClause.RATE + " is " + text + "; give 0 for no limit");
         }
         return rate;
     }

@@ -220,7 +220,8 @@ final class ClusterSurvey {
     static Map<String, SlotCounts> countSlots(WorkCalls calls, List<Shard> shards, UUID table, Placement placement,
             MoveWatch watch) {
         List<SlotCounts> answers = calls.askEach(shards.stream().map(calls::replicaOf).toList(),
-                new RebalanceMessages.CountSlots(table, placement.key(), placement.slotCount()), SlotCounts.class, watch);
+                new RebalanceMessages.CountSlots(table, placement.key(), placement.slotCount()), SlotCounts.class,
+                watch);
         Map<String, SlotCounts> byShard = new LinkedHashMap<>();
         shards.forEach(shard -> byShard.put(shard.name(), answers.get(byShard.size())));
         return byShard;

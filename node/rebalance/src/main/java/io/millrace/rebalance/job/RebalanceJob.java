@@ -35,7 +35,8 @@ public record RebalanceJob(String id, State state, long startedAtMs, long bytesP
      * @param removed    the shards that are out of the cluster now
      */
     public record Progress(String runner, @Stored("moves") int moveCount, long movedBytes, long sentBytes,
-            long leftBytes, String activity, String waitingFor, List<RefusedTable> refusals, List<RemovedShard> removed) {
+            long leftBytes, String activity, String waitingFor, List<RefusedTable> refusals,
+            List<RemovedShard> removed) {
         static final Progress NONE = new Progress("", 0, 0, 0, 0, "", "", List.of(), List.of());
 
         public Progress {

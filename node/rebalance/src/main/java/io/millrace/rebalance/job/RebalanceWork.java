@@ -77,7 +77,8 @@ public record RebalanceWork(LiveTables tables, TableServices services, Supplier<
                 case RebalanceMessages.CountSlots request -> count(request, call.raw());
                 case RebalanceMessages.Move(MoveRequest request) -> move(request, call);
                 case RebalanceMessages.Seal _ -> seal();
-                case RebalanceMessages.Proceed _ -> throw new CorruptionException("a call cannot begin with " + question);
+                case RebalanceMessages.Proceed _ ->
+                    throw new CorruptionException("a call cannot begin with " + question);
             });
         } catch (UnknownOutcomeException | ConflictException e) {
             throw new RetriableException(String.valueOf(e.getMessage()), e); // the runner plans anew from what is there

@@ -242,7 +242,8 @@ public final class Rebalancer implements AutoCloseable {
 
     private boolean isRunner() {
         return !loop.isStopping() && loop
-                .holdsLease(() -> new Leases(context.znodes(), context.ephemerals()).contend(LEASE, storage.nodeName()));
+                .holdsLease(
+                        () -> new Leases(context.znodes(), context.ephemerals()).contend(LEASE, storage.nodeName()));
     }
 
     @Override

@@ -38,8 +38,9 @@ final class RebalanceRunTest {
     private static final int PIECES = 10;
 
     private final ManualTicker ticker = new ManualTicker();
-    private final JobZnode znode = new JobZnode(WriterFence.open(new MemoryZooKeeper(() -> Instant.EPOCH).connect(), ticker, "n1",
-            "installation", "instance", Duration.ofSeconds(10)));
+    private final JobZnode znode = new JobZnode(
+            WriterFence.open(new MemoryZooKeeper(() -> Instant.EPOCH).connect(), ticker, "n1",
+                    "installation", "instance", Duration.ofSeconds(10)));
     private final List<ShardRoom> shards = new ArrayList<>(
             List.of(RebalancePlannerTest.shard("1", 1, false), RebalancePlannerTest.shard("2", 1, false)));
     /** By table and shard. */
@@ -212,7 +213,8 @@ final class RebalanceRunTest {
                 new RebalanceMessages.CountSlots(table, "k", Placement.USUAL_SLOTS), new RebalanceMessages.Seal(),
                 new RebalanceMessages.Proceed()));
         String answers = linesOf(RebalanceMessages.SERVICE.answers(), List.of(
-                new RebalanceMessages.Survey(1, 2, Map.of(table, new TableShare(3, 4, 5, 6, true)), Map.of(table, "no")),
+                new RebalanceMessages.Survey(1, 2, Map.of(table, new TableShare(3, 4, 5, 6, true)),
+                        Map.of(table, "no")),
                 new RebalanceMessages.SlotCounts(Map.of(3, 9L), false), new RebalanceMessages.Sent(1),
                 new RebalanceMessages.Moved(2), new RebalanceMessages.Sealed()));
         GoldenFile.check("rebalance-calls-2.txt", (questions + answers).getBytes(StandardCharsets.UTF_8));

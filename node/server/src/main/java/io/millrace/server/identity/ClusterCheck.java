@@ -42,7 +42,8 @@ public final class ClusterCheck implements Runnable {
     private volatile Supplier<Collection<TableReplica>> replicas = List::of;
 
     /** @param zooKeeper its servers and root, for messages */
-    public ClusterCheck(Znodes znodes, WriterFence fence, ClusterMemory memory, RollbackDetector witness, Catalog onDisk,
+    public ClusterCheck(Znodes znodes, WriterFence fence, ClusterMemory memory, RollbackDetector witness,
+            Catalog onDisk,
             Macros macros,
             String zooKeeper) {
         this.znodes = znodes;

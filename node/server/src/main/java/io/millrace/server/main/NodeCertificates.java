@@ -44,10 +44,11 @@ final class NodeCertificates implements AutoCloseable {
         this.server = server;
         this.client = client;
         List<TlsFiles> files = Stream.of(server, client).flatMap(Optional::stream).toList();
-        this.renewal = files.isEmpty() ? Optional.empty() : Optional.of(loops
-                .create(LoopSpec.of("tls-renewal", "checking for new certificates", OnFailure.RETRY, PAUSE),
-                        _ -> files.forEach(TlsFiles::look))
-                .start());
+        this.renewal = files.isEmpty() ? Optional.empty()
+                : Optional.of(loops
+                        .create(LoopSpec.of("tls-renewal", "checking for new certificates", OnFailure.RETRY, PAUSE),
+                                _ -> files.forEach(TlsFiles::look))
+                        .start());
     }
 
     /** @throws ConfigException when one is missing or cannot be used; says what to do */

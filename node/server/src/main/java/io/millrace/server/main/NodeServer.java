@@ -158,7 +158,8 @@ final class NodeServer implements AutoCloseable {
             NodeWiring.Endpoints endpoints = new NodeWiring.Endpoints(authentication, sqlPorts, queries, armed);
             NodeRuns runs = new NodeRuns(inForce, meters, readiness, queries);
             Consumer<StartedComponents> run = pieces -> new NodeWiring(new Startup(inForce, inForce.get(), store,
-                    certificates, meters, failpoints, readiness, end, pieces, runs, audit, loops), endpoints, schemas, features)
+                    certificates, meters, failpoints, readiness, end, pieces, runs, audit, loops), endpoints, schemas,
+                    features)
                     .start(servers, installationId, initial);
             return new NodeServer(inForce, readiness, http, tcp, started, runs, Thread.ofPlatform()
                     .daemon()

@@ -186,7 +186,8 @@ final class NodeWiring {
         ShardChanges changes = new ShardChanges(
                 new AlterParts(targets, tables, parts.retention,
                         new PartitionMoves(targets, new Partitions(storage.context()), parts.services)),
-                new LoggedDdl(catalog, opened.ddl(), tables, parts.services, inserts, inForce, parts.registry.ddlHooks()));
+                new LoggedDdl(catalog, opened.ddl(), tables, parts.services, inserts, inForce,
+                        parts.registry.ddlHooks()));
         start.keep(parts.orders)
                 .start(new OnClusterExecution(changes, parts.resources, parts.position::appliedIndex),
                         opened.applier()::wake);

@@ -47,7 +47,8 @@ record StorageWiring(ReplicaContext context, Replicas replicas, TransferPorts tr
                 Threads.PLATFORM, Ticker.SYSTEM);
         NodeCalls rescueCalls = new NodeCalls(cluster.fence.node(),
                 start.keep(
-                        new CallClient(RescueAcceptor.CLUSTER, TransferPorts.guard(start.inForce(), start.certificates()))),
+                        new CallClient(RescueAcceptor.CLUSTER,
+                                TransferPorts.guard(start.inForce(), start.certificates()))),
                 Threads.PLATFORM, Ticker.SYSTEM);
         RescueAcceptor rescue = new RescueAcceptor(
                 key -> key.equals(cluster.fence.installationId()) || cluster.check.hasTable(key), rescueCalls);

@@ -242,7 +242,8 @@ final class TableWiring {
         // The applier discards abandoned restores through the log that it applies.
         CompletableFuture<StagingLog> staging = new CompletableFuture<>();
         DdlApplier.Hooks hooks = new DdlApplier.Hooks(asyncInserts::change,
-                last -> cluster.known.remember(new ClusterMemory.KnownStatement(last.index(), last.statement().token())),
+                last -> cluster.known
+                        .remember(new ClusterMemory.KnownStatement(last.index(), last.statement().token())),
                 () -> {
                     cluster.check.judgeTables();
                     topologies.enter(); // consumers wait for this
@@ -287,13 +288,15 @@ final class TableWiring {
         ReplicaContext context = storage.context();
         DdlTruncation truncation = new DdlTruncation(cluster.znodes, cluster.fence,
                 config.test().maintenance().keptEntries());
-        cluster.unlessRescued(() -> new LogMaintenance(replicas, context, new Leases(cluster.znodes, cluster.ephemerals),
-                config.macros().getOrDefault("shard", ""), config.test().maintenance(), () -> {
-                    ddl.freeExpired(Instant.now());
-                    truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
-                    refreshes.sweep();
-                    orders.sweep();
-                })).ifPresent(start::keep);
+        cluster.unlessRescued(
+                () -> new LogMaintenance(replicas, context, new Leases(cluster.znodes, cluster.ephemerals),
+                        config.macros().getOrDefault("shard", ""), config.test().maintenance(), () -> {
+                            ddl.freeExpired(Instant.now());
+                            truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
+                            refreshes.sweep();
+                            orders.sweep();
+                        }))
+                .ifPresent(start::keep);
         start.keep(new Scrub(replicas, context, ScrubLimits.DEFAULT));
         start.keep(new LostPartRepair(context, replicas, storage.merges(), live.inserts().replay(),
                 storage.mergeLimits().repairAfter(),

@@ -42,7 +42,7 @@ final class RebalanceService extends RebalancerGrpc.RebalancerImplBase {
     @Override
     public void listRebalancePlan(ListRebalancePlanRequest request,
             StreamObserver<ListRebalancePlanResponse> observer) {
-        AdminService.answer("ListRebalancePlan", observer, 
+        AdminService.answer("ListRebalancePlan", observer,
                 () -> plan(rebalancer.plan(wanted(request.getScope()), () -> {})));
     }
 

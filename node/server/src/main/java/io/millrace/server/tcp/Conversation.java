@@ -72,7 +72,8 @@ final class Conversation implements Runnable {
         // step 1
         ClientHello hello = ClientHello.read(in);
         tooSlow.cancel(false);
-        ClientFacts client = new ClientFacts(ClientFacts.Interface.TCP, socket.clientAddress(), hello.clientName(), "", "",
+        ClientFacts client = new ClientFacts(ClientFacts.Interface.TCP, socket.clientAddress(), hello.clientName(), "",
+                "",
                 "");
         Verdict.Known user = admit(
                 services.authentication().logIn(hello.offer(socket.certificate()), client, () -> {}));

@@ -13,5 +13,6 @@ import java.util.function.Function;
  * @param topology its text, if any node has a copy
  * @param tree     for the cluster's next id
  */
-record ClusterRecoveryPlan(List<TopologyNode> seats, Optional<String> topology, List<String> lines, List<String> warnings,
+record ClusterRecoveryPlan(List<TopologyNode> seats, Optional<String> topology, List<String> lines,
+        List<String> warnings,
         Function<String, NewTree> tree) {}

@@ -63,7 +63,8 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
                 List.of(), nextId -> {
                     NewTree tree = NewTree.copyOf(old, nextId);
                     tree.put(ClusterSuccessor.path(clusterId),
-                            new ClusterSuccessor(clusterId, nextId, ClusterSuccessor.Kind.MOVED, -1, names(), List.of()).encode());
+                            new ClusterSuccessor(clusterId, nextId, ClusterSuccessor.Kind.MOVED, -1, names(), List.of())
+                                    .encode());
                     return tree;
                 });
     }
@@ -150,7 +151,8 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
                 .collect(Collectors.toSet());
         Map<UUID, Map<String, Map<String, String>>> replicas = new HashMap<>();
         return new ClusterRecoveryPlan(seats, topology, lines, warnings, nextId -> new RecoveredTree(
-                new ClusterSuccessor(clusterId, nextId, isOutdated ? ClusterSuccessor.Kind.OUTDATED : ClusterSuccessor.Kind.EMPTIED,
+                new ClusterSuccessor(clusterId, nextId,
+                        isOutdated ? ClusterSuccessor.Kind.OUTDATED : ClusterSuccessor.Kind.EMPTIED,
                         catalog.ddlIndex(), names(), List.copyOf(plan.forkedNodes())),
                 furthest.report().formerIds(), plan,
                 CatalogSnapshot.of(catalog.with(rights.directory()).at(lastIndex + 1)), seats, witness)
@@ -194,7 +196,8 @@ record ClusterRecoveryPlanner(MemberCalls memberCalls, String clusterId) {
                 .flatMap(mirror -> mirror.nodes().stream())
                 .flatMap(node -> node.lastSeen().stream())
                 .forEach(
-                        seen -> seats.put(seen.name(), new TopologyNode(seen.name(), seen.shard(), seen.installationId())));
+                        seen -> seats.put(seen.name(),
+                                new TopologyNode(seen.name(), seen.shard(), seen.installationId())));
         topology.map(TopologyNode::in).orElse(List.of()).forEach(seat -> seats.put(seat.node(), seat));
         Set<String> disks = memberCalls.members()
                 .stream()

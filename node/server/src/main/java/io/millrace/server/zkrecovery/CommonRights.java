@@ -45,7 +45,8 @@ record CommonRights(Directory directory, List<String> withdrawn) {
     }
 
     private static Stream<String> giveBack(Grantee before, DirectGrants after) {
-        Stream<String> grants = GrantListing.statements(before.directGrants().grants().minus(after.grants()), before.name())
+        Stream<String> grants = GrantListing
+                .statements(before.directGrants().grants().minus(after.grants()), before.name())
                 .stream()
                 .map(SqlText::format);
         return Stream.concat(grants, before.directGrants()

@@ -28,7 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class RestoreReplica implements StatementTask<Statement.SystemCommand> {
     public static final Set<SystemAction> ACTIONS = Set.of(SystemAction.RESTORE_REPLICA,
             SystemAction.RESTORE_DATABASE_REPLICA);
-    private static final ZkRecoveryRequest ALL_NODES = new ZkRecoveryRequest(true, List.of(), Set.of(), Optional.empty());
+    private static final ZkRecoveryRequest ALL_NODES = new ZkRecoveryRequest(true, List.of(), Set.of(),
+            Optional.empty());
     /** How long to wait for a recovery that another statement has begun. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 

@@ -25,7 +25,8 @@ import java.util.function.Supplier;
  */
 public record ZkRecoveryNode(NodeConfig config, ZooKeeperConfig zooKeeper, Znodes session, WriterFence fence,
         PartStore store, ClusterMemory memory,
-        Supplier<Catalog> catalog, LiveTables tables, Replicas replicas, Optional<List<String>> adopted, Supplier<List<String>> notReady,
+        Supplier<Catalog> catalog, LiveTables tables, Replicas replicas, Optional<List<String>> adopted,
+        Supplier<List<String>> notReady,
         NodeRestart restart,
         Failpoints failpoints) {
 

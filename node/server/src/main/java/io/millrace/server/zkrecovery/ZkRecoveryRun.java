@@ -97,7 +97,8 @@ final class ZkRecoveryRun {
     private Outcome sound() {
         if (node.adopted().isPresent() || memberCalls.members()
                 .stream()
-                .anyMatch(member -> !ClusterSuccessor.between(znodes, member.report().clusterId(), clusterId).isEmpty())) {
+                .anyMatch(member -> !ClusterSuccessor.between(znodes, member.report().clusterId(), clusterId)
+                        .isEmpty())) {
             return Outcome.REBUILT_BEFORE;
         }
         if (request.from().isPresent()) {

@@ -46,7 +46,8 @@ final class DocumentedStepsTest {
             new Protocol("tail", "replication/storage/src/main/java/io/millrace/storage/store",
                     "Steps of taking in a tail"),
             new Protocol("sweep", "replication/storage/src/main/java/io/millrace/storage/sweep", "Steps"),
-            new Protocol("drop", "replication/storage/src/main/java/io/millrace/storage/mergescheduler", "Steps of a drop"),
+            new Protocol("drop", "replication/storage/src/main/java/io/millrace/storage/mergescheduler",
+                    "Steps of a drop"),
             new Protocol("mutate", "replication/storage/src/main/java/io/millrace/storage/mergescheduler",
                     "Steps of a mutation"),
             new Protocol("recover", "replication/storage/src/main/java/io/millrace/storage/partrepair", "Steps"),
@@ -102,7 +103,8 @@ final class DocumentedStepsTest {
     /** Packages with numbered steps that are not interrupted step by step, with the reason. */
     private static final Map<String, String> WHOLE = Map.ofEntries(
             Map.entry("coordination/ephemeral", "a round is a look and one write, and no decision rests on it"),
-            Map.entry("node/rebalance/job", "each round plans anew from what is there, and its moves have the failpoints"),
+            Map.entry("node/rebalance/job",
+                    "each round plans anew from what is there, and its moves have the failpoints"),
             Map.entry("node/pipelines/state", "it only reads, and its history is in memory"),
             Map.entry("node/file", "a start undoes what any step has left, and NodeFilesTest makes each such state"),
             Map.entry("node/lake/api", "each step is one write, and IcebergTableTest fails between them"),

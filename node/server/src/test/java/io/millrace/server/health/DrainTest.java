@@ -16,7 +16,8 @@ final class DrainTest {
     void aFailureIsShownAndTheDrainCanStillBeUndone() throws InterruptedException {
         try (Drain drain = new Drain("n1")) {
             // Without tables, the first step fails.
-            drain.opened(new Drain.Work(null, null, null, null, null, null, null, NodeCalls.alone("n1"), null, null, null));
+            drain.opened(
+                    new Drain.Work(null, null, null, null, null, null, null, NodeCalls.alone("n1"), null, null, null));
 
             drain.start();
             await(drain, status -> status.toString().contains("NullPointerException"));

@@ -36,7 +36,8 @@ final class PasswordThrottleTest {
         for (Thread thread : threads) {
             assertThat(thread.join(Duration.ofMinutes(1))).isTrue();
         }
-        assertThat(served).hasSize(PasswordThrottle.MAX_WAITING).startsWith("from elsewhere", "guessed", "another name");
+        assertThat(served).hasSize(PasswordThrottle.MAX_WAITING)
+                .startsWith("from elsewhere", "guessed", "another name");
         assertThat(refused).hasSize(3).containsOnly(ErrorCode.TOO_MANY_SIMULTANEOUS_QUERIES);
     }
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A node runs without each feature, and refuses only what that feature does. */
 final class FeaturesIT {
     private static final Map<Class<? extends Feature>, String> USES = Map.of(BackupFeature.class,
-            "BACKUP TABLE t TO File('b')", LakeFeature.class, "CREATE TABLE lake (x Int64) ENGINE = IcebergLocal('lake')",
+            "BACKUP TABLE t TO File('b')", LakeFeature.class,
+            "CREATE TABLE lake (x Int64) ENGINE = IcebergLocal('lake')",
             PipelinesFeature.class, "SELECT * FROM system.pipelines", RebalanceFeature.class,
             "SELECT * FROM system.rebalance");
     private static final String TABLE = "CREATE TABLE t ENGINE = MergeTree ORDER BY x AS SELECT toInt64(number) AS x FROM numbers(5)";
@@ -44,8 +45,10 @@ final class FeaturesIT {
                     assertThat(answer).as(use.getValue()).doesNotStartWith("Code: ");
                 }
             }
-            node.await("SELECT count() FROM system.background_tasks WHERE name IN ('ttl', 'meter-history', 'store-watch')"
-                    + " AND runs > 0 AND last_success_time > now() - 600 AND last_exception = ''", "3");
+            node.await(
+                    "SELECT count() FROM system.background_tasks WHERE name IN ('ttl', 'meter-history', 'store-watch')"
+                            + " AND runs > 0 AND last_success_time > now() - 600 AND last_exception = ''",
+                    "3");
             assertThat(node.ask("SELECT count() FROM system.background_tasks WHERE name = 'rebalance'"))
                     .isEqualTo(left == RebalanceFeature.class ? "0" : "1");
         }
@@ -55,7 +58,8 @@ final class FeaturesIT {
     void aLakeWaitsOnANodeWithoutItsEngineAndLosesNothing() throws Exception {
         Path data = dir.resolve("n1");
         try (TestNode node = TestNode.alone(data, "")) {
-            node.run("CREATE TABLE lake (x Int64) ENGINE = IcebergLocal('lake') SETTINGS iceberg_commit_interval_ms = 3600000",
+            node.run(
+                    "CREATE TABLE lake (x Int64) ENGINE = IcebergLocal('lake') SETTINGS iceberg_commit_interval_ms = 3600000",
                     "CREATE TABLE source (x Int64) ENGINE = Null",
                     "CREATE MATERIALIZED VIEW v TO lake AS SELECT x FROM source");
         }

@@ -78,7 +78,8 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** @param parameters of the URL, as {@code name=value&…} */
-    public HttpResponse<String> send(String parameters, HttpRequest.Builder request) throws IOException, InterruptedException {
+    public HttpResponse<String> send(String parameters, HttpRequest.Builder request)
+            throws IOException, InterruptedException {
         return client.send(request.uri(URI.create("http://127.0.0.1:" + port + "/?" + parameters))
                 .timeout(TIMEOUT)
                 .build(), BodyHandlers.ofString());

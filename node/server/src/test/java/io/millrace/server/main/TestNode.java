@@ -41,7 +41,8 @@ public final class TestNode implements AutoCloseable {
         this.name = name;
         Path config = configure(keys);
         ConfigInForce inForce = new ConfigInForce(() -> ConfigFiles.load(config));
-        server = NodeServer.start(inForce, List.of(), NodeFeatures.all(inForce).stream().filter(isWanted).toList(), end);
+        server = NodeServer.start(inForce, List.of(), NodeFeatures.all(inForce).stream().filter(isWanted).toList(),
+                end);
         client = HttpClient.newHttpClient();
     }
 

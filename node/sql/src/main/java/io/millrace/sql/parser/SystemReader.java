@@ -109,7 +109,8 @@ final class SystemReader {
     private SystemCommand rebalance(SystemAction action) {
         String cluster = skip("ON", "CLUSTER") ? word(rebalanceOperand(NAME)) : null;
         RebalanceClause clause = action == SystemAction.STOP_SHARD_REBALANCE ? null
-                : new RebalanceClause(listAfter(this::rebalancedTable, "TABLE"), listAfter(this::shard, "REMOVE", "SHARD"),
+                : new RebalanceClause(listAfter(this::rebalancedTable, "TABLE"),
+                        listAfter(this::shard, "REMOVE", "SHARD"),
                         listAfter(this::shard, "KEEP", "SHARD"), List.of());
         if (next < tokens.size()) {
             throw badRebalance();

@@ -19,7 +19,8 @@ final class SystemRebalanceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SYSTEM START SHARD REBALANCE", "SYSTEM STOP SHARD REBALANCE", "SYSTEM STOP SHARD REBALANCE ON CLUSTER c",
+    @ValueSource(strings = {"SYSTEM START SHARD REBALANCE", "SYSTEM STOP SHARD REBALANCE",
+        "SYSTEM STOP SHARD REBALANCE ON CLUSTER c",
         "SYSTEM START SHARD REBALANCE ON CLUSTER c TABLE a, db.b REMOVE SHARD '01', '02' KEEP SHARD '03'",
         "SYSTEM START SHARD REBALANCE TABLE t SETTINGS max_bytes_per_second = 5, dry_run = 1",
         "SYSTEM START SHARD REBALANCE SETTINGS dry_run = 1"})
@@ -35,8 +36,10 @@ final class SystemRebalanceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SYSTEM STOP SHARD REBALANCE TABLE t", "SYSTEM START SHARD REBALANCE t", "SYSTEM START SHARD REBALANCE TABLE",
-        "SYSTEM START SHARD REBALANCE TABLE t,", "SYSTEM START SHARD REBALANCE REMOVE SHARD 1", "SYSTEM START SHARD REBALANCE KEEP '1'"})
+    @ValueSource(strings = {"SYSTEM STOP SHARD REBALANCE TABLE t", "SYSTEM START SHARD REBALANCE t",
+        "SYSTEM START SHARD REBALANCE TABLE",
+        "SYSTEM START SHARD REBALANCE TABLE t,", "SYSTEM START SHARD REBALANCE REMOVE SHARD 1",
+        "SYSTEM START SHARD REBALANCE KEEP '1'"})
     void aMistakeShowsTheSyntax(String text) {
         assertThatThrownBy(() -> SqlParser.parse(text)).hasMessageContaining("[REMOVE SHARD 'name', ...]");
     }

@@ -102,7 +102,8 @@ public final class FanOut<Q, A> implements AutoCloseable {
             for (String node : waiting) {
                 answerOf(node, round, takesAsProgress).ifPresent(answer -> answers.put(node, answer));
                 if (isLate && !answers.containsKey(node) && calls.containsKey(node)) {
-                    fail(node, new PeerLostException("node " + node + " did not answer in time", new TimeoutException()));
+                    fail(node,
+                            new PeerLostException("node " + node + " did not answer in time", new TimeoutException()));
                 }
             }
             waiting.removeIf(node -> answers.containsKey(node) || !calls.containsKey(node));

@@ -36,7 +36,8 @@ public final class ColdDisks implements AutoCloseable {
     /** A disk that is not configured is always unreachable, and says why. The tails of its parts can still be read. */
     public ColdDisk named(String name) {
         return find(name).orElseGet(() -> absent.computeIfAbsent(name, _ -> new ColdDisk(name, Optional.empty(),
-                Optional.empty(), ColdTimeouts.USUAL, ColdMemory.ofHeap(), Meters.NONE, Threads.PLATFORM, Ticker.SYSTEM)));
+                Optional.empty(), ColdTimeouts.USUAL, ColdMemory.ofHeap(), Meters.NONE, Threads.PLATFORM,
+                Ticker.SYSTEM)));
     }
 
     /** Registers the disks' state. Their activity is counted in the meters that each was opened with. */

@@ -11,7 +11,8 @@ import java.time.Duration;
  * @param glance        how soon a waiting thread notices that its statement is cancelled, or that the disk is unreachable
  */
 record ColdTimeouts(Duration firstSilence, Duration secondSilence, Duration probePause, Duration glance) {
-    static final ColdTimeouts USUAL = new ColdTimeouts(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(1),
+    static final ColdTimeouts USUAL = new ColdTimeouts(Duration.ofSeconds(5), Duration.ofSeconds(15),
+            Duration.ofSeconds(1),
             Duration.ofMillis(50));
 
     /** A little more than both tries and the probe. */

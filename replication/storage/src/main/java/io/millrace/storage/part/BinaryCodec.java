@@ -125,7 +125,8 @@ public final class BinaryCodec<T> implements Codec<T> {
             case TypeShape.Scalar.DOUBLE -> Double.longBitsToDouble(in.i64());
             case TypeShape.Scalar.BYTES -> in.sized();
             case TypeShape.Converted converted -> converted.fromStored().apply(read(converted.stored(), in));
-            case TypeShape.OptionalOf optional -> in.u8() == 0 ? Optional.empty() : Optional.of(read(optional.present(), in));
+            case TypeShape.OptionalOf optional ->
+                in.u8() == 0 ? Optional.empty() : Optional.of(read(optional.present(), in));
             case TypeShape.OneOf oneOf -> read((hasTags(oneOf) ? oneOf.find(TypeShape.Variant::tag, in.u8())
                     : oneOf.find(TypeShape.Variant::name, in.text())).shape(), in);
             case TypeShape.RecordOf record -> {

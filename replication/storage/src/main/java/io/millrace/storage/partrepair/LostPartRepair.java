@@ -51,8 +51,10 @@ public final class LostPartRepair implements AutoCloseable {
                         "Parts that this node has read from Kafka again, because no replica had them."));
         this.replicas = replicas;
         this.merges = merges;
-        this.loop = node.loops().create(LoopSpec.of("recovery", "recovering parts", OnFailure.STOP_NODE, INTERVAL),
-                this::doRound).start();
+        this.loop = node.loops()
+                .create(LoopSpec.of("recovery", "recovering parts", OnFailure.STOP_NODE, INTERVAL),
+                        this::doRound)
+                .start();
     }
 
     private void doRound(Loop running) {

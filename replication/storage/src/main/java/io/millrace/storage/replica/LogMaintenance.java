@@ -50,15 +50,18 @@ public final class LogMaintenance implements AutoCloseable {
      * @param shard of this node: the lease owner maintains the tables that it has replicas of, so each shard has a lease of its own
      * @param clusterMaintenance maintenance that belongs to no table; may fail as that of a table does, and several nodes may do it at once
      */
-    public LogMaintenance(Replicas replicas, ReplicaContext context, Leases leases, String shard, MaintenanceLimits limits,
+    public LogMaintenance(Replicas replicas, ReplicaContext context, Leases leases, String shard,
+            MaintenanceLimits limits,
             Runnable clusterMaintenance) {
         this.limits = limits;
         this.clusterMaintenance = clusterMaintenance;
         this.replicas = replicas;
         this.context = context;
         this.lease = leases.contend(shard.isEmpty() ? LEASE : LEASE + "-" + shard, context.fence().node());
-        this.loop = context.loops().create(LoopSpec.of("chores", "doing chores", OnFailure.STOP_NODE, limits.interval()),
-                _ -> doRound()).start();
+        this.loop = context.loops()
+                .create(LoopSpec.of("chores", "doing chores", OnFailure.STOP_NODE, limits.interval()),
+                        _ -> doRound())
+                .start();
     }
 
     private void doRound() {

@@ -34,8 +34,10 @@ public final class Scrub implements AutoCloseable {
         this.replicas = replicas;
         this.context = context;
         this.limits = limits;
-        this.loop = context.loops().create(LoopSpec.of("scrub", "checking parts", OnFailure.STOP_NODE, limits.interval()),
-                this::checkSome).start();
+        this.loop = context.loops()
+                .create(LoopSpec.of("scrub", "checking parts", OnFailure.STOP_NODE, limits.interval()),
+                        this::checkSome)
+                .start();
     }
 
     /** The parts after the last one, until the round's bytes are read or a pass is done. */

@@ -80,7 +80,11 @@ public final class Participants implements HeldParts {
 
     @Override
     public List<TargetCommit> targets() {
-        return holders.values().stream().flatMap(each -> each.held().stream()).map(ShardCommitMessage.Held::target).toList();
+        return holders.values()
+                .stream()
+                .flatMap(each -> each.held().stream())
+                .map(ShardCommitMessage.Held::target)
+                .toList();
     }
 
     @Override

@@ -47,9 +47,11 @@ public final class Tiers implements AutoCloseable {
         this.merges = merges;
         this.policies = policies;
         this.moves = new DiskMoves(context, policies.maxBytesPerSecond(), meters);
-        this.loop = context.loops().create(
-                LoopSpec.of("move", "moving parts to another disk", OnFailure.STOP_NODE, INTERVAL).startingAtOnce(),
-                running -> running.pauseFor(doWork() ? Duration.ZERO : INTERVAL));
+        this.loop = context.loops()
+                .create(
+                        LoopSpec.of("move", "moving parts to another disk", OnFailure.STOP_NODE, INTERVAL)
+                                .startingAtOnce(),
+                        running -> running.pauseFor(doWork() ? Duration.ZERO : INTERVAL));
         this.nextPressureCheck = Deadline.after(context.ticker(), Duration.ZERO);
     }
 

@@ -106,7 +106,8 @@ final class PeerConnector {
             cause = cause.getCause();
         }
         String why = e.getMessage() + (cause.equals(e) ? "" : " (" + cause.getMessage() + ")");
-        return new PeerAuthenticationException("the node at " + peer + " and this one do not accept each other's certificates: "
+        return new PeerAuthenticationException("the node at " + peer
+                + " and this one do not accept each other's certificates: "
                 + why + ". Both must be valid now, and signed by an authority in the other's caConfig (openSSL)", e);
     }
 

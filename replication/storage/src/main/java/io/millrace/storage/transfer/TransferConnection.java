@@ -180,7 +180,8 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return tls == null || guard.isOfNode((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
     }
 
-    private void openCalls(ChannelHandlerContext ctx, CallAcceptor door, Optional<RescueAcceptor> rescue, byte[] shown) {
+    private void openCalls(ChannelHandlerContext ctx, CallAcceptor door, Optional<RescueAcceptor> rescue,
+            byte[] shown) {
         if (rescue.isPresent() && !rescue.get().opensFor(shown)) {
             refuse(ctx, Frames.FAILED, "the node there has an empty data directory, or that of another cluster");
         } else if (rescue.isEmpty() && !door.opensFor(shown)) {

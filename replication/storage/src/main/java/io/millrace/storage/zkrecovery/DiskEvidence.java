@@ -82,7 +82,8 @@ record DiskEvidence(DiskReport report, SortedMap<LogId, ReplicaReport> replicas,
         Optional<Mirror> mirror = Optional.ofNullable(tree.get("/cluster/id"))
                 .map(id -> new Mirror(CLUSTER_ID.decode(id.text(), "/cluster/id").string("id"), List.of(), 0, List.of(),
                         copies, new TreeMap<>()));
-        return new DiskEvidence(new DiskReport(TREE, "", List.of(), List.of(), new TreeMap<>(), mirror), new TreeMap<>(),
+        return new DiskEvidence(new DiskReport(TREE, "", List.of(), List.of(), new TreeMap<>(), mirror),
+                new TreeMap<>(),
                 logs, stepsIn(entriesIn(logs)));
     }
 

@@ -32,7 +32,8 @@ import java.util.stream.Collectors;
  * @param olderIds that the cluster had before the former one
  * @param witness  what ZooKeeper still had of this cluster
  */
-public record RecoveredTree(ClusterSuccessor succession, List<String> olderIds, ZkRecoveryPlan plan, DdlSnapshot catalog,
+public record RecoveredTree(ClusterSuccessor succession, List<String> olderIds, ZkRecoveryPlan plan,
+        DdlSnapshot catalog,
         Collection<TopologyNode> seats,
         SavedTree witness) {
     /** A fence is raised at a start and after a lost reply. So a node that is left out has never had this version. */
@@ -50,7 +51,8 @@ public record RecoveredTree(ClusterSuccessor succession, List<String> olderIds, 
         NewTree tree = new NewTree();
         tree.put(ClusterSuccessor.path(succession.formerId()), succession.encode());
         olderIds.forEach(id -> tree.put(ClusterSuccessor.path(id),
-                new ClusterSuccessor(id, succession.nextId(), ClusterSuccessor.Kind.FORGOTTEN, -1, List.of(), List.of()).encode()));
+                new ClusterSuccessor(id, succession.nextId(), ClusterSuccessor.Kind.FORGOTTEN, -1, List.of(), List.of())
+                        .encode()));
         plan.logs().forEach(log -> addLog(tree, log, tables.apply(log)));
         plan.znodes().forEach(tree::put);
         plan.versions().forEach(tree::raiseVersion);

@@ -67,7 +67,8 @@ final class FanOutTest {
     @Test
     void aSilentNodeIsLateAndACancelledWaitEnds() {
         SERVICE.serve(start("silent"), (_, call) -> call.receive(soon()));
-        assertThat(SERVICE.askAll(caller, nodes("silent"), new Note(""), Duration.ZERO, () -> {}).isLate("silent")).isTrue();
+        assertThat(SERVICE.askAll(caller, nodes("silent"), new Note(""), Duration.ZERO, () -> {}).isLate("silent"))
+                .isTrue();
         assertThatThrownBy(() -> SERVICE.askAll(caller, nodes("silent"), new Note(""), Service.NO_TIMEOUT, () -> {
             throw new IllegalStateException("cancelled");
         })).hasMessage("cancelled");

@@ -39,7 +39,8 @@ class ColdReadsTest {
     private static final long COLUMN_BYTES = (long) GRANULES * CHUNK_BYTES;
     private static final RandomFile WRITTEN = RandomFile.even(new Random(1), 20, GRANULES, CHUNK_BYTES);
     /** The usual limits, with fewer glances. */
-    private static final ColdTimeouts TIMEOUT = new ColdTimeouts(ColdTimeouts.USUAL.firstSilence(), ColdTimeouts.USUAL.secondSilence(),
+    private static final ColdTimeouts TIMEOUT = new ColdTimeouts(ColdTimeouts.USUAL.firstSilence(),
+            ColdTimeouts.USUAL.secondSilence(),
             ColdTimeouts.USUAL.probePause(), Duration.ofSeconds(1));
 
     @TempDir

@@ -65,6 +65,7 @@ final class CutCluster extends MemoryCluster<CutCluster.Node> {
             () -> UUID.randomUUID().toString());
     /** How many tries of each commit are refused as too large. */
     volatile int refusalCount;
+
     /** @param names each begins with the letter of its shard; the node with the number 1 writes */
     CutCluster(String... names) {
         Stream.of(names).forEach(name -> live.put(name, new Node(name)));

@@ -23,14 +23,16 @@ final class BinaryCodecTest {
 
         @Stored(tag = 7)
         record Report(String node, Optional<UUID> table, List<Long> offsets, Map<String, Double> lags, int count)
-                implements Message {}
+                implements
+                    Message {}
     }
 
     private static final BinaryCodec<Message> CODEC = BinaryCodec.of(Message.class).withVersion(3);
 
     @Test
     void bytesFollowTheComponents() {
-        assertThat(HexFormat.of().formatHex(CODEC.encode(new Message.Report("n", Optional.empty(), List.of(5L), Map.of(), 2))))
+        assertThat(HexFormat.of()
+                .formatHex(CODEC.encode(new Message.Report("n", Optional.empty(), List.of(5L), Map.of(), 2))))
                 .isEqualTo("03" + "07" + "010000006e" + "00" + "010000000500000000000000" + "00000000" + "02000000");
         assertThatThrownBy(() -> CODEC.decode(new byte[] {4, 1, 0})).hasMessageContaining("version 4");
         assertThatThrownBy(() -> CODEC.decode(new byte[] {3, 9})).isInstanceOf(CorruptionException.class);
@@ -45,7 +47,8 @@ final class BinaryCodecTest {
             random.doubles(random.nextInt(4)).forEach(lag -> lags.put(text(random), lag));
             Message message = random.nextInt(5) == 0 ? new Message.Ping(random.nextBoolean())
                     : new Message.Report(text(random),
-                            Optional.of(new UUID(random.nextLong(), random.nextLong())).filter(_ -> random.nextBoolean()),
+                            Optional.of(new UUID(random.nextLong(), random.nextLong()))
+                                    .filter(_ -> random.nextBoolean()),
                             random.longs(random.nextInt(4)).boxed().toList(), lags, random.nextInt());
             byte[] bytes = CODEC.encode(message);
             assertThat(CODEC.decode(bytes)).isEqualTo(message);

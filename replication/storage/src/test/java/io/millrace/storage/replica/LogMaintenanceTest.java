@@ -91,7 +91,8 @@ final class LogMaintenanceTest {
         a.follow();
         LogMaintenance maintenance = a.maintenance(1000);
         String head = PATH_LOG;
-        zooKeeper.skipSequence(LogHead.CODEC.parse(zooKeeper.dump().get(head), head).directory(ReplicaRig.PATH), 1 << 30);
+        zooKeeper.skipSequence(LogHead.CODEC.parse(zooKeeper.dump().get(head), head).directory(ReplicaRig.PATH),
+                1 << 30);
         a.insert(10);
         a.breakAt(LogMaintenanceTest::isRoll);
         a.threads.run("chores", 1);

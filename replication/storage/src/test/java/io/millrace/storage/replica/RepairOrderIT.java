@@ -202,7 +202,8 @@ final class RepairOrderIT {
     }
 
     private static LostPartRepair recovery(TestNode node, Merges merges) {
-        return new LostPartRepair(node.context, node.replicas, merges, (_, _, _, _) -> false, Duration.ZERO, Meters.NONE);
+        return new LostPartRepair(node.context, node.replicas, merges, (_, _, _, _) -> false, Duration.ZERO,
+                Meters.NONE);
     }
 
     private static void await(BooleanSupplier condition) {

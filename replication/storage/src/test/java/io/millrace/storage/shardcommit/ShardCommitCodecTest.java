@@ -36,12 +36,16 @@ final class ShardCommitCodecTest {
         Quorum quorum = new Quorum(2, true);
         ByteWriter all = new ByteWriter(0);
         for (ShardCommitMessage message : List.of(new ShardCommitMessage.Prepare("token"),
-                new ShardCommitMessage.Prepared(new FenceToken("n2", 3), List.of(new ShardCommitMessage.Held(target, table, 41))),
-                new ShardCommitMessage.Renew(), new ShardCommitMessage.BeginQuorum(quorum, new TreeMap<>(Map.of("/kafka/g/t/0", 4L))),
-                new ShardCommitMessage.Apply(List.of(new TargetResult.Logged(42), new TargetResult.AlreadyThere("other"))),
+                new ShardCommitMessage.Prepared(new FenceToken("n2", 3),
+                        List.of(new ShardCommitMessage.Held(target, table, 41))),
+                new ShardCommitMessage.Renew(),
+                new ShardCommitMessage.BeginQuorum(quorum, new TreeMap<>(Map.of("/kafka/g/t/0", 4L))),
+                new ShardCommitMessage.Apply(
+                        List.of(new TargetResult.Logged(42), new TargetResult.AlreadyThere("other"))),
                 new ShardCommitMessage.AwaitCopies(quorum, Duration.ofSeconds(5)), new ShardCommitMessage.Discard(),
                 new ShardCommitMessage.Done(),
-                new ShardCommitMessage.Failed(ShardCommitMessage.Failed.Kind.USER, ErrorCode.TOO_FEW_LIVE_REPLICAS, "why"))) {
+                new ShardCommitMessage.Failed(ShardCommitMessage.Failed.Kind.USER, ErrorCode.TOO_FEW_LIVE_REPLICAS,
+                        "why"))) {
             byte[] bytes = ShardCommitCodec.encode(message);
             assertThat(ShardCommitCodec.decode(bytes)).isEqualTo(message);
             all.sized(bytes);

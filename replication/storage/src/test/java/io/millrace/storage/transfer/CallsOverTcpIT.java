@@ -115,7 +115,8 @@ final class CallsOverTcpIT extends CallsContract {
                         new ClientGuard(() -> SECRET, Optional.empty(), true));
                 CallClient plain = new CallClient(RescueAcceptor.CLUSTER, ClientGuard.NONE)) {
             rescue.serve("hello", call -> call.send(new byte[] {7}));
-            listen("r", Optional.of(new CallAcceptor("instance", b, Optional.of(new RescueAcceptor("key"::equals, rescue)))));
+            listen("r", Optional
+                    .of(new CallAcceptor("instance", b, Optional.of(new RescueAcceptor("key"::equals, rescue)))));
             NodeCalls member = new NodeCalls("m", trusted, Threads.PLATFORM, Ticker.SYSTEM);
             NodeCalls stranger = new NodeCalls("s", plain, Threads.PLATFORM, Ticker.SYSTEM);
             NodeInfo withKey = info("r", RescueAcceptor.pass("r", List.of("another", "key")));

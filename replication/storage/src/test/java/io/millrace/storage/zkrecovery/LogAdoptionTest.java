@@ -112,7 +112,8 @@ final class LogAdoptionTest {
 
     @Test
     void aReplicaThatIsBehindStaysAsItIs() {
-        assertThat(adopt(ClusterSuccessor.Kind.EMPTIED, List.of("a"), new LogOrigin(9, "hash", Set.of(), Map.of(), Map.of())))
+        assertThat(adopt(ClusterSuccessor.Kind.EMPTIED, List.of("a"),
+                new LogOrigin(9, "hash", Set.of(), Map.of(), Map.of())))
                 .isEmpty();
 
         assertThat(replica.appliedIndex()).isEqualTo(3);
@@ -155,7 +156,8 @@ final class LogAdoptionTest {
     @Test
     void anotherHistoryOfTheSameLengthIsNotTakenForTheBase() {
         assertThat(
-                adopt(ClusterSuccessor.Kind.OUTDATED, List.of("a"), new LogOrigin(3, "hash", Set.of(), Map.of(), Map.of())))
+                adopt(ClusterSuccessor.Kind.OUTDATED, List.of("a"),
+                        new LogOrigin(3, "hash", Set.of(), Map.of(), Map.of())))
                 .singleElement()
                 .asString()
                 .contains("4 parts", "overlapping");

@@ -55,7 +55,8 @@ final class TreeWriterTest {
     private static final UUID TABLE = new UUID(1, 2);
     private static final TablePath PATH = TablePath.of(TABLE, "01");
     private static final ClusterRoot MARK = new ClusterRoot.Rebuilding("old", "a", "file");
-    private static final ClusterSuccessor STEP = new ClusterSuccessor("old", "new", ClusterSuccessor.Kind.OUTDATED, 3, List.of("a"),
+    private static final ClusterSuccessor STEP = new ClusterSuccessor("old", "new", ClusterSuccessor.Kind.OUTDATED, 3,
+            List.of("a"),
             List.of());
 
     private final ManualTicker ticker = new ManualTicker();
@@ -77,11 +78,14 @@ final class TreeWriterTest {
     }
 
     private NewTree rebuilt(long ddlIndex) {
-        ZkRecoveryPlan.Log log = new ZkRecoveryPlan.Log(TABLE, PATH, "a", 41, "hash", List.of(entry()), new LinkedHashMap<>(),
+        ZkRecoveryPlan.Log log = new ZkRecoveryPlan.Log(TABLE, PATH, "a", 41, "hash", List.of(entry()),
+                new LinkedHashMap<>(),
                 new TreeMap<>(), new TreeMap<>());
-        ZkRecoveryPlan plan = new ZkRecoveryPlan(List.of(log), new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), List.of());
+        ZkRecoveryPlan plan = new ZkRecoveryPlan(List.of(log), new TreeMap<>(), new TreeMap<>(), new TreeSet<>(),
+                List.of());
         return new RecoveredTree(STEP, List.of("older"), plan, new DdlSnapshot(ddlIndex, "x".repeat(250_000)),
-                List.of(new TopologyNode("a", "01", "disk-a"), new TopologyNode("b", "01", "disk-b")), SavedTree.read(znodes))
+                List.of(new TopologyNode("a", "01", "disk-a"), new TopologyNode("b", "01", "disk-b")),
+                SavedTree.read(znodes))
                 .build(_ -> new RecoveredTree.Table(new TableSchema(0, "t"), Map.of("a", "a"), false));
     }
 

@@ -59,7 +59,8 @@ public record ChangeAccess(LoggedDdl logged) implements StatementTask<AccessStat
         for (PolicyName name : policy.names()) {
             String database = Objects.requireNonNullElse(name.database(), context.currentDatabase());
             StoredExpressions.requireTables(condition,
-                    new RequestScope(context.forPolicy(definer, database, context.settings()), logged.catalog().catalog(),
+                    new RequestScope(context.forPolicy(definer, database, context.settings()),
+                            logged.catalog().catalog(),
                             logged.tables()::collections));
         }
     }

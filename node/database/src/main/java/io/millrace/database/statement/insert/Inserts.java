@@ -72,7 +72,8 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     private final ExternalSchemas schemas;
     private final AsyncInserts queues;
 
-    public Inserts(CatalogHolder catalog, LiveTables tables, ServerDefaults server, ExternalSchemas schemas, AsyncInserts queues) {
+    public Inserts(CatalogHolder catalog, LiveTables tables, ServerDefaults server, ExternalSchemas schemas,
+            AsyncInserts queues) {
         this.catalog = catalog;
         this.tables = tables;
         this.server = server;

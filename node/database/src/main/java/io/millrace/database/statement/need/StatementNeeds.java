@@ -197,7 +197,8 @@ public final class StatementNeeds {
         }
     }
 
-    private static void see(Statement.@Nullable EntityKind kind, QualifiedName name, Privilege ofTable, RequestScope scope) {
+    private static void see(Statement.@Nullable EntityKind kind, QualifiedName name, Privilege ofTable,
+            RequestScope scope) {
         if (kind == Statement.EntityKind.DATABASE) {
             seeDatabase(name.name(), scope);
         } else if (!hasOwnDefinition(name, scope) && !isBuiltIn(scope.databaseOf(name), scope)) {
@@ -242,13 +243,14 @@ public final class StatementNeeds {
             case Statement.InsertTarget.Table(QualifiedName name) -> {
                 List<String> columns = insert.columns().isEmpty() ? ordinaryColumns(name, insert, scope)
                         : insert.columns();
-                ForwardingTables.columnsWritten(scope.full(name), columns, scope.catalog()).forEach((table, written) -> {
-                    if (columns.isEmpty()) {
-                        scope.require(table, Privilege.INSERT);
-                    } else {
-                        scope.requireColumns(table, Privilege.INSERT, written);
-                    }
-                });
+                ForwardingTables.columnsWritten(scope.full(name), columns, scope.catalog())
+                        .forEach((table, written) -> {
+                            if (columns.isEmpty()) {
+                                scope.require(table, Privilege.INSERT);
+                            } else {
+                                scope.requireColumns(table, Privilege.INSERT, written);
+                            }
+                        });
             }
         }
     }

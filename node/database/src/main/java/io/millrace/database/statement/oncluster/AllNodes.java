@@ -107,7 +107,8 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
         shards.forEach(shard -> (isOfShard ? List.of(standingFor(shard)) : shard.nodes())
                 .forEach(node -> shardsByNode.put(node, shard.name())));
         Replies<Answer> replies = runOn(shardsByNode.keySet(), statement, call);
-        return answer(shardsByNode.entrySet().stream().map(each -> line(each.getValue(), each.getKey(), replies)).toList(),
+        return answer(
+                shardsByNode.entrySet().stream().map(each -> line(each.getValue(), each.getKey(), replies)).toList(),
                 replies, call);
     }
 
@@ -155,7 +156,8 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
                 : Optional.ofNullable(replies.failures().get(node.name()))
                         .filter(_ -> !replies.isLate(node.name()))
                         .map(e -> new DdlResult(
-                                (e instanceof PeerLostException ? ErrorCode.NETWORK_ERROR : UserErrors.of(e).code()).number(),
+                                (e instanceof PeerLostException ? ErrorCode.NETWORK_ERROR : UserErrors.of(e).code())
+                                        .number(),
                                 String.valueOf(e.getMessage())));
         String who = "Node " + node.name();
         return new HostReport.Line(who, shard, node, result, node.live().isEmpty(),
@@ -178,7 +180,10 @@ public record AllNodes(LoggedDdl logged, StatementTasks tasks) implements Statem
         List<List<String>> rows = new ArrayList<>();
         for (HostReport.Line line : lines) {
             String node = line.node().name();
-            replies.answers().getOrDefault(node, Answer.NONE).rows().forEach(row -> rows.add(followedBy(row.cells(), node)));
+            replies.answers()
+                    .getOrDefault(node, Answer.NONE)
+                    .rows()
+                    .forEach(row -> rows.add(followedBy(row.cells(), node)));
             if (!replies.answers().containsKey(node)) {
                 List<String> row = new ArrayList<>(Collections.nCopies(columns.size() - 1, ""));
                 row.add(line.text());

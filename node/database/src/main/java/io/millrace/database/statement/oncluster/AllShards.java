@@ -67,7 +67,8 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
                         || (table.kind().has(TableKind.Feature.OUTBOX) && statement instanceof DdlStatement.Truncate)) // it has an outbox
                 .collect(Collectors.toSet());
         if (ofShard.size() > 1) {
-            throw OnClusterStatement.refused("Passing parts between a table of each shard and one that all shards share",
+            throw OnClusterStatement.refused(
+                    "Passing parts between a table of each shard and one that all shards share",
                     "Use INSERT … SELECT");
         }
         boolean isViewWithTo = statement instanceof DdlStatement.Truncate truncate
@@ -93,11 +94,13 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
         boolean isMaintenance = OnClusterStatement.isMaintenance(statement);
         if (!isMaintenance && (values.isPartial() || OnClusterStatement.dependsOnRows(statement))
                 && onCluster().nodesBehind().isEmpty()) {
-            checkInShards(statement, OnClusterAttributes.of(Kind.CHECK, statement, catalog, context).with(values), catalog,
+            checkInShards(statement, OnClusterAttributes.of(Kind.CHECK, statement, catalog, context).with(values),
+                    catalog,
                     context);
         }
         HostReport report = give(statement,
-                OnClusterAttributes.of(isMaintenance ? Kind.MAINTAIN : Kind.CHANGE, statement, catalog, context).with(values),
+                OnClusterAttributes.of(isMaintenance ? Kind.MAINTAIN : Kind.CHANGE, statement, catalog, context)
+                        .with(values),
                 catalog, isMaintenance ? tables.getFirst().uuid().toString() : "", context);
         if (report.judge(context) && ShardChanges.isMutation(statement) && !report.notes().isEmpty()
                 && context.settings().get(QuerySettings.MUTATIONS_SYNC) == 2
@@ -109,7 +112,8 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     }
 
     /** Queues the statement behind all DDL statements, unless those since the check have changed its meaning or who may send it. */
-    private HostReport give(Statement statement, OnClusterAttributes terms, Catalog checked, String lane, QueryContext context) {
+    private HostReport give(Statement statement, OnClusterAttributes terms, Catalog checked, String lane,
+            QueryContext context) {
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             Catalog place = tries == 0 ? checked : catalog(statement, context);
             requireSameMeaning(statement, terms, checked, place, context);
@@ -146,7 +150,8 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
 
     private void requireSameRights(Principal initiator) {
         Rights now = changes.logged().tables().principals().resolve(initiator).rights();
-        if (!now.grants().equals(initiator.rights().grants()) || !now.rowFilters().equals(initiator.rights().rowFilters())) {
+        if (!now.grants().equals(initiator.rights().grants())
+                || !now.rowFilters().equals(initiator.rights().rowFilters())) {
             throw overtaken("the user's rights or the row policies were changed");
         }
     }
@@ -203,7 +208,8 @@ public record AllShards(ShardChanges changes) implements StatementTask<Statement
     }
 
     private static List<TableEntry> tablesOf(Statement statement, Catalog catalog, QueryContext context) {
-        return Stream.concat(OnClusterStatement.tableOf(statement).stream(), OnClusterStatement.otherTablesOf(statement))
+        return Stream
+                .concat(OnClusterStatement.tableOf(statement).stream(), OnClusterStatement.otherTablesOf(statement))
                 .flatMap(name -> catalog.attached(name.inDatabase(context.currentDatabase())).stream())
                 .map(table -> OnClusterStatement.storing(table, catalog))
                 .toList();

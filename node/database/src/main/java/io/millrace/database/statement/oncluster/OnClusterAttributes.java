@@ -58,7 +58,8 @@ record OnClusterAttributes(Kind kind, Principal principal, String database, Stri
                         .ifPresent(table -> tables.put(table.name(), table.uuid()));
             }
         });
-        return new OnClusterAttributes(kind, context.principal(), context.currentDatabase(), context.queryId(), context.now(),
+        return new OnClusterAttributes(kind, context.principal(), context.currentDatabase(), context.queryId(),
+                context.now(),
                 context.serverZone(), context.settings(), parametersOf(statement, context), tables, Map.of(), NOTHING);
     }
 
@@ -79,7 +80,8 @@ record OnClusterAttributes(Kind kind, Principal principal, String database, Stri
     }
 
     OnClusterAttributes with(ShardChanges.AfterAlter after) {
-        return new OnClusterAttributes(kind, principal, database, queryId, now, zone, settings, parameters, tables, values,
+        return new OnClusterAttributes(kind, principal, database, queryId, now, zone, settings, parameters, tables,
+                values,
                 after);
     }
 

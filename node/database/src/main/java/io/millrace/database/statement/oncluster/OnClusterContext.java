@@ -52,7 +52,8 @@ record OnClusterContext(LoggedDdl logged) {
     }
 
     /** Queues the statement. Returns when all live shards have finished it, or at {@code distributed_ddl_task_timeout}. */
-    HostReport give(Statement statement, OnClusterAttributes terms, Catalog catalog, String lane, QueryContext context) {
+    HostReport give(Statement statement, OnClusterAttributes terms, Catalog catalog, String lane,
+            QueryContext context) {
         return give(order(statement, terms, catalog, lane), (order, deadline) -> Optional
                 .of(storage().orders().log(order, deadline)), context).orElseThrow();
     }
@@ -99,7 +100,8 @@ record OnClusterContext(LoggedDdl logged) {
                 OnClusterStatement.isForEachReplica(statement), lane, terms.attributes());
     }
 
-    private Optional<HostReport> give(ClusterStatement order, BiFunction<ClusterStatement, Deadline, Optional<Long>> write,
+    private Optional<HostReport> give(ClusterStatement order,
+            BiFunction<ClusterStatement, Deadline, Optional<Long>> write,
             QueryContext context) {
         storage().context().failpoints().reach(OnClusterFailpoints.BEFORE_LOG);
         return log(order, write).map(number -> {
@@ -167,7 +169,8 @@ record OnClusterContext(LoggedDdl logged) {
     }
 
     /** Without the shards that were dropped or emptied since. */
-    private static HostReport report(ClusterStatement order, Map<String, ShardProgress> ended, Topology topology, String late) {
+    private static HostReport report(ClusterStatement order, Map<String, ShardProgress> ended, Topology topology,
+            String late) {
         return new HostReport(order.shards().stream().flatMap(name -> topology.find(name).stream()).map(shard -> {
             Optional<ShardProgress> progress = Optional.ofNullable(ended.get(shard.name()));
             List<String> doneBy = progress.map(ShardProgress::doneBy).orElse(List.of());

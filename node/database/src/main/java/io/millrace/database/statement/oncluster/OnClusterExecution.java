@@ -154,7 +154,8 @@ public final class OnClusterExecution implements ClusterWork {
         if (ShardChanges.isMutation(statement) && table.kind().has(TableKind.Feature.PARTS)) {
             awaitMutation(table, logged, OnClusterStatement.mutationsSync(statement, context));
         } else if (table.kind().has(TableKind.Feature.REPLICA)
-                && (ShardChanges.alterSync(context) >= 2 || OnClusterStatement.mutationsSync(statement, context) >= 2)) {
+                && (ShardChanges.alterSync(context) >= 2
+                        || OnClusterStatement.mutationsSync(statement, context) >= 2)) {
             changes.awaitReplicas(table);
             OnClusterStatement.otherTablesOf(statement)
                     .forEach(other -> storing(terms, other).ifPresent(changes::awaitReplicas));
@@ -190,7 +191,8 @@ public final class OnClusterExecution implements ClusterWork {
         return SqlParser.parse(order.statement()).statement();
     }
 
-    private void within(OnClusterAttributes terms, Principal principal, SettingValues settings, Consumer<QueryContext> work) {
+    private void within(OnClusterAttributes terms, Principal principal, SettingValues settings,
+            Consumer<QueryContext> work) {
         QueryContext context = resources.newContext(principal, settings)
                 .now(terms.now())
                 .serverZone(terms.zone())

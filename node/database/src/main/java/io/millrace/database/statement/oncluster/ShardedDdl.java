@@ -91,7 +91,8 @@ public record ShardedDdl(ShardChanges changes, StatementTask<DdlStatement.Create
                 .filter(now -> now.uuid().equals(old.uuid()))
                 .map(now -> ShardChanges.AfterAlter.of(alter.actions(), old, now, context))
                 .filter(ShardChanges.AfterAlter::isNeeded)
-                .map(work -> onCluster().give(alter, OnClusterAttributes.of(Kind.FOLLOW, alter, after, context).with(work), after, "",
+                .map(work -> onCluster().give(alter,
+                        OnClusterAttributes.of(Kind.FOLLOW, alter, after, context).with(work), after, "",
                         context));
     }
 

@@ -97,6 +97,7 @@ public enum IcebergSetting {
         Map<String, String> old = Settings.texts(before.storage().settings());
         Map<String, String> now = Settings.texts(after.storage().settings());
         return Stream.of(values())
-                .filter(setting -> setting.role == role && !Objects.equals(old.get(setting.key()), now.get(setting.key())));
+                .filter(setting -> setting.role == role
+                        && !Objects.equals(old.get(setting.key()), now.get(setting.key())));
     }
 }

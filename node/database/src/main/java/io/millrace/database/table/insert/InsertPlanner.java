@@ -95,7 +95,8 @@ public final class InsertPlanner {
     public void checkRows(TableEntry view) {
         boolean isStopping = !contexts.get().settings().get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS);
         if (view.refresh().isPresent()) {
-            StaticViewCheck.checkTarget(planRefresh(view), refreshColumns(view), StaticViewCheck.NOTHING_KNOWN, isStopping);
+            StaticViewCheck.checkTarget(planRefresh(view), refreshColumns(view), StaticViewCheck.NOTHING_KNOWN,
+                    isStopping);
         } else {
             triggered(view).ifPresent(planned -> StaticViewCheck.check(planned, isStopping));
         }

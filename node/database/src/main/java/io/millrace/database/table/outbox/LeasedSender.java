@@ -28,7 +28,8 @@ final class LeasedSender implements AutoCloseable {
         this.destination = destination;
         this.sender = destination.newSender(table, id);
         this.lease = new Leases(node.znodes(), node.ephemerals()).contend(id, storage.nodeName());
-        this.flushRequests = destination.rules().gathers() ? Optional.of(table.requestFlush().watch(onFlushRequest)) : Optional.empty();
+        this.flushRequests = destination.rules().gathers() ? Optional.of(table.requestFlush().watch(onFlushRequest))
+                : Optional.empty();
     }
 
     boolean isFor(OutboxDestination current) {

@@ -154,7 +154,8 @@ final class OutboxTable implements OutboxQueue {
                 .stream()
                 .findFirst()
                 .flatMap(part -> index().snapshotOf(List.of(part.partId())))
-                .orElseThrow(() -> new RetriableException("block " + outboxPart.index() + " is no longer on this node"))) {
+                .orElseThrow(
+                        () -> new RetriableException("block " + outboxPart.index() + " is no longer on this node"))) {
             PartManifest manifest = snapshot.parts().getFirst().manifest();
             TableScan scan = snapshot.scan(
                     new ReadRequest(columns.stream().filter(column -> manifest.column(column.id()) != null).toList()));

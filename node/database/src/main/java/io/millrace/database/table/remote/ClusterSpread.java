@@ -95,7 +95,8 @@ record ClusterSpread(ShardReads reads, TableDefinition table, Supplier<String> s
                 context.parameters(), context.currentDatabase(), context.now(), context.serverZone(),
                 context.depth() + 1, context.mayBePartial());
         Optional<ScanPredicate> filter = scan.flatMap(ScanRequest::predicate);
-        return ShardAnswers.open(reads.initiator(), attempt -> stricter.apply(round(filter, attempt, settings), attempt),
+        return ShardAnswers.open(reads.initiator(),
+                attempt -> stricter.apply(round(filter, attempt, settings), attempt),
                 work,
                 settings.isSet(QuerySettings.SKIP_UNAVAILABLE_SHARDS)
                         ? settings.get(QuerySettings.SKIP_UNAVAILABLE_SHARDS)

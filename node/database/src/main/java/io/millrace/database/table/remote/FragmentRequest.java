@@ -77,7 +77,8 @@ record FragmentRequest(Work work, int shardNumber, Duration maxWait, boolean acc
             boolean mayBePartial) {
         static final BinaryCodec<Head> CODEC = BinaryCodec
                 .of(Head.class, StoredForms.PRINCIPAL, StoredForms.SETTINGS, StoredForms.ZONE,
-                        new StoredAs<>(InetAddress.class, byte[].class, InetAddress::getAddress, FragmentRequest::address),
+                        new StoredAs<>(InetAddress.class, byte[].class, InetAddress::getAddress,
+                                FragmentRequest::address),
                         new StoredAs<>(Instant.class, Moment.class, at -> new Moment(at.getEpochSecond(), at.getNano()),
                                 at -> Instant.ofEpochSecond(at.seconds, at.nanos)))
                 .withVersion(FragmentReply.VERSION);

@@ -213,7 +213,8 @@ public final class FragmentService {
 
     private TrackedQuery track(Work work, QueryContext context, String initiator) {
         Session session = new Session(work.database());
-        session.client(new ClientFacts(ClientFacts.Interface.TCP, work.initial().address(), "Millrace node", "", initiator, ""));
+        session.client(new ClientFacts(ClientFacts.Interface.TCP, work.initial().address(), "Millrace node", "",
+                initiator, ""));
         TrackedQuery tracked = activity.track(new QueryRequest(context.queryId(), session, context.principal(),
                 InputStream.nullInputStream(), context.settings(), Map.of()));
         // A view may ask for each block from Kafka, and those are not logged.

@@ -60,7 +60,8 @@ final class ShardAnswers implements TableSpread.Answers {
      */
     record Round(List<AskedShard> shards, List<List<NodeInfo>> replicas, Predicate<List<Opened>> holds) {}
 
-    private ShardAnswers(FragmentCaller initiator, IntFunction<Round> rounds, Work work, boolean skipsAbsent, QueryContext context) {
+    private ShardAnswers(FragmentCaller initiator, IntFunction<Round> rounds, Work work, boolean skipsAbsent,
+            QueryContext context) {
         this.initiator = initiator;
         this.rounds = rounds;
         this.work = work;

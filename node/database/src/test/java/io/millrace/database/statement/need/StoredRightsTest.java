@@ -50,6 +50,7 @@ final class StoredRightsTest {
         assertThatCode(() -> PrivilegeEscalation.check(ann, Catalogs.step(catalog, side.formatted("Memory"))))
                 .doesNotThrowAnyException();
         CatalogStep leading = Catalogs.step(catalog, side.formatted("Buffer('other', 't', 1, 1, 1, 1, 1, 1, 1)"));
-        assertThatThrownBy(() -> PrivilegeEscalation.check(ann, leading)).hasMessageContaining("stands for other tables");
+        assertThatThrownBy(() -> PrivilegeEscalation.check(ann, leading))
+                .hasMessageContaining("stands for other tables");
     }
 }

@@ -21,7 +21,8 @@ final class FlushRequestsTest {
             assertThat(requestFlush.tryRaise(1)).isFalse();
 
             znodes.ensurePath(outbox.structure());
-            assertThat(requestFlush.tryRaise(5) && requestFlush.tryRaise(1L << 40) && requestFlush.tryRaise(6)).isTrue();
+            assertThat(requestFlush.tryRaise(5) && requestFlush.tryRaise(1L << 40) && requestFlush.tryRaise(6))
+                    .isTrue();
 
             assertThat(requestFlush.read()).isEqualTo(1L << 40);
             GoldenFile.check("urged-v1.txt",

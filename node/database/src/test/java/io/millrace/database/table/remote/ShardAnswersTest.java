@@ -57,7 +57,8 @@ final class ShardAnswersTest {
     private static final int LARGE_ROWS = 1 << 19;
 
     private final MemoryCalls network = new MemoryCalls();
-    private final FragmentCaller initiator = new FragmentCaller(node("asker"), network.start("asker"), Threads.PLATFORM, Ticker.SYSTEM,
+    private final FragmentCaller initiator = new FragmentCaller(node("asker"), network.start("asker"), Threads.PLATFORM,
+            Ticker.SYSTEM,
             new ReplicaHealth(Ticker.SYSTEM));
     private final MemoryBudget memory = new MemoryBudget(1L << 30);
     private final CountDownLatch go = new CountDownLatch(1);
@@ -123,7 +124,8 @@ final class ShardAnswersTest {
                 new InitialQuery("id", InetAddress.getLoopbackAddress(), Instant.EPOCH, "", false),
                 QueryOwner.of(context), context.currentUser(), context.principal(),
                 context.settings(), Map.of(), "default", Instant.EPOCH, ZoneId.of("UTC"), 1, true);
-        return ShardAnswers.open(initiator, _ -> round, work, context.settings().get(QuerySettings.SKIP_UNAVAILABLE_SHARDS),
+        return ShardAnswers.open(initiator, _ -> round, work,
+                context.settings().get(QuerySettings.SKIP_UNAVAILABLE_SHARDS),
                 context);
     }
 

@@ -99,7 +99,8 @@ final class NeedRowsTest {
             Files.writeString(PAGE, current);
         } else {
             assertThat(page)
-                    .withFailMessage("docs/reference/privileges.md is out of date. Run this test with -Ddocs.write=true")
+                    .withFailMessage(
+                            "docs/reference/privileges.md is out of date. Run this test with -Ddocs.write=true")
                     .isEqualTo(current);
         }
     }

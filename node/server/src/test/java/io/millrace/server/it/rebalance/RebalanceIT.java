@@ -66,7 +66,8 @@ final class RebalanceIT {
     private void aRefusedTableStaysWhileTheOthersMove() throws Exception {
         assertThat(admin(1, "rebalance")).containsPattern("default.events +whole parts +01 +02")
                 .contains("default.users cannot move");
-        assertThat(first.ask("SYSTEM START SHARD REBALANCE SETTINGS dry_run = 1")).contains("parts\tdefault.events\t01\t02",
+        assertThat(first.ask("SYSTEM START SHARD REBALANCE SETTINGS dry_run = 1")).contains(
+                "parts\tdefault.events\t01\t02",
                 "refused\tdefault.users", "remedy\tdefault.users\t\t\t\tCREATE TABLE", "shard\t\t\t02");
         assertThat(first.ask("SYSTEM START SHARD REBALANCE SETTINGS dryrun = 1")).contains("Code: 115", "dryrun");
         assertThat(first.ask("SELECT count() FROM system.rebalance")).isEqualTo("0");
@@ -142,7 +143,8 @@ final class RebalanceIT {
 
     private void statementsDoTheSame() throws Exception {
         String status = "SELECT state, max_bytes_per_second, length(leaving_shards) FROM system.rebalance";
-        assertThat(first.ask("SYSTEM START SHARD REBALANCE TABLE users_all")).contains("default.users_all has the engine");
+        assertThat(first.ask("SYSTEM START SHARD REBALANCE TABLE users_all"))
+                .contains("default.users_all has the engine");
         first.run("SYSTEM START SHARD REBALANCE REMOVE SHARD '01' SETTINGS max_bytes_per_second = 1");
         second.await(status, "RUNNING\t1\t1");
         second.run("SYSTEM STOP SHARD REBALANCE");

@@ -143,7 +143,8 @@ final class TopicSenderTest {
             public void read(OutboxPart outboxPart, List<TableColumn> columns, Consumer<Block> to) {
                 assertThat(outboxPart.isHere()).isTrue();
                 to.accept(columns.size() == 1
-                        ? new Block(SIZE, List.of(new IntColumn(new int[] {(int) (outboxPart.index() % 7 / 6)}, 0, 1)), 1)
+                        ? new Block(SIZE, List.of(new IntColumn(new int[] {(int) (outboxPart.index() % 7 / 6)}, 0, 1)),
+                                1)
                         : new Block(INDEX, List.of(new LongColumn(new long[] {outboxPart.index()}, 0, 1)), 1));
             }
 
