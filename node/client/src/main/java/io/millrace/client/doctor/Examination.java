@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 final class Examination {
     private static final Pattern DENIAL = Pattern
             .compile("(?s)Code: 497\\..*? the grant (.+?)(?:\\. \\(ACCESS_DENIED\\).*)?");
+    private static final String UNKNOWN_TABLE = "Code: 60.";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /** A node that is not ready may keep each statement waiting. */
     private static final Duration TIMEOUT_UNLESS_READY = Duration.ofSeconds(5);
@@ -66,9 +67,7 @@ final class Examination {
                 ofNodes("value", "asynchronous_metrics",
                         "WHERE startsWith(metric, 'millrace_certificate_end_seconds')"),
                 System.currentTimeMillis()), "SELECT ON system.asynchronous_metrics", ALL_TABLES));
-        check("Background tasks", () -> given(
-                () -> NodeChecks.backgroundTasks(ofNodes(NodeChecks.TASK_COLUMNS, "background_tasks", "")),
-                "SELECT ON system.background_tasks"));
+        check("Background tasks", this::backgroundTasks);
         check("Backups", this::backups);
         check("Configuration",
                 () -> given(() -> NodeChecks.warnings(ofNodes("message", "warnings", "")), "SELECT ON system.warnings",
@@ -148,6 +147,18 @@ final class Examination {
             return plus(NodeChecks.members(members, Optional.empty()),
                     skipped("All but pipelines and backups is checked on this node only",
                             String.valueOf(e.getMessage()), user));
+        }
+    }
+
+    private List<Finding> backgroundTasks() throws ClientFailure, InterruptedException {
+        try {
+            return given(() -> NodeChecks.backgroundTasks(ofNodes(NodeChecks.TASK_COLUMNS, "background_tasks", "")),
+                    "SELECT ON system.background_tasks");
+        } catch (ClientFailure e) {
+            if (String.valueOf(e.getMessage()).startsWith(UNKNOWN_TABLE)) {
+                return List.of(Finding.of(Level.NOTE, "Not checked, because a node runs a release before 0.4."));
+            }
+            throw e;
         }
     }
 

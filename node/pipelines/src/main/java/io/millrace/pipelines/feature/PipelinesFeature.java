@@ -10,7 +10,7 @@ import io.millrace.pipelines.topic.TopicFunctions;
 import io.millrace.sql.table.TopicTables;
 import io.millrace.storage.replica.ReplicaContext;
 
-/** The table functions that look at topics and propose pipelines, and {@code system.pipelines} with its history. */
+/** The table functions that look at topics and propose pipelines, and {@code system.kafka_pipelines} with its history. */
 public final class PipelinesFeature implements Feature {
     @Override
     public void register(FeatureContext node, FeatureRegistry registry) {

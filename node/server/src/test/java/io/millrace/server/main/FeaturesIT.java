@@ -20,7 +20,7 @@ final class FeaturesIT {
     private static final Map<Class<? extends Feature>, String> USES = Map.of(BackupFeature.class,
             "BACKUP TABLE t TO File('b')", LakeFeature.class,
             "CREATE TABLE lake (x Int64) ENGINE = IcebergLocal('lake')",
-            PipelinesFeature.class, "SELECT * FROM system.pipelines", RebalanceFeature.class,
+            PipelinesFeature.class, "SELECT * FROM system.kafka_pipelines", RebalanceFeature.class,
             "SELECT * FROM system.rebalance");
     private static final String TABLE = "CREATE TABLE t ENGINE = MergeTree ORDER BY x AS SELECT toInt64(number) AS x FROM numbers(5)";
 
