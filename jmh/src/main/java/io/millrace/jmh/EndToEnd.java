@@ -8,14 +8,11 @@ import io.millrace.jmh.measure.JsonObject;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.jmh.measure.ThreadUsage;
 import io.millrace.jmh.workload.EncodedEvents;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * From Kafka to committed parts, measured: a broker, a ZooKeeper and one node in processes of their own, topics filled beforehand, CPU time
@@ -40,33 +37,21 @@ public final class EndToEnd {
         try (Teardown teardown = new Teardown()) {
             EncodedEvents events = options.format.open(options.workload, teardown::add);
             decodeAlone = DecodeAlone.rowsPerCpuSecond(events);
-            note(String.format(Locale.ROOT, "decode alone, warm, one thread: %,.0f rows per CPU-second", decodeAlone));
+            System.err.println(String.format(Locale.ROOT, "decode alone, warm, one thread: %,.0f rows per CPU-second", decodeAlone));
             Scratch scratch = teardown.add(Scratch.of(options.node.keep));
-            LocalCluster cluster = teardown.add(cluster(options, scratch.directory()));
-            results = new EndToEndRun(options, events, cluster, EndToEnd::note).run();
+            if (options.recording != null) {
+                options.node.recordFlight(options.recording);
+            }
+            LocalCluster cluster = options.node.cluster(scratch.directory(), 1, teardown);
+            results = new EndToEndRun(options, events, cluster, System.err::println).run();
         }
-        table(results, decodeAlone).lines().forEach(System.out::println);
+        table(results, decodeAlone).print(System.out);
         if (options.showsThreads) {
-            threadTable(results).lines().forEach(System.out::println);
+            threadTable(results).print(System.out);
         }
         String json = json(options, results, decodeAlone);
         JsonObject.report(json, options.json);
         return Tool.OK;
-    }
-
-    private static LocalCluster cluster(EndToEndOptions options, Path directory) throws IOException {
-        Path recording = options.recording;
-        List<String> jvmOptions = new ArrayList<>(options.node.jvmOptions);
-        if (recording != null) {
-            jvmOptions.add("-XX:StartFlightRecording:settings=profile,dumponexit=true,jdk.CPUTimeSample#enabled=true,"
-                    + "filename=" + recording);
-        }
-        return LocalCluster.in(directory)
-                .nodes(1)
-                .nodeHeapMb(options.node.heap().megabytes())
-                .nodeJvmOptions(jvmOptions)
-                .classPath(options.node.distribution().mainJar().toString())
-                .build();
     }
 
     static TextTable table(List<TopicResult> results, double decodeAlone) {
@@ -93,37 +78,22 @@ public final class EndToEnd {
 
     /** A column a topic; threads that cost less than {@value #LEAST_SHOWN_SECONDS} s are left out. */
     static TextTable threadTable(List<TopicResult> results) {
-        List<String> names = new ArrayList<>(List.of("CPU s of thread"));
-        results.forEach(each -> names.add(each.name()));
-        TextTable table = TextTable.markdown(names);
-        results.stream()
-                .flatMap(each -> each.threadCpuSeconds().entrySet().stream())
-                .filter(each -> each.getValue() >= LEAST_SHOWN_SECONDS)
-                .sorted(Map.Entry.<String, Double> comparingByValue().reversed())
-                .map(Map.Entry::getKey)
-                .distinct()
-                .forEach(thread -> {
-                    List<String> row = new ArrayList<>(List.of(thread));
-                    results.forEach(
-                            each -> row.add(Numbers.decimal(each.threadCpuSeconds().getOrDefault(thread, 0.0))));
-                    table.row(row);
-                });
-        return table;
+        return ThreadUsage.table(results.stream().map(TopicResult::name).toList(),
+                results.stream().map(TopicResult::threadCpuSeconds).toList(), LEAST_SHOWN_SECONDS);
     }
 
     private static String json(EndToEndOptions options, List<TopicResult> results, double decodeAlone) {
-        return String.format(Locale.ROOT,
-                "{\"events\": \"%s\", \"topic_partitions\": %d, \"consumers\": %d, \"node_heap_mb\": %d, \"compression\": \"%s\", "
-                        + "\"format\": \"%s\", \"settings\": \"%s\", \"processors\": %d, \"java\": \"%s\", "
-                        + "\"decode_alone_rows_per_cpu_second\": %.0f, \"runs\": [%s]}",
-                options.workload.eventName(), options.partitions, options.consumers, options.node.heap().megabytes(),
-                options.compression, options.format.option(),
-                String.join(", ", options.queueSettings()).replace("\"", "\\\""),
-                Runtime.getRuntime().availableProcessors(), Runtime.version(), decodeAlone,
-                results.stream().map(TopicResult::json).collect(Collectors.joining(", ")));
-    }
-
-    private static void note(String text) {
-        System.err.println(text);
+        return new JsonObject().text("events", options.workload.eventName())
+                .number("topic_partitions", options.partitions)
+                .number("consumers", options.consumers)
+                .number("node_heap_mb", options.node.heap().megabytes())
+                .text("compression", options.compression)
+                .text("format", options.format.option())
+                .text("settings", String.join(", ", options.queueSettings()))
+                .number("processors", Runtime.getRuntime().availableProcessors())
+                .text("java", Runtime.version().toString())
+                .number("decode_alone_rows_per_cpu_second", Math.round(decodeAlone))
+                .list("runs", results.stream().map(TopicResult::json).toList())
+                .toString();
     }
 }

@@ -1,9 +1,7 @@
 package io.millrace.jmh;
 
-import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
-import io.millrace.deploy.local.LocalProcess;
 import io.millrace.jmh.measure.Arrivals;
 import io.millrace.jmh.measure.FilledTopic;
 import io.millrace.jmh.measure.NodeSql;
@@ -16,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -65,7 +62,7 @@ record EndToEndRun(EndToEndOptions options, EncodedEvents events, LocalCluster c
         ProcessUsage nodeBefore = ProcessUsage.of(node.process().pid());
         ProcessUsage brokerBefore = ProcessUsage.of(cluster.broker().pid());
         Arrivals arrivals = reading.read(sql, () -> {
-            demandAllAlive();
+            cluster.demandAllAlive();
             threads.sample();
         });
         ProcessUsage nodeAfter = ProcessUsage.of(node.process().pid());
@@ -76,20 +73,6 @@ record EndToEndRun(EndToEndOptions options, EncodedEvents events, LocalCluster c
                 arrivals.lastSeconds(), arrivals.steadyRowsPerSecond(),
                 nodeAfter.cpuSeconds() - nodeBefore.cpuSeconds(), nodeAfter.cpuSeconds(),
                 brokerAfter.cpuSeconds() - brokerBefore.cpuSeconds(), nodeAfter.peakBytes(), stored.partCount(),
-                stored.sizeBytes(), difference(threads.secondsByName(), threadsBefore));
-    }
-
-    private static Map<String, Double> difference(Map<String, Double> after, Map<String, Double> before) {
-        Map<String, Double> difference = new TreeMap<>();
-        after.forEach((name, seconds) -> difference.put(name, seconds - before.getOrDefault(name, 0.0)));
-        return difference;
-    }
-
-    private void demandAllAlive() throws IOException {
-        List<LocalProcess> ended = cluster.ended();
-        if (!ended.isEmpty()) {
-            throw new CommandException(ended.getFirst().name() + " ended by itself; the end of its log:\n"
-                    + cluster.explain(ended.getFirst().name()));
-        }
+                stored.sizeBytes(), threads.secondsSince(threadsBefore));
     }
 }

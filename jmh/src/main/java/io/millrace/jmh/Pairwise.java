@@ -90,7 +90,7 @@ final class Pairwise {
                         ours.getLast().warm() / theirs.getLast().warm()));
             }
         }
-        table(ours, theirs).lines().forEach(System.out::println);
+        table(ours, theirs).print(System.out);
         Spread cold = ratio(ours, theirs, Sample::cold);
         Spread warm = ratio(ours, theirs, Sample::warm);
         boolean isWithin = cold.median() <= options.bound() && warm.median() <= options.bound();

@@ -1,9 +1,8 @@
 package io.millrace.jmh;
 
-import java.util.LinkedHashMap;
-import java.util.Locale;
+import io.millrace.jmh.measure.JsonObject;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 
 /**
  * One topic read to its end.
@@ -45,36 +44,25 @@ record TopicResult(String name, long rows, long payloadBytes, double wallSeconds
 
     /** An object with a unit in every name. */
     String json() {
-        Map<String, Object> values = new LinkedHashMap<>();
-        values.put("run", '"' + name + '"');
-        values.put("rows", rows);
-        values.put("payload_bytes", payloadBytes);
-        values.put("wall_seconds", number(wallSeconds));
-        values.put("rows_per_second", Math.round(rowsPerSecond()));
-        values.put("steady_rows_per_second",
-                Double.isNaN(steadyRowsPerSecond) ? "null" : Math.round(steadyRowsPerSecond));
-        values.put("megabytes_per_second", number(megabytesPerSecond()));
-        values.put("node_cpu_seconds", number(nodeCpuSeconds));
-        values.put("node_cpu_seconds_since_start", number(nodeCpuSecondsSinceStart));
-        values.put("rows_per_cpu_second", Math.round(rowsPerCpuSecond()));
-        values.put("broker_cpu_seconds", number(brokerCpuSeconds));
-        values.put("node_cpu_seconds_per_million_rows", number(perMillionRows(nodeCpuSeconds)));
-        values.put("broker_cpu_seconds_per_million_rows", number(perMillionRows(brokerCpuSeconds)));
-        values.put("node_peak_bytes", nodePeakBytes);
-        values.put("parts", partCount);
-        values.put("disk_bytes", diskBytes);
-        values.put("thread_cpu_seconds", threadCpuSeconds.entrySet()
-                .stream()
-                .sorted(Map.Entry.comparingByKey())
-                .map(each -> '"' + each.getKey() + "\": " + number(each.getValue()))
-                .collect(Collectors.joining(", ", "{", "}")));
-        return values.entrySet()
-                .stream()
-                .map(each -> '"' + each.getKey() + "\": " + each.getValue())
-                .collect(Collectors.joining(", ", "{", "}"));
-    }
-
-    private static String number(double value) {
-        return String.format(Locale.ROOT, "%.3f", value);
+        JsonObject threads = new JsonObject();
+        new TreeMap<>(threadCpuSeconds).forEach(threads::number);
+        return new JsonObject().text("run", name)
+                .number("rows", rows)
+                .number("payload_bytes", payloadBytes)
+                .number("wall_seconds", wallSeconds)
+                .number("rows_per_second", Math.round(rowsPerSecond()))
+                .raw("steady_rows_per_second", Double.isNaN(steadyRowsPerSecond) ? "null" : Long.toString(Math.round(steadyRowsPerSecond)))
+                .number("megabytes_per_second", megabytesPerSecond())
+                .number("node_cpu_seconds", nodeCpuSeconds)
+                .number("node_cpu_seconds_since_start", nodeCpuSecondsSinceStart)
+                .number("rows_per_cpu_second", Math.round(rowsPerCpuSecond()))
+                .number("broker_cpu_seconds", brokerCpuSeconds)
+                .number("node_cpu_seconds_per_million_rows", perMillionRows(nodeCpuSeconds))
+                .number("broker_cpu_seconds_per_million_rows", perMillionRows(brokerCpuSeconds))
+                .number("node_peak_bytes", nodePeakBytes)
+                .number("parts", partCount)
+                .number("disk_bytes", diskBytes)
+                .raw("thread_cpu_seconds", threads.toString())
+                .toString();
     }
 }

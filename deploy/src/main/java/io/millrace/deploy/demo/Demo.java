@@ -5,7 +5,6 @@ import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.events.GithubEvents;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
-import io.millrace.deploy.local.LocalProcess;
 import io.millrace.deploy.produce.EventProducer;
 import io.millrace.deploy.produce.Topics;
 import java.io.IOException;
@@ -104,7 +103,7 @@ final class Demo {
     /** A shard that joins after the first row gets its keys only by a rebalance. */
     private void awaitShards() throws IOException, InterruptedException {
         while (Collections.min(view.memberCounts()) < shards.nodeCount()) {
-            demandAllAlive();
+            cluster.demandAllAlive();
             if (System.nanoTime() > deadlineNs) {
                 throw new CommandException(
                         "not all nodes have joined their shards; they see " + view.memberCounts() + " nodes");
@@ -118,7 +117,7 @@ final class Demo {
         screen.heading("Ingesting");
         List<Double> seconds = new ArrayList<>(Collections.nCopies(shards.nodeCount(), 0.0));
         while (true) {
-            demandAllAlive();
+            cluster.demandAllAlive();
             List<Long> counts = countsOrExplain();
             long nowNs = System.nanoTime();
             boolean all = true;
@@ -165,7 +164,7 @@ final class Demo {
         try {
             return view.rowCounts();
         } catch (IOException failed) {
-            demandAllAlive();
+            cluster.demandAllAlive();
             throw new CommandException(
                     "a node could not count its rows: " + failed.getMessage() + "\nthe end of node1's log:\n"
                             + cluster.explain(cluster.nodes().getFirst().name()),
@@ -199,7 +198,7 @@ final class Demo {
     /** Waits until all checks pass: a rebalance may still be under way when the last row arrives. */
     private List<NodeState> awaitSound() throws IOException, InterruptedException {
         while (true) {
-            demandAllAlive();
+            cluster.demandAllAlive();
             List<NodeState> states = view.states();
             List<String> faults = new ArrayList<>();
             if (isSharded) {
@@ -221,16 +220,6 @@ final class Demo {
             }
             screen.live(List.of("  waiting: " + faults.getFirst()), "waiting: " + faults.getFirst(), System.nanoTime());
             Thread.sleep(POLL_MS);
-        }
-    }
-
-    private void demandAllAlive() throws IOException {
-        List<LocalProcess> ended = cluster.ended();
-        if (!ended.isEmpty()) {
-            LocalProcess first = ended.getFirst();
-            throw new CommandException(
-                    first.name() + " exited unexpectedly, status " + first.exitStatus() + "; the end of its log:\n"
-                            + cluster.explain(first.name()));
         }
     }
 

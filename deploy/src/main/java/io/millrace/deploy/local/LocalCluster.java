@@ -193,6 +193,16 @@ public final class LocalCluster implements AutoCloseable {
         return all.stream().filter(process -> !process.isAlive()).toList();
     }
 
+    /** @throws CommandException with the end of its log, if a process has ended */
+    public void demandAllAlive() throws IOException {
+        List<LocalProcess> ended = ended();
+        if (!ended.isEmpty()) {
+            LocalProcess first = ended.getFirst();
+            throw new CommandException(first.name() + " exited unexpectedly, status " + first.exitStatus()
+                    + "; the end of its log:\n" + explain(first.name()));
+        }
+    }
+
     /**
      * The processes that run, name to id. A node counts too that somebody has started again by hand, with the configuration that it had
      * here.

@@ -13,8 +13,10 @@ import io.millrace.jmh.measure.ProcessUsage;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.jmh.measure.Wait;
 import io.millrace.jmh.workload.Workload;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -92,12 +94,7 @@ public final class Latency {
         List<Round> rounds;
         try (Teardown teardown = new Teardown()) {
             Scratch scratch = teardown.add(Scratch.of(options.node.keep));
-            LocalCluster cluster = teardown.add(LocalCluster.in(scratch.directory())
-                    .nodes(options.nodeCount)
-                    .nodeHeapMb(options.node.heap().megabytes())
-                    .nodeJvmOptions(options.node.jvmOptions)
-                    .classPath(options.node.distribution().mainJar().toString())
-                    .build());
+            LocalCluster cluster = options.node.cluster(scratch.directory(), options.nodeCount, teardown);
             rounds = new Latency(options, cluster).measure();
         }
         print(options, rounds);
@@ -108,7 +105,7 @@ public final class Latency {
         TextTable table = TextTable.markdown(List.of("round", "messages", "sent/s", "its node p50 ms", "p90", "p99",
                 "max", "all nodes p50 ms", "p90", "p99", "max", "cores busy, all nodes"));
         rounds.forEach(round -> table.row(round.cells()));
-        table.lines().forEach(System.out::println);
+        table.print(System.out);
         System.out.println();
         Spread first = Spread.of(rounds, Round::firstNodeP99);
         Spread all = Spread.of(rounds, Round::allNodesP99);
@@ -117,7 +114,7 @@ public final class Latency {
         Optional<String> shortfall = SentRate.shortfall(rounds.stream().map(Round::rate).toList());
         row(targets, "on its node", FIRST_NODE_TARGET_MS, first, shortfall.isEmpty());
         row(targets, "on all " + options.nodeCount + " nodes", ALL_NODES_TARGET_MS, all, shortfall.isEmpty());
-        targets.lines().forEach(System.out::println);
+        targets.print(System.out);
         shortfall.ifPresent(System.out::println);
         String json = new JsonObject().text("events", options.workload.eventName())
                 .number("rate_per_second", options.ratePerSecond)
@@ -140,8 +137,8 @@ public final class Latency {
     }
 
     private List<Round> measure() throws IOException, InterruptedException {
-        cluster.startServices(Latency::note);
-        cluster.startNodes(Latency::note);
+        cluster.startServices(System.err::println);
+        cluster.startNodes(System.err::println);
         List<Round> rounds = new ArrayList<>();
         try (NodeSql sql = new NodeSql(cluster.nodes().getFirst().http())) {
             sql.run("CREATE DATABASE " + DATABASE);
@@ -150,7 +147,7 @@ public final class Latency {
             }
             for (int i = 1; i <= options.rounds; i++) {
                 Round round = round(i, options.seconds, sql);
-                note(String.format(Locale.ROOT, "round %d: p99 %.0f ms on its node, %.0f ms on all nodes", i,
+                System.err.println(String.format(Locale.ROOT, "round %d: p99 %.0f ms on its node, %.0f ms on all nodes", i,
                         round.firstNodeP99(), round.allNodesP99()));
                 rounds.add(round);
             }
@@ -169,7 +166,8 @@ public final class Latency {
                 .createQueue(target + "_queue", cluster.bootstrap(), topic,
                         List.of("kafka_flush_interval_ms = " + options.flushIntervalMs)));
         sql.run(Workload.createView(target + "_mv", target, target + "_queue"));
-        MeasuredTables.awaitAssigned(cluster, topic + "_queue");
+        Wait.until("a consumer to get the topic", Duration.ofMinutes(1), Duration.ofMillis(50),
+                () -> NodeSql.sumOfAll(cluster, NodeSql.ASSIGNED + " WHERE table = '" + topic + "_queue'") > 0);
         List<VisibilityProbe> probes = new ArrayList<>();
         try {
             for (LocalNode node : cluster.nodes()) {
@@ -196,14 +194,6 @@ public final class Latency {
     }
 
     private double nodeCpuSeconds() throws IOException {
-        double sum = 0;
-        for (LocalNode node : cluster.nodes()) {
-            sum += ProcessUsage.of(node.process().pid()).cpuSeconds();
-        }
-        return sum;
-    }
-
-    private static void note(String text) {
-        System.err.println(text);
+        return ProcessUsage.cpuSecondsOfNodes(cluster).stream().mapToDouble(Double::doubleValue).sum();
     }
 }

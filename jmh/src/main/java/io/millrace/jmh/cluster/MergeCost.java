@@ -115,7 +115,7 @@ public final class MergeCost {
                     Numbers.decimal(merged.mergeCpuSeconds()), Numbers.whole(alone.partCount()),
                     Numbers.whole(merged.partCount())));
         }
-        table.lines().forEach(System.out::println);
+        table.print(System.out);
         if (leastOverlap < LEAST_OVERLAP || ratios.contains(Double.NaN)) {
             throw new CommandException("too short to judge: merges ran for " + Numbers.decimal(leastOverlap)
                     + " of the time; raise --count");
@@ -161,18 +161,11 @@ public final class MergeCost {
     }
 
     private void sample() throws IOException, InterruptedException {
-        demandAlive();
+        cluster.demandAllAlive();
         long nowNs = System.nanoTime();
         if (sql.numbers("SELECT count() FROM system.merges").getFirst() > 0) {
             mergingNs += nowNs - sampledNs;
         }
         sampledNs = nowNs;
-    }
-
-    private void demandAlive() throws IOException {
-        if (!cluster.ended().isEmpty()) {
-            String name = cluster.ended().getFirst().name();
-            throw new CommandException(name + " ended by itself; the end of its log:\n" + cluster.explain(name));
-        }
     }
 }

@@ -23,9 +23,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -117,27 +119,20 @@ public final class ReplicationCost {
     }
 
     private static int run(Options options) throws IOException, InterruptedException {
-        List<String> jvmOptions = new ArrayList<>(options.node.jvmOptions);
         if (options.recordings != null) {
-            jvmOptions.add("-XX:StartFlightRecording:settings=profile,dumponexit=true,jdk.CPUTimeSample#enabled=true,"
-                    + "filename=" + options.recordings.resolve("%p.jfr"));
+            options.node.recordFlight(options.recordings.resolve("%p.jfr"));
         }
         List<Cost> costs = new ArrayList<>();
         try (Teardown teardown = new Teardown()) {
             Scratch scratch = teardown.add(Scratch.of(options.node.keep));
-            LocalCluster cluster = teardown.add(LocalCluster.in(scratch.directory())
-                    .nodes(options.nodes)
-                    .nodeHeapMb(options.node.heap().megabytes())
-                    .nodeJvmOptions(jvmOptions)
-                    .classPath(options.node.distribution().mainJar().toString())
-                    .build());
+            LocalCluster cluster = options.node.cluster(scratch.directory(), options.nodes, teardown);
             ReplicationCost cost = new ReplicationCost(options.workload, options.count,
                     cluster, options.flushIntervalMs);
-            cluster.startServices(ReplicationCost::note);
+            cluster.startServices(System.err::println);
             for (int i = 0; i < options.topics; i++) {
-                cost.topic(i).fill(cluster.bootstrap(), TIMEOUT, ReplicationCost::note);
+                cost.topic(i).fill(cluster.bootstrap(), TIMEOUT, System.err::println);
             }
-            cluster.startNodes(ReplicationCost::note);
+            cluster.startNodes(System.err::println);
             List<NodeSql> all = cluster.nodes().stream().map(node -> teardown.add(new NodeSql(node.http()))).toList();
             all.getFirst().run("CREATE DATABASE " + DATABASE);
             for (int i = 0; i < options.topics; i++) {
@@ -147,7 +142,7 @@ public final class ReplicationCost {
         print(options.workload, options.nodes, costs, options.json);
         if (options.showsThreads) {
             System.out.println();
-            threadTable(costs).lines().forEach(System.out::println);
+            threadTable(costs).print(System.out);
         }
         return Tool.OK;
     }
@@ -161,7 +156,7 @@ public final class ReplicationCost {
                     Numbers.decimal(each.ingestedSeconds()), Numbers.decimal(each.replicatedSeconds()),
                     Numbers.decimal(each.diskBytes() / 1e6)));
         }
-        table.lines().forEach(System.out::println);
+        table.print(System.out);
         List<Cost> warm = costs.size() > 1 ? costs.subList(1, costs.size()) : costs;
         Spread ratio = Spread.of(warm.stream().map(Cost::ratio).toList());
         System.out.println();
@@ -179,27 +174,9 @@ public final class ReplicationCost {
 
     /** Two columns a topic: of the ingesting node, and of one that fetches. */
     private static TextTable threadTable(List<Cost> costs) {
-        List<String> columns = new ArrayList<>(List.of("CPU s of thread"));
-        Map<String, Double> sums = new TreeMap<>();
-        for (Cost each : costs) {
-            columns.addAll(List.of(each.name() + ", ingesting", "fetching"));
-            each.ingestingThreads().forEach((thread, seconds) -> sums.merge(thread, seconds, Math::max));
-            each.fetchingThreads().forEach((thread, seconds) -> sums.merge(thread, seconds, Math::max));
-        }
-        TextTable table = TextTable.markdown(columns);
-        sums.entrySet()
-                .stream()
-                .filter(each -> each.getValue() >= LEAST_SHOWN_SECONDS)
-                .sorted(Map.Entry.<String, Double> comparingByValue().reversed())
-                .forEach(thread -> {
-                    List<String> row = new ArrayList<>(List.of(thread.getKey()));
-                    for (Cost each : costs) {
-                        row.add(Numbers.decimal(each.ingestingThreads().getOrDefault(thread.getKey(), 0.0)));
-                        row.add(Numbers.decimal(each.fetchingThreads().getOrDefault(thread.getKey(), 0.0)));
-                    }
-                    table.row(row);
-                });
-        return table;
+        return ThreadUsage.table(costs.stream().flatMap(each -> Stream.of(each.name() + ", ingesting", "fetching")).toList(),
+                costs.stream().flatMap(each -> Stream.of(each.ingestingThreads(), each.fetchingThreads())).toList(),
+                LEAST_SHOWN_SECONDS);
     }
 
     private FilledTopic topic(int number) {
@@ -222,7 +199,7 @@ public final class ReplicationCost {
             threads.add(usage);
             threadsBefore.add(usage.secondsByName());
         }
-        List<Double> before = cpuSeconds();
+        List<Double> before = ProcessUsage.cpuSecondsOfNodes(cluster);
         long startNs = System.nanoTime();
         sql.run(Workload.createView(target + "_mv", target, target + "_queue"));
         double ingestedSeconds = 0;
@@ -246,13 +223,13 @@ public final class ReplicationCost {
             }
         }
         double replicatedSeconds = (System.nanoTime() - startNs) / 1e9;
-        List<Double> after = cpuSeconds();
+        List<Double> after = ProcessUsage.cpuSecondsOfNodes(cluster);
         for (ThreadUsage usage : threads) {
             usage.sample();
         }
-        List<LocalNode> owners = MeasuredTables.owners(cluster, topic + "_queue");
-        if (owners.size() != 1) {
-            throw new CommandException("one node was to read the topic, but these have it: " + owners);
+        List<Long> assigned = NodeSql.ofEach(cluster, NodeSql.ASSIGNED + " WHERE table = '" + topic + "_queue'");
+        if (Collections.frequency(assigned, 1L) != 1) {
+            throw new CommandException("one node was to read the topic, but the nodes have these partitions: " + assigned);
         }
         double ingesting = 0;
         double fetching = 0;
@@ -260,19 +237,17 @@ public final class ReplicationCost {
         Map<String, Double> fetchingThreads = new TreeMap<>();
         for (int i = 0; i < cluster.nodes().size(); i++) {
             double spent = after.get(i) - before.get(i);
-            boolean isOwner = cluster.nodes().get(i).equals(owners.getFirst());
+            boolean isOwner = assigned.get(i) == 1;
             double share = isOwner ? 1 : 1.0 / (cluster.nodes().size() - 1);
             if (isOwner) {
                 ingesting = spent;
             } else {
                 fetching += spent * share;
             }
-            Map<String, Double> threadsBeforeIt = threadsBefore.get(i);
             Map<String, Double> byThread = isOwner ? ingestingThreads : fetchingThreads;
             threads.get(i)
-                    .secondsByName()
-                    .forEach((name, seconds) -> byThread.merge(name,
-                            (seconds - threadsBeforeIt.getOrDefault(name, 0.0)) * share, Double::sum));
+                    .secondsSince(threadsBefore.get(i))
+                    .forEach((name, seconds) -> byThread.merge(name, seconds * share, Double::sum));
         }
         long diskBytes = sql
                 .numbers("SELECT sum(bytes_on_disk) FROM system.parts WHERE active AND database = '" + DATABASE
@@ -282,19 +257,7 @@ public final class ReplicationCost {
         sql.run("DROP TABLE " + target + "_queue");
         Cost cost = new Cost(number == 0 ? "cold" : "warm", rows, ingesting, fetching, ingestedSeconds,
                 replicatedSeconds, diskBytes, ingestingThreads, fetchingThreads);
-        note(cost.json());
+        System.err.println(cost.json());
         return cost;
-    }
-
-    private List<Double> cpuSeconds() throws IOException {
-        List<Double> seconds = new ArrayList<>();
-        for (LocalNode node : cluster.nodes()) {
-            seconds.add(ProcessUsage.of(node.process().pid()).cpuSeconds());
-        }
-        return seconds;
-    }
-
-    private static void note(String text) {
-        System.err.println(text);
     }
 }

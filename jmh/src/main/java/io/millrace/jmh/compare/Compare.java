@@ -36,13 +36,13 @@ public final class Compare {
         try (Teardown teardown = new Teardown()) {
             Scratch scratch = teardown.add(Scratch.of(options.node.keep));
             ClickHouse clickHouse = options.engines().stream().anyMatch(Engine::isClickHouse)
-                    ? ClickHouse.installed(Compare::note, teardown)
+                    ? ClickHouse.installed(System.err::println, teardown)
                     : null;
             LocalCluster services = options.node.services(scratch, teardown);
-            services.startServices(Compare::note);
+            services.startServices(System.err::println);
             for (Workload workload : options.workloads()) {
                 CompareRounds rounds = new CompareRounds(options, workload, clickHouse, services.bootstrap(), scratch,
-                        teardown, Compare::note);
+                        teardown, System.err::println);
                 List<Measured> results = rounds.run();
                 version = rounds.clickHouseVersion();
                 add(engines, workload, results);
@@ -54,9 +54,9 @@ public final class Compare {
                 runs.addAll(rounds.json());
             }
         }
-        engines.lines().forEach(System.out::println);
+        engines.print(System.out);
         System.out.println();
-        targets.lines().forEach(System.out::println);
+        targets.print(System.out);
         String json = new JsonObject().text("clickhouse", version)
                 .text("format", options.format.option())
                 .text("java", Runtime.version().toString())
@@ -102,9 +102,5 @@ public final class Compare {
                         : Numbers.decimal(target.wanted())),
                 Numbers.decimal(target.figure().median()), Numbers.decimal(target.figure().least()),
                 Numbers.decimal(target.figure().most()), target.isMet() ? "yes" : "no", target.basis()));
-    }
-
-    private static void note(String text) {
-        System.err.println(text);
     }
 }

@@ -76,7 +76,7 @@ public final class Growth {
             simulated.row(figures.cells());
             json.add(figures.json());
         }
-        simulated.lines().forEach(System.out::println);
+        simulated.print(System.out);
         List<String> measuredJson = new ArrayList<>();
         if (measuredSizes != null) {
             TextTable measured = TextTable.markdown(MeasuredCluster.heading());
@@ -87,7 +87,7 @@ public final class Growth {
                 measuredJson.add(figures.json());
             }
             System.out.println();
-            measured.lines().forEach(System.out::println);
+            measured.print(System.out);
         }
         JsonObject.report(new JsonObject().list("simulated", json).list("measured", measuredJson).toString(), file);
         return Tool.OK;

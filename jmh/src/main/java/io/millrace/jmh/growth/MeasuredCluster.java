@@ -1,9 +1,7 @@
 package io.millrace.jmh.growth;
 
-import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.events.UserEvents;
 import io.millrace.deploy.local.LocalCluster;
-import io.millrace.deploy.local.LocalNode;
 import io.millrace.deploy.produce.EventProducer;
 import io.millrace.deploy.produce.Topics;
 import io.millrace.jmh.measure.Distribution;
@@ -12,6 +10,7 @@ import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.jmh.measure.Wait;
 import io.millrace.jmh.workload.Workload;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,7 +31,7 @@ record MeasuredCluster(int nodes, int topicPartitions, long blocks, double block
     private static final int HEAP_MB = 256;
     private static final int IDLE_SECONDS = 10;
     private static final int SETTLE_MS = 5000;
-    private static final int POLL_MS = 500;
+    private static final Duration POLL = Duration.ofMillis(500);
     private static final int MESSAGES_PER_SECOND = 1000;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -63,8 +62,8 @@ record MeasuredCluster(int nodes, int topicPartitions, long blocks, double block
             sql.run(workload.createQueue(TABLE + "_queue", cluster.bootstrap(), "events",
                     List.of("kafka_flush_interval_ms = " + flushMs)));
             sql.run(Workload.createView(TABLE + "_mv", TABLE, TABLE + "_queue"));
-            // until every node has joined the group
-            awaitAssignments(cluster, topicPartitions);
+            Wait.until("all topic partitions to be assigned", TIMEOUT, POLL,
+                    () -> NodeSql.sumOfAll(cluster, NodeSql.ASSIGNED) >= topicPartitions);
             Thread.sleep(SETTLE_MS);
             ZooKeeperCounters started = ZooKeeperCounters.of(cluster.zooKeeperConnect());
             long startNs = System.nanoTime();
@@ -74,51 +73,16 @@ record MeasuredCluster(int nodes, int topicPartitions, long blocks, double block
             long busyNs = System.nanoTime();
             long messages = (long) MESSAGES_PER_SECOND * seconds;
             new EventProducer(new EventProducer.Plan(cluster.bootstrap(), "events", topicPartitions, 0, messages,
-                    MESSAGES_PER_SECOND, "lz4", null), new UserEvents(1)).run(_ -> {
-                    });
-            awaitRows(cluster, messages);
+                    MESSAGES_PER_SECOND, "lz4", null), new UserEvents(1)).run(_ -> {});
+            NodeSql.awaitRows(cluster, TABLE, messages, TIMEOUT, POLL);
             double busySeconds = (System.nanoTime() - busyNs) / 1e9;
             ZooKeeperCounters busy = ZooKeeperCounters.of(cluster.zooKeeperConnect());
             // a block makes one part for each table partition; these events are all of one month
-            long blocks = NodeSql.insertedParts(cluster);
+            long blocks = NodeSql.sumOfAll(cluster, NodeSql.INSERTED_PARTS);
             return new MeasuredCluster(cluster.nodes().size(), topicPartitions, blocks, blocks / busySeconds,
                     idlePerSecond,
                     (busy.received() - idle.received() - idlePerSecond * busySeconds) / Math.max(1, blocks),
                     idle.znodes(), (busy.znodes() - idle.znodes()) / (double) Math.max(1, blocks));
-        }
-    }
-
-    private static void awaitAssignments(LocalCluster cluster, int topicPartitions)
-            throws IOException, InterruptedException {
-        await(cluster, "SELECT sum(length(assignments.topic)) FROM system.kafka_consumers", false, topicPartitions);
-    }
-
-    private static void awaitRows(LocalCluster cluster, long rows) throws IOException, InterruptedException {
-        await(cluster, "SELECT count() FROM " + TABLE, true, rows);
-    }
-
-    /** Until each node gives that number, or all of them in sum. */
-    private static void await(LocalCluster cluster, String query, boolean isOfEach, long wanted)
-            throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            long sum = 0;
-            long least = Long.MAX_VALUE;
-            for (LocalNode node : cluster.nodes()) {
-                try (NodeSql sql = new NodeSql(node.http())) {
-                    long number = sql.numbers(query).getFirst();
-                    sum += number;
-                    least = Math.min(least, number);
-                }
-            }
-            if (isOfEach ? least >= wanted : sum >= wanted) {
-                return;
-            }
-            if (System.nanoTime() > deadlineNs) {
-                throw new CommandException("not " + wanted + " within " + TIMEOUT.toSeconds() + " s, but " + least
-                        + " at least and " + sum + " in all: " + query);
-            }
-            Thread.sleep(POLL_MS);
         }
     }
 

@@ -110,8 +110,7 @@ final class SimulatedNode {
         var _ = members.register(NodeInfo.of(name, "installation-" + name, "instance-" + name, "0", 0,
                 Map.of("http", name + ":8123", "transfer", name + ":9009", "rpc", name + ":9100"), Map.of()));
         ddl = new DdlLog(znodes, fence);
-        var _ = ddl.watch(() -> {
-        });
+        var _ = ddl.watch(() -> {});
         maintenance = new Leases(znodes, ephemerals).contend("chores-" + shard, name);
         table = new TablePath("/tables/growth/" + shard);
         var _ = new Tables(znodes).create(table, "growth", new TableSchema(1, "CREATE TABLE growth"));

@@ -6,6 +6,7 @@ import io.millrace.jmh.measure.FreshNode;
 import io.millrace.jmh.measure.HeapSize;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.jmh.measure.Verdicts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,49 +24,46 @@ public final class ManyTables {
     }
 
     private static int run(ManyOptions options) throws IOException, InterruptedException {
-        Findings findings = new Findings();
+        Verdicts verdicts = new Verdicts();
+        int status;
         try (Teardown teardown = new Teardown()) {
             Scratch scratch = teardown.add(Scratch.of(options.node.keep));
             LocalCluster services = options.node.services(scratch, teardown);
-            services.startServices(ManyTables::note);
+            services.startServices(System.err::println);
             if (options.tables > 0) {
                 try (FreshNode node = FreshNode.start(options.node.fresh(), options.nodeYaml(), scratch.sub("tables"),
                         teardown);
                         Pipelines pipelines = new Pipelines(services.bootstrap(), node, SMALL_BYTES)) {
-                    new TablesRun(options, node, pipelines, findings).run();
+                    new TablesRun(options, node, pipelines, verdicts).run();
                 }
             }
             if (options.partitions > 0) {
                 try (FreshNode node = FreshNode.start(options.node.fresh(), options.nodeYaml(), scratch.sub(WIDE),
                         teardown);
                         Pipelines pipelines = new Pipelines(services.bootstrap(), node, options.messageBytes)) {
-                    readWideTopic(options, node, pipelines, findings);
+                    readWideTopic(options, node, pipelines, verdicts);
                 }
             }
         } finally {
-            findings.print();
+            status = verdicts.print();
         }
-        return findings.areAllMet() ? Tool.OK : Tool.FAILED;
+        return status;
     }
 
-    private static void readWideTopic(ManyOptions options, FreshNode node, Pipelines pipelines, Findings findings)
+    private static void readWideTopic(ManyOptions options, FreshNode node, Pipelines pipelines, Verdicts verdicts)
             throws IOException, InterruptedException {
-        note("filling a topic of " + options.partitions + " partitions");
+        System.err.println("filling a topic of " + options.partitions + " partitions");
         pipelines.createTopics(List.of(WIDE), options.partitions);
         pipelines.send(WIDE, options.messages, options.partitions);
         pipelines.flush();
-        note("reading it");
+        System.err.println("reading it");
         double cpuBefore = node.usage().cpuSeconds();
         pipelines.createTables(WIDE, 1000);
         pipelines.awaitRows(WIDE, Duration.ofMillis(500));
-        findings.add("wide topic: CPU seconds", node.usage().cpuSeconds() - cpuBefore);
-        findings.add("wide topic: rows, each once", pipelines.checkRows(WIDE));
-        findings.atMost("wide topic: read with a heap limit of, MiB",
+        verdicts.add("wide topic: CPU seconds", node.usage().cpuSeconds() - cpuBefore);
+        verdicts.add("wide topic: rows, each once", pipelines.checkRows(WIDE));
+        verdicts.atMost("wide topic: read with a heap limit of, MiB",
                 Objects.requireNonNullElse(options.node.fresh().heap(), HeapSize.SCRIPT_DEFAULT).megabytes(), 512);
-        findings.add("wide topic: peak resident MiB", node.usage().peakBytes() >> 20);
-    }
-
-    static void note(String text) {
-        System.err.println(text);
+        verdicts.add("wide topic: peak resident MiB", node.usage().peakBytes() >> 20);
     }
 }

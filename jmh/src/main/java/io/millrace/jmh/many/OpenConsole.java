@@ -4,13 +4,14 @@ import io.millrace.deploy.cli.CommandException;
 import io.millrace.jmh.measure.FreshNode;
 import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.Spread;
+import io.millrace.jmh.measure.Verdicts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Sends a node the queries of the console's page Pipelines. Queries and intervals are those of {@code pages/pipelines} there. */
-record OpenConsole(FreshNode node, int pipelineCount, Findings findings) {
+record OpenConsole(FreshNode node, int pipelineCount, Verdicts verdicts) {
     /** Every pause of the page is a multiple of it. */
     private static final int STEP_SECONDS = 5;
     private static final int LONG_LIST = 200;
@@ -38,9 +39,9 @@ record OpenConsole(FreshNode node, int pipelineCount, Findings findings) {
 
     /** @param idleCores what the node takes without a console */
     void measure(int seconds, double idleCores) throws IOException, InterruptedException {
-        ManyTables.note("measuring the node with an open console");
+        System.err.println("measuring the node with an open console");
         try (NodeSql sql = new NodeSql(node.http())) {
-            findings.atMost("console: ms for the queries of the first page, the first time", openMs(sql), 2000);
+            verdicts.atMost("console: ms for the queries of the first page, the first time", openMs(sql), 2000);
             List<Double> timesMs = new ArrayList<>();
             int listSeconds = pipelineCount > LONG_LIST ? 20 : 5;
             // Whole periods, so that the costliest query has its true share.
@@ -55,8 +56,8 @@ record OpenConsole(FreshNode node, int pipelineCount, Findings findings) {
                 Thread.sleep(Duration.ofSeconds(STEP_SECONDS));
             }
             double cores = (node.usage().cpuSeconds() - cpuBefore) / ((System.nanoTime() - startNs) / 1e9);
-            findings.add("ms for the list every " + listSeconds + " s, median", Spread.of(timesMs).median());
-            findings.atMost("console: cores beyond the idle node's", cores - idleCores, 0.02);
+            verdicts.add("ms for the list every " + listSeconds + " s, median", Spread.of(timesMs).median());
+            verdicts.atMost("console: cores beyond the idle node's", cores - idleCores, 0.02);
         }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.jmh.many;
 
 import io.millrace.jmh.measure.FreshNode;
 import io.millrace.jmh.measure.Spread;
+import io.millrace.jmh.measure.Verdicts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Creates many pipelines, feeds them all, lets them idle, and wakes some. */
-record TablesRun(ManyOptions options, FreshNode node, Pipelines pipelines, Findings findings) {
+record TablesRun(ManyOptions options, FreshNode node, Pipelines pipelines, Verdicts verdicts) {
     private static final int FLUSH_MS = 100;
     private static final int WOKEN_TABLES = 100;
     private static final Duration POLL = Duration.ofMillis(10);
@@ -22,23 +23,23 @@ record TablesRun(ManyOptions options, FreshNode node, Pipelines pipelines, Findi
         List<String> names = IntStream.range(0, options.tables).mapToObj(i -> "t" + i).toList();
         pipelines.createTopics(names, 1);
         create(names);
-        ManyTables.note("feeding all tables");
+        System.err.println("feeding all tables");
         names.forEach(name -> pipelines.send(name, options.rows, 1));
         for (String name : names) {
             pipelines.awaitRows(name, POLL);
         }
-        new OpenConsole(node, names.size(), findings).measure(options.idleSeconds, idle());
+        new OpenConsole(node, names.size(), verdicts).measure(options.idleSeconds, idle());
         wake(names.subList(0, Math.min(WOKEN_TABLES, names.size())));
         long rows = 0;
         for (String name : names) {
             rows += pipelines.checkRows(name);
         }
-        findings.add("rows of all tables, each once", rows);
-        findings.atMost("peak resident MiB", node.usage().peakBytes() / (double) (1 << 20), 1024);
+        verdicts.add("rows of all tables, each once", rows);
+        verdicts.atMost("peak resident MiB", node.usage().peakBytes() / (double) (1 << 20), 1024);
     }
 
     private void create(List<String> names) throws IOException, InterruptedException {
-        ManyTables.note("creating " + names.size() + " pipelines");
+        System.err.println("creating " + names.size() + " pipelines");
         List<Double> wallMs = new ArrayList<>();
         List<Double> cpuMs = new ArrayList<>(List.of(node.usage().cpuSeconds() * 1000));
         for (String name : names) {
@@ -49,33 +50,33 @@ record TablesRun(ManyOptions options, FreshNode node, Pipelines pipelines, Findi
         }
         int tenth = Math.ceilDiv(names.size(), 10);
         double firstMs = Spread.of(wallMs.subList(0, tenth)).median();
-        findings.add("ms to create a pipeline, median of the first tenth", firstMs);
-        findings.atMost("the same of the last tenth", Spread.of(wallMs.reversed().subList(0, tenth)).median(), firstMs);
-        findings.add("CPU ms to create a pipeline, first tenth", (cpuMs.get(tenth) - cpuMs.getFirst()) / tenth);
-        findings.add("the same of the last tenth", (cpuMs.getLast() - cpuMs.reversed().get(tenth)) / tenth);
+        verdicts.add("ms to create a pipeline, median of the first tenth", firstMs);
+        verdicts.atMost("the same of the last tenth", Spread.of(wallMs.reversed().subList(0, tenth)).median(), firstMs);
+        verdicts.add("CPU ms to create a pipeline, first tenth", (cpuMs.get(tenth) - cpuMs.getFirst()) / tenth);
+        verdicts.add("the same of the last tenth", (cpuMs.getLast() - cpuMs.reversed().get(tenth)) / tenth);
     }
 
     /** Returns the cores that the node takes. */
     private double idle() throws IOException, InterruptedException {
-        ManyTables.note("settling");
+        System.err.println("settling");
         Thread.sleep(Duration.ofSeconds(options.settleSeconds));
-        ManyTables.note("measuring the idle node, process " + node.pid());
+        System.err.println("measuring the idle node, process " + node.pid());
         double cpuBefore = node.usage().cpuSeconds();
         Thread.sleep(Duration.ofSeconds(options.idleSeconds));
         double cores = (node.usage().cpuSeconds() - cpuBefore) / options.idleSeconds;
-        findings.atMost("idle: cores", cores, 0.1);
+        verdicts.atMost("idle: cores", cores, 0.1);
         Path process = Path.of("/proc", Long.toString(node.pid()));
         try (Stream<Path> threads = Files.list(process.resolve("task"));
                 Stream<Path> files = Files.list(process.resolve("fd"))) {
-            findings.add("idle: threads", threads.count());
-            findings.add("idle: sockets and other descriptors, without files",
+            verdicts.add("idle: threads", threads.count());
+            verdicts.add("idle: sockets and other descriptors, without files",
                     files.filter(file -> !Files.isRegularFile(file)).count());
         }
         return cores;
     }
 
     private void wake(List<String> names) throws IOException, InterruptedException {
-        ManyTables.note("waking " + names.size() + " tables");
+        System.err.println("waking " + names.size() + " tables");
         List<Double> delaysMs = new ArrayList<>();
         for (String name : names) {
             long startNs = System.nanoTime();
@@ -84,7 +85,7 @@ record TablesRun(ManyOptions options, FreshNode node, Pipelines pipelines, Findi
             delaysMs.add((System.nanoTime() - startNs) / 1e6);
         }
         Collections.sort(delaysMs);
-        findings.add("ms from produce to visible in an idle table, median", Spread.of(delaysMs).median());
-        findings.atMost("the same, p99", delaysMs.get(Math.ceilDiv(delaysMs.size() * 99, 100) - 1), 250);
+        verdicts.add("ms from produce to visible in an idle table, median", Spread.of(delaysMs).median());
+        verdicts.atMost("the same, p99", delaysMs.get(Math.ceilDiv(delaysMs.size() * 99, 100) - 1), 250);
     }
 }

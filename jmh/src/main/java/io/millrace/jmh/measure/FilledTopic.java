@@ -28,8 +28,7 @@ public record FilledTopic(EncodedEvents encoded, String topic, int partitions, l
         Topics.ensure(bootstrap, topic, partitions);
         long startNs = System.nanoTime();
         new EventProducer(new EventProducer.Plan(bootstrap, topic, partitions, 0, rows, 0, compression, null, deadline),
-                encoded.messages()).run(_ -> {
-                });
+                encoded.messages()).run(_ -> {});
         progress.accept(String.format(Locale.ROOT, "topic %s filled, %,d events in %.1f s", topic, rows,
                 (System.nanoTime() - startNs) / 1e9));
     }

@@ -124,19 +124,8 @@ public final class FreshNode implements AutoCloseable {
         }
     }
 
-    @FunctionalInterface
-    interface Condition {
-        boolean holds() throws IOException, InterruptedException;
-    }
-
-    static void await(String what, Condition condition) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + START_TIMEOUT.toNanos();
-        while (!condition.holds()) {
-            if (System.nanoTime() > deadlineNs) {
-                throw new CommandException(what + " was not ready within " + START_TIMEOUT.toSeconds() + " s");
-            }
-            Thread.sleep(POLL_MS);
-        }
+    static void await(String what, Wait.Condition condition) throws IOException, InterruptedException {
+        Wait.until(what, START_TIMEOUT, Duration.ofMillis(POLL_MS), condition);
     }
 
     /** @throws CommandException with the end of its log, if the node has ended */

@@ -36,11 +36,23 @@ public final class NodeOptions {
 
     /** A broker and a ZooKeeper without nodes, not started yet; {@code teardown} ends them. */
     public LocalCluster services(Scratch scratch, Teardown teardown) throws IOException {
-        return teardown.add(
-                LocalCluster.in(scratch.sub("services"))
-                        .nodes(0)
-                        .classPath(distribution().mainJar().toString())
-                        .build());
+        return cluster(scratch.sub("services"), 0, teardown);
+    }
+
+    /** A broker, a ZooKeeper and nodes, not started yet; {@code teardown} ends them. */
+    public LocalCluster cluster(Path directory, int nodeCount, Teardown teardown) throws IOException {
+        return teardown.add(LocalCluster.in(directory)
+                .nodes(nodeCount)
+                .nodeHeapMb(heap().megabytes())
+                .nodeJvmOptions(jvmOptions)
+                .classPath(distribution().mainJar().toString())
+                .build());
+    }
+
+    /** Lets each node write a flight recording when it ends. In the file's name, {@code %p} stands for the process id. */
+    public void recordFlight(Path file) {
+        jvmOptions.add("-XX:StartFlightRecording:settings=profile,dumponexit=true,jdk.CPUTimeSample#enabled=true,"
+                + "filename=" + file);
     }
 
     /** For nodes that the script starts. */

@@ -10,10 +10,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Statements to one node over HTTP. Owned by one thread. */
 public final class NodeSql implements AutoCloseable {
+    /** How many parts the inserts on a node have written since it started. Merges do not change that. */
+    public static final String INSERTED_PARTS = "SELECT sum(value) FROM system.events WHERE event = 'MergeTreeDataWriterBlocks'";
+    /** How many topic partitions a node's consumers have. */
+    public static final String ASSIGNED = "SELECT sum(length(assignments.topic)) FROM system.kafka_consumers";
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final URI address;
@@ -54,20 +60,26 @@ public final class NodeSql implements AutoCloseable {
         return List.of(run(query + " FORMAT TabSeparated").strip().split("\t")).stream().map(Long::valueOf).toList();
     }
 
-    /** How many parts the inserts on this node have written since it started. Merges do not change that. */
-    public long insertedParts() throws IOException, InterruptedException {
-        return numbers("SELECT sum(value) FROM system.events WHERE event = 'MergeTreeDataWriterBlocks'").getFirst();
-    }
-
-    /** The same of all nodes. */
-    public static long insertedParts(LocalCluster cluster) throws IOException, InterruptedException {
-        long parts = 0;
+    /** Asks each node a query that gives one whole number. */
+    public static List<Long> ofEach(LocalCluster cluster, String query) throws IOException, InterruptedException {
+        List<Long> numbers = new ArrayList<>();
         for (LocalNode node : cluster.nodes()) {
             try (NodeSql sql = new NodeSql(node.http())) {
-                parts += sql.insertedParts();
+                numbers.add(sql.numbers(query).getFirst());
             }
         }
-        return parts;
+        return numbers;
+    }
+
+    public static long sumOfAll(LocalCluster cluster, String query) throws IOException, InterruptedException {
+        return ofEach(cluster, query).stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Waits until each node shows that many rows in the table. */
+    public static void awaitRows(LocalCluster cluster, String table, long rows, Duration timeout, Duration pause)
+            throws IOException, InterruptedException {
+        Wait.until(rows + " rows in " + table + " on each node", timeout, pause,
+                () -> Collections.min(ofEach(cluster, "SELECT count() FROM " + table)) >= rows);
     }
 
     @Override

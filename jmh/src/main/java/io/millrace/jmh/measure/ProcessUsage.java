@@ -1,9 +1,13 @@
 package io.millrace.jmh.measure;
 
+import io.millrace.deploy.local.LocalCluster;
+import io.millrace.deploy.local.LocalNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * What the kernel has counted for a process since it started.
@@ -20,6 +24,15 @@ public record ProcessUsage(double cpuSeconds, long peakBytes) {
         Path process = Path.of("/proc", Long.toString(pid));
         return new ProcessUsage(cpuSeconds(Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1)),
                 peakBytes(Files.readString(process.resolve("status"), StandardCharsets.ISO_8859_1)));
+    }
+
+    /** The CPU seconds of each node. */
+    public static List<Double> cpuSecondsOfNodes(LocalCluster cluster) throws IOException {
+        List<Double> seconds = new ArrayList<>();
+        for (LocalNode node : cluster.nodes()) {
+            seconds.add(of(node.process().pid()).cpuSeconds());
+        }
+        return seconds;
     }
 
     /** Fields 14 and 15; the second field may hold spaces and ends with the last parenthesis. */

@@ -1,13 +1,17 @@
 package io.millrace.jmh.measure;
 
+import io.millrace.api.terminal.TextTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * CPU time of a process by its threads' names, as the kernel counts it. A thread that ended counts with what it had at the last
@@ -59,6 +63,30 @@ public final class ThreadUsage {
         Map<String, Double> sums = new TreeMap<>();
         threads.values().forEach(each -> sums.merge(each.name(), each.cpuSeconds(), Double::sum));
         return sums;
+    }
+
+    /** The CPU seconds by name since an earlier result of {@link #secondsByName}. */
+    public Map<String, Double> secondsSince(Map<String, Double> before) {
+        Map<String, Double> spent = secondsByName();
+        spent.replaceAll((name, seconds) -> seconds - before.getOrDefault(name, 0.0));
+        return spent;
+    }
+
+    /** A row for each thread that has at least so many seconds in a column, the busiest first. */
+    public static TextTable table(List<String> titles, List<Map<String, Double>> columns, double leastSeconds) {
+        TextTable table = TextTable.markdown(Stream.concat(Stream.of("CPU s of thread"), titles.stream()).toList());
+        columns.stream()
+                .flatMap(column -> column.entrySet().stream())
+                .filter(each -> each.getValue() >= leastSeconds)
+                .sorted(Map.Entry.<String, Double> comparingByValue().reversed())
+                .map(Map.Entry::getKey)
+                .distinct()
+                .forEach(thread -> {
+                    List<String> row = new ArrayList<>(List.of(thread));
+                    columns.forEach(column -> row.add(Numbers.decimal(column.getOrDefault(thread, 0.0))));
+                    table.row(row);
+                });
+        return table;
     }
 
     /** Threads with the same job share one line. */

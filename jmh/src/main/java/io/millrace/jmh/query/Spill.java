@@ -11,6 +11,7 @@ import io.millrace.jmh.measure.NodeOptions;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.jmh.measure.Wait;
 import io.millrace.jmh.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -116,14 +117,7 @@ public final class Spill {
     }
 
     private static long awaitIngested(Server node, long leastCount) throws IOException, InterruptedException {
-        long startNs = System.nanoTime();
-        while (ingested(node) < leastCount) {
-            if (System.nanoTime() - startNs > CATCH_UP.toNanos()) {
-                throw new CommandException("the table has " + ingested(node) + " rows of " + leastCount
-                        + " events after " + CATCH_UP.toSeconds() + " s");
-            }
-            Thread.sleep(POLL);
-        }
+        Wait.until(leastCount + " rows in " + TOPIC, CATCH_UP, POLL, () -> ingested(node) >= leastCount);
         return ingested(node);
     }
 

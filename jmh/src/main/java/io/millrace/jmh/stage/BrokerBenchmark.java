@@ -46,10 +46,8 @@ public class BrokerBenchmark extends Throughput {
         messageCount = stages.rowCount();
         Scratch scratch = teardown.add(Scratch.of(null));
         LocalCluster cluster = teardown.add(LocalCluster.in(scratch.directory()).nodes(0).build());
-        cluster.startServices(_ -> {
-        });
-        new FilledTopic(workload, EVENTS.topic(), 1, messageCount, "lz4").fill(cluster.bootstrap(), TIMEOUT, _ -> {
-        });
+        cluster.startServices(_ -> {});
+        new FilledTopic(workload, EVENTS.topic(), 1, messageCount, "lz4").fill(cluster.bootstrap(), TIMEOUT, _ -> {});
         fetcher = teardown.add(new BrokerFetcher(config(cluster.bootstrap()), SideChannel.NONE));
         fetcher.add(List.of(EVENTS));
         long bytes = messages();

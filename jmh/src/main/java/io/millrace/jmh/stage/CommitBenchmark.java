@@ -65,8 +65,7 @@ public class CommitBenchmark extends Throughput {
     public void open() throws IOException, InterruptedException {
         Scratch scratch = teardown.add(Scratch.of(null));
         LocalCluster cluster = teardown.add(LocalCluster.in(scratch.directory()).nodes(0).build());
-        cluster.startZooKeeper(_ -> {
-        });
+        cluster.startZooKeeper(_ -> {});
         ZooKeeperConfig config = ZooKeeperConfig.of(cluster.zooKeeperConnect()).withTimeouts(TIMEOUT, TIMEOUT);
         Znodes znodes = teardown.add(CuratorZnodes.connect(config, Ticker.SYSTEM));
         WriterFence fence = WriterFence.open(znodes, Ticker.SYSTEM, NODE, "installation", "instance", TIMEOUT);

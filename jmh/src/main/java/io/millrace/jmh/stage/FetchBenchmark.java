@@ -97,8 +97,7 @@ public class FetchBenchmark extends Throughput {
         next = (next + 1) % parts.size();
         PartFact part = parts.get(next);
         try (IncomingFile file = store.receive(part.partId())) {
-            var _ = client.fetchPart(origin, part.partId(), file, _ -> {
-            });
+            var _ = client.fetchPart(origin, part.partId(), file, _ -> {});
         }
         StoredPart taken = store.importPart(Stages.TABLE, part);
         fetched = taken;

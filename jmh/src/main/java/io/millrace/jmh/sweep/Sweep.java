@@ -29,7 +29,7 @@ public final class Sweep {
             services.startServices(System.err::println);
             readings = new SweepRun(options, services, scratch, teardown, System.err::println).run();
         }
-        table(options, readings).lines().forEach(System.out::println);
+        table(options, readings).print(System.out);
         String json = new JsonObject().text("over", options.over().option())
                 .text("events", options.workload.eventName())
                 .number("flush_interval_ms", options.flushIntervalMs)

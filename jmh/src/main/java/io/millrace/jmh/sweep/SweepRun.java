@@ -5,7 +5,6 @@ import io.millrace.deploy.local.LocalNode;
 import io.millrace.jmh.measure.Arrivals;
 import io.millrace.jmh.measure.FilledTopic;
 import io.millrace.jmh.measure.FreshNode;
-import io.millrace.jmh.measure.HeapSize;
 import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.ProcessUsage;
 import io.millrace.jmh.measure.Scratch;
@@ -13,6 +12,7 @@ import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.TopicReading;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 final class SweepRun {
     private static final String DATABASE = "bench";
     private static final String COMPRESSION = "lz4";
-    private static final int POLL_MS = 50;
+    private static final Duration POLL = Duration.ofMillis(50);
 
     private final SweepOptions options;
     private final LocalCluster services;
@@ -119,7 +119,7 @@ final class SweepRun {
             throws IOException, InterruptedException {
         TopicReading reading = reading(variant, round);
         reading.prepare(sql);
-        long partsBefore = sql.insertedParts();
+        long partsBefore = sql.numbers(NodeSql.INSERTED_PARTS).getFirst();
         ProcessUsage before = node.usage();
         double broker = brokerCpuSeconds();
         Arrivals arrivals = reading.read(sql, node::demandAlive);
@@ -128,7 +128,7 @@ final class SweepRun {
         TopicReading.Stored stored = reading.finish(sql);
         sql.run("DROP TABLE " + DATABASE + "." + reading.table());
         return new Reading(variant, round, payload(variant), after.cpuSeconds() - before.cpuSeconds(), broker,
-                arrivals.lastSeconds(), sql.insertedParts() - partsBefore, stored.sizeBytes(), after.peakBytes());
+                arrivals.lastSeconds(), sql.numbers(NodeSql.INSERTED_PARTS).getFirst() - partsBefore, stored.sizeBytes(), after.peakBytes());
     }
 
     /** By a fresh node with that heap. */
@@ -146,7 +146,7 @@ final class SweepRun {
             broker = brokerCpuSeconds() - broker;
             TopicReading.Stored stored = reading.finish(sql);
             return new Reading(variant, round, payload(variant), after.cpuSeconds(), broker, arrivals.lastSeconds(),
-                    sql.insertedParts(), stored.sizeBytes(), after.peakBytes());
+                    sql.numbers(NodeSql.INSERTED_PARTS).getFirst(), stored.sizeBytes(), after.peakBytes());
         } finally {
             scratch.discard(directory);
         }
@@ -155,26 +155,18 @@ final class SweepRun {
     /** By that many fresh nodes, until each shows all rows. */
     private Reading nodes(Variant variant, int round) throws IOException, InterruptedException {
         Path directory = scratch.sub("nodes-" + variant.value() + "-" + round);
-        LocalCluster cluster = teardown.add(LocalCluster.in(directory)
-                .nodes(Integer.parseInt(variant.value()))
-                .nodeHeapMb(
-                        Objects.requireNonNullElse(options.node.fresh().heap(), HeapSize.SCRIPT_DEFAULT).megabytes())
-                .nodeJvmOptions(options.node.fresh().jvmOptions())
-                .classPath(options.node.distribution().mainJar().toString())
-                .build());
+        LocalCluster cluster = options.node.cluster(directory, Integer.parseInt(variant.value()), teardown);
         TopicReading reading = reading(variant, round);
         try {
             FreshNode.startZooKeeper(cluster);
-            cluster.startNodes(_ -> {
-            });
+            cluster.startNodes(_ -> {});
             try (NodeSql sql = new NodeSql(cluster.nodes().getFirst().http())) {
                 sql.run("CREATE DATABASE " + DATABASE);
                 reading.prepare(sql);
                 double broker = brokerCpuSeconds();
                 long startNs = System.nanoTime();
-                var _ = reading.read(sql, () -> {
-                });
-                awaitRowsEverywhere(cluster, reading, startNs);
+                var _ = reading.read(sql, () -> {});
+                NodeSql.awaitRows(cluster, DATABASE + "." + reading.table(), reading.rows(), options.deadline, POLL);
                 double wallSeconds = (System.nanoTime() - startNs) / 1e9;
                 double cpuSeconds = 0;
                 long peakBytes = 0;
@@ -186,26 +178,11 @@ final class SweepRun {
                 broker = brokerCpuSeconds() - broker;
                 TopicReading.Stored stored = reading.finish(sql);
                 return new Reading(variant, round, payload(variant), cpuSeconds, broker, wallSeconds,
-                        NodeSql.insertedParts(cluster), stored.sizeBytes(), peakBytes);
+                        NodeSql.sumOfAll(cluster, NodeSql.INSERTED_PARTS), stored.sizeBytes(), peakBytes);
             }
         } finally {
             teardown.close(cluster);
             scratch.discard(directory);
-        }
-    }
-
-    private void awaitRowsEverywhere(LocalCluster cluster, TopicReading reading, long startNs)
-            throws IOException, InterruptedException {
-        for (LocalNode node : cluster.nodes()) {
-            try (NodeSql sql = new NodeSql(node.http())) {
-                while (sql.numbers("SELECT count() FROM " + DATABASE + "." + reading.table()).getFirst() < reading
-                        .rows()) {
-                    if (System.nanoTime() - startNs > options.deadline.toNanos()) {
-                        throw new IOException(node.name() + " does not show all rows of " + reading.table());
-                    }
-                    Thread.sleep(POLL_MS);
-                }
-            }
         }
     }
 
