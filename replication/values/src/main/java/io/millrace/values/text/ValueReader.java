@@ -3,6 +3,7 @@ package io.millrace.values.text;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 
 /**
  * Reads values of one type into one builder, in each of the notations that formats use. Every method appends exactly one value and
@@ -17,9 +18,13 @@ public abstract class ValueReader {
      */
     public boolean isAbsent;
 
-    public ValueReader(ReadContext context, ColumnBuilder to) {
+    private final Supplier<String> typeName;
+
+    /** @param typeName is asked late, because the text of a nested type is costly to make */
+    public ValueReader(ReadContext context, ColumnBuilder to, Supplier<String> typeName) {
         this.context = context;
         this.to = to;
+        this.typeName = typeName;
     }
 
     /** Directs values to another builder of the same shape. */
@@ -103,7 +108,9 @@ public abstract class ValueReader {
     public abstract int binary(byte[] b, int p, int end);
 
     /** The type's name for errors. */
-    public abstract String typeName();
+    public final String typeName() {
+        return typeName.get();
+    }
 
     public final ParseFailure notWhole(byte[] b, int from, int p, int end) {
         String text = new String(b, from, end - from, StandardCharsets.UTF_8);

@@ -10,12 +10,10 @@ import io.millrace.values.text.ValueReader;
 
 /** A reader of values that hold other values. Their text is the same everywhere: brackets around SQL literals. */
 public abstract class CompositeReader extends ValueReader {
-    private final DataType type;
     private final ByteSink fieldCopy = new ByteSink(16);
 
     protected CompositeReader(ReadContext context, ColumnBuilder to, DataType type) {
-        super(context, to);
-        this.type = type;
+        super(context, to, type::text);
     }
 
     @Override
@@ -56,10 +54,5 @@ public abstract class CompositeReader extends ValueReader {
     /** Reads all that stands between the quotes of a CSV field. */
     protected void csvContent(byte[] b, int end) {
         whole(b, 0, end);
-    }
-
-    @Override
-    public final String typeName() {
-        return type.text();
     }
 }

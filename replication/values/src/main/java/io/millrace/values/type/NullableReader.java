@@ -25,7 +25,7 @@ public final class NullableReader extends ValueReader {
     private final boolean emptyTsvIsNull;
 
     NullableReader(ReadContext context, ColumnBuilder to, ValueReader inner) {
-        super(context, to);
+        super(context, to, () -> "Nullable(" + inner.typeName() + ")");
         FormatSettings s = context.settings;
         this.inner = inner;
         this.tsvNull = ByteText.encode(s.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION));
@@ -174,10 +174,5 @@ public final class NullableReader extends ValueReader {
             return p + 1;
         }
         return value(inner.binary(b, p + 1, end));
-    }
-
-    @Override
-    public String typeName() {
-        return "Nullable(" + inner.typeName() + ")";
     }
 }

@@ -7,12 +7,11 @@ import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
-import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.FixedWidthReader;
 import java.math.BigInteger;
 
 /** Decimal of any width. Digits beyond the scale are cut off; digits beyond the precision before the point are an error. */
-final class DecimalReader extends ValueReader {
-    /** 10^0 to 10^18. */
+final class DecimalReader extends FixedWidthReader {
 
     private final DecimalType type;
     private final byte[] scratch = new byte[32];
@@ -23,7 +22,7 @@ final class DecimalReader extends ValueReader {
     private BigInteger big = BigInteger.ZERO;
 
     DecimalReader(ReadContext context, ColumnBuilder to, DecimalType type) {
-        super(context, to);
+        super(context, to, type);
         this.type = type;
     }
 
@@ -147,24 +146,5 @@ final class DecimalReader extends ValueReader {
             return JsonScan.expect('\'', b, bare(b, p + 1, end), end);
         }
         return bare(b, p, end);
-    }
-
-    @Override
-    public int binary(byte[] b, int p, int end) {
-        int width = type.widthBytes();
-        if (width <= 8) {
-            Append.bits(to, littleEndian(b, p, end, width));
-        } else {
-            if (p + width > end) {
-                throw allData(p, end, width);
-            }
-            Append.bytes(to, b, p, width);
-        }
-        return p + width;
-    }
-
-    @Override
-    public String typeName() {
-        return type.text();
     }
 }

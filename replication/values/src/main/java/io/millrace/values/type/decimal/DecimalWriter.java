@@ -2,20 +2,20 @@ package io.millrace.values.type.decimal;
 
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.FixedBytesColumn;
+import io.millrace.values.column.WideIntegers;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FixedWidthWriter;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
-import io.millrace.values.text.ValueWriter;
-import java.math.BigInteger;
 
 /** Decimal without trailing zeros, unless a setting wants them. */
-final class DecimalWriter extends ValueWriter {
+final class DecimalWriter extends FixedWidthWriter {
     private final DecimalType type;
     private final boolean trailingZeros;
     private final boolean quoteInJson;
 
     DecimalWriter(DecimalType type, FormatSettings settings) {
+        super(type.shape());
         this.type = type;
         this.trailingZeros = settings.isOn(FormatSetting.OUTPUT_FORMAT_DECIMAL_TRAILING_ZEROS);
         this.quoteInJson = settings.isOn(FormatSetting.OUTPUT_FORMAT_JSON_QUOTE_DECIMALS);
@@ -24,7 +24,7 @@ final class DecimalWriter extends ValueWriter {
     @Override
     public void text(Column c, int row, ByteSink out) {
         if (type.widthBytes() > 8) {
-            digits(big((FixedBytesColumn) c, row).toString(), out);
+            digits(WideIntegers.at(c, row).toString(), out);
             return;
         }
         long value = Cells.integer(c, row, true);
@@ -33,15 +33,6 @@ final class DecimalWriter extends ValueWriter {
         } else {
             digits(Long.toString(value), out);
         }
-    }
-
-    private static BigInteger big(FixedBytesColumn c, int row) {
-        byte[] bytes = new byte[c.width()];
-        int start = c.startAt(row);
-        for (int i = 0; i < bytes.length; i++) {
-            bytes[bytes.length - 1 - i] = c.bytes()[start + i];
-        }
-        return new BigInteger(bytes);
     }
 
     private void digits(String unscaled, ByteSink out) {
@@ -75,16 +66,6 @@ final class DecimalWriter extends ValueWriter {
         text(c, row, out);
         if (quoteInJson) {
             out.put('"');
-        }
-    }
-
-    @Override
-    public void binary(Column c, int row, ByteSink out) {
-        if (type.widthBytes() <= 8) {
-            out.putLittleEndian(Cells.integer(c, row, true), type.widthBytes());
-        } else {
-            FixedBytesColumn f = (FixedBytesColumn) c;
-            out.put(f.bytes(), f.startAt(row), f.width());
         }
     }
 }

@@ -16,7 +16,7 @@ abstract class SchemalessReader extends ValueReader {
     private final BinaryPacker binary;
 
     SchemalessReader(ReadContext context, ColumnBuilder to, SchemalessType type) {
-        super(context, to);
+        super(context, to, type::text);
         this.type = type;
         this.text = new TextPacker(context.settings, packed);
         this.binary = new BinaryPacker(context.settings, packed);
@@ -48,10 +48,5 @@ abstract class SchemalessReader extends ValueReader {
     public int binary(byte[] b, int p, int end) {
         packed.clear();
         return append(binary.pack(type, b, p, end));
-    }
-
-    @Override
-    public final String typeName() {
-        return type.text();
     }
 }

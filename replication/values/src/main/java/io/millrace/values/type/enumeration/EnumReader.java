@@ -26,7 +26,7 @@ final class EnumReader extends ValueReader {
     private final int[] table;
 
     EnumReader(ReadContext context, ColumnBuilder to, EnumType type) {
-        super(context, to);
+        super(context, to, type::text);
         this.type = type;
         this.wraps = context.settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap");
         this.names = type.utf8Names().toArray(new byte[0][]);
@@ -166,11 +166,6 @@ final class EnumReader extends ValueReader {
     public int binary(byte[] b, int p, int end) {
         value((int) littleEndian(b, p, end, type.widthBytes()), p);
         return p + type.widthBytes();
-    }
-
-    @Override
-    public String typeName() {
-        return type.text();
     }
 
     /** {@code , maybe you meant: ['x']}, or nothing. */

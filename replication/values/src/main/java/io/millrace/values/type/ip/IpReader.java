@@ -10,10 +10,10 @@ import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.JsonText;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
-import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.FixedWidthReader;
 
 /** Reads addresses without allocating. A lenient reader takes a field as a string, and stores the zero address for a bad one. */
-final class IpReader extends ValueReader {
+final class IpReader extends FixedWidthReader {
     private static final int MAX_TEXT_BYTES = 45;
 
     private final IpType type;
@@ -21,7 +21,7 @@ final class IpReader extends ValueReader {
     private final IpAddress address = new IpAddress();
 
     IpReader(ReadContext context, ColumnBuilder to, IpType type) {
-        super(context, to);
+        super(context, to, type);
         this.type = type;
         this.isLenient = context.settings
                 .isOn(type == IpType.IPV4 ? FormatSetting.INPUT_FORMAT_IPV4_DEFAULT_ON_CONVERSION_ERROR
@@ -107,23 +107,5 @@ final class IpReader extends ValueReader {
         FieldText text = context.field;
         whole(text.source, text.from, text.from + text.length);
         return positionAfter;
-    }
-
-    @Override
-    public int binary(byte[] b, int p, int end) {
-        if (type == IpType.IPV4) {
-            Append.bits(to, littleEndian(b, p, end, 4));
-            return p + 4;
-        }
-        if (p + 16 > end) {
-            throw allData(p, end, 16);
-        }
-        Append.bytes(to, b, p, 16);
-        return p + 16;
-    }
-
-    @Override
-    public String typeName() {
-        return type.text();
     }
 }

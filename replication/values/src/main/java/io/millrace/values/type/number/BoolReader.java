@@ -16,7 +16,7 @@ final class BoolReader extends ValueReader {
     private final ExtractedInteger extracted;
 
     BoolReader(ReadContext context, ColumnBuilder to) {
-        super(context, to);
+        super(context, to, BoolType.BOOL::text);
         this.extracted = new ExtractedInteger(context, NumberType.UINT8);
     }
 
@@ -91,10 +91,5 @@ final class BoolReader extends ValueReader {
     @Override
     public int binary(byte[] b, int p, int end) {
         return append(littleEndian(b, p, end, 1) == 0 ? 0 : 1, p + 1);
-    }
-
-    @Override
-    public String typeName() {
-        return "Bool";
     }
 }

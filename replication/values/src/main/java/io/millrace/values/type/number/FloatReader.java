@@ -25,7 +25,7 @@ final class FloatReader extends ValueReader {
     private final boolean bools;
 
     FloatReader(ReadContext context, ColumnBuilder to, NumberType type) {
-        super(context, to);
+        super(context, to, type::text);
         this.type = type;
         this.bools = !context.isExact && context.settings.isOn(FormatSetting.INPUT_FORMAT_JSON_READ_BOOLS_AS_NUMBERS);
     }
@@ -236,10 +236,5 @@ final class FloatReader extends ValueReader {
         }
         Append.floating(to, Double.longBitsToDouble(littleEndian(b, p, end, 8)));
         return p + 8;
-    }
-
-    @Override
-    public String typeName() {
-        return type.text();
     }
 }

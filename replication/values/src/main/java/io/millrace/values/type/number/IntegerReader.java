@@ -9,14 +9,14 @@ import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
-import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.FixedWidthReader;
 
 /**
  * Integers of any width. Values out of range are refused, unless {@code input_format_integer_overflow} lets them wrap. As in
  * ClickHouse no digits at all mean zero, and {@code true} and {@code false} are one and zero in JSON. Data, but not CAST, may say
  * {@code 3.0}, as programs write whole numbers that they keep as floating-point ones.
  */
-final class IntegerReader extends ValueReader {
+final class IntegerReader extends FixedWidthReader {
     private final ExtractedInteger extracted;
     private final NumberType type;
     private final boolean bools;
@@ -26,7 +26,7 @@ final class IntegerReader extends ValueReader {
     private long value;
 
     IntegerReader(ReadContext context, ColumnBuilder to, NumberType type) {
-        super(context, to);
+        super(context, to, type);
         this.extracted = new ExtractedInteger(context, type);
         this.type = type;
         this.range = new IntegerRange(type, type.text(), context.settings);
@@ -186,16 +186,5 @@ final class IntegerReader extends ValueReader {
         }
         Append.bits(to, extracted.value());
         return true;
-    }
-
-    @Override
-    public int binary(byte[] b, int p, int end) {
-        Append.bits(to, littleEndian(b, p, end, type.widthBytes()));
-        return p + type.widthBytes();
-    }
-
-    @Override
-    public String typeName() {
-        return type.text();
     }
 }

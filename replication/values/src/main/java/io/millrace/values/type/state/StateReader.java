@@ -10,12 +10,10 @@ import io.millrace.values.text.ValueReader;
 
 /** Reads states and checks each one, so that no column holds bytes that a later merge cannot read. */
 final class StateReader extends ValueReader {
-    private final StateType type;
     private final StateFormat.Checker checker;
 
     StateReader(ReadContext context, ColumnBuilder to, StateType type) {
-        super(context, to);
-        this.type = type;
+        super(context, to, type::text);
         this.checker = type.format().newChecker(type.sentVersion());
     }
 
@@ -89,10 +87,5 @@ final class StateReader extends ValueReader {
     private ParseFailure refused(ParseFailure cause, int position) {
         return new ParseFailure(cause.code(), "Cannot read a state of " + typeName() + ": " + cause.getMessage(),
                 position);
-    }
-
-    @Override
-    public String typeName() {
-        return type.text();
     }
 }

@@ -17,7 +17,6 @@ import io.millrace.values.type.DataType;
 
 /** String and FixedString; bytes are taken as they are, valid UTF-8 or not. */
 final class StringReader extends ValueReader {
-    private final DataType type;
     /** Of a FixedString; for a String 0. */
     private final int width;
     private final boolean numbers;
@@ -29,9 +28,8 @@ final class StringReader extends ValueReader {
     private byte[] padded = new byte[0];
 
     StringReader(ReadContext context, ColumnBuilder to, DataType type) {
-        super(context, to);
+        super(context, to, type::text);
         FormatSettings s = context.settings;
-        this.type = type;
         this.width = type instanceof FixedStringType f ? f.lengthBytes() : 0;
         this.numbers = s.isOn(FormatSetting.INPUT_FORMAT_JSON_READ_NUMBERS_AS_STRINGS);
         this.bools = s.isOn(FormatSetting.INPUT_FORMAT_JSON_READ_BOOLS_AS_STRINGS);
@@ -172,10 +170,5 @@ final class StringReader extends ValueReader {
         }
         append(b, from, length, from);
         return from + length;
-    }
-
-    @Override
-    public String typeName() {
-        return type.text();
     }
 }

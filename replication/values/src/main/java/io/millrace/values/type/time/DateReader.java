@@ -10,10 +10,10 @@ import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
-import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.FixedWidthReader;
 
 /** Date and Date32: {@code YYYY-MM-DD} with any separator and one or two digits, {@code YYYYMMDD}, in JSON also day numbers. */
-final class DateReader extends ValueReader {
+final class DateReader extends FixedWidthReader {
     private static final int SHORTEST = 10;
 
     private final boolean wide;
@@ -26,7 +26,7 @@ final class DateReader extends ValueReader {
     private int lastDays;
 
     DateReader(ReadContext context, ColumnBuilder to, DateType type) {
-        super(context, to);
+        super(context, to, type);
         this.wide = type == DateType.DATE32;
         this.guard = new TimeGuard(type, context.settings);
     }
@@ -201,17 +201,5 @@ final class DateReader extends ValueReader {
     public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
         return (kind == JsonKind.STRING || kind == JsonKind.NUMBER) && endExclusive - from <= SHORTEST
                 && super.extract(kind, b, from, endExclusive);
-    }
-
-    @Override
-    public int binary(byte[] b, int p, int end) {
-        int width = wide ? 4 : 2;
-        Append.bits(to, littleEndian(b, p, end, width));
-        return p + width;
-    }
-
-    @Override
-    public String typeName() {
-        return wide ? "Date32" : "Date";
     }
 }

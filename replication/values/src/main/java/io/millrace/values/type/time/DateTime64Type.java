@@ -43,7 +43,7 @@ public record DateTime64Type(int precision, @Nullable ZoneId zone) implements Ti
 
     @Override
     public ValueWriter newWriter(FormatSettings settings) {
-        return new DateTimeWriter(zone == null ? settings.zone() : zone, precision, settings);
+        return new DateTimeWriter(this, settings);
     }
 
     @Override
@@ -51,5 +51,4 @@ public record DateTime64Type(int precision, @Nullable ZoneId zone) implements Ti
         return to instanceof DecimalType ? context.between(new DecimalType(18, precision), to)
                 : TimeType.super.castTo(to, context);
     }
-
 }

@@ -13,8 +13,7 @@ import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.TimeOverflow;
-import io.millrace.values.text.ValueReader;
-import io.millrace.values.type.DataType;
+import io.millrace.values.type.FixedWidthReader;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 
@@ -22,13 +21,12 @@ import java.nio.charset.StandardCharsets;
  * DateTime, and DateTime64, whose surplus digits are dropped. A number of 13, 16 or 19 digits is no DateTime in seconds, but in
  * milli-, micro- or nanoseconds.
  */
-final class DateTimeReader extends ValueReader {
+final class DateTimeReader extends FixedWidthReader {
     private static final long MAX_SECONDS = 0xFFFF_FFFFL;
     private static final long DAY_SECONDS = 86_400;
     /** So many characters are always a long. */
     private static final int SAFE_LENGTH = 18;
 
-    private final DataType type;
     /** Digits after the point; -1 for DateTime. */
     private final int precision;
     private final ZoneClock clock;
@@ -36,8 +34,7 @@ final class DateTimeReader extends ValueReader {
     private final TimeGuard guard;
 
     DateTimeReader(ReadContext context, ColumnBuilder to, TimeType type) {
-        super(context, to);
-        this.type = type;
+        super(context, to, type);
         this.precision = type instanceof DateTime64Type t ? t.precision() : -1;
         this.clock = context.clock(TimeType.ownZone(type));
         this.guard = new TimeGuard(type, context.settings);
@@ -219,17 +216,5 @@ final class DateTimeReader extends ValueReader {
         } catch (NumberFormatException e) {
             return false; // such as 1.2.3
         }
-    }
-
-    @Override
-    public int binary(byte[] b, int p, int end) {
-        int width = precision < 0 ? 4 : 8;
-        Append.bits(to, littleEndian(b, p, end, width));
-        return p + width;
-    }
-
-    @Override
-    public String typeName() {
-        return type.text();
     }
 }

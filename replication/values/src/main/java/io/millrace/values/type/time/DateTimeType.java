@@ -35,7 +35,7 @@ public record DateTimeType(@Nullable ZoneId zone) implements TimeType {
 
     @Override
     public ValueWriter newWriter(FormatSettings settings) {
-        return new DateTimeWriter(zone == null ? settings.zone() : zone, -1, settings);
+        return new DateTimeWriter(this, settings);
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.Integers;
 import io.millrace.values.text.PlainTextWriter;
-import java.time.ZoneId;
 
 /** DateTime and DateTime64 in their zone, or as {@code date_time_output_format} says. */
 final class DateTimeWriter extends PlainTextWriter {
@@ -23,9 +22,10 @@ final class DateTimeWriter extends PlainTextWriter {
     private final int precision;
     private final Style style;
 
-    DateTimeWriter(ZoneId zone, int precision, FormatSettings settings) {
-        this.clock = new ZoneClock(zone);
-        this.precision = precision;
+    DateTimeWriter(TimeType type, FormatSettings settings) {
+        super(type.shape());
+        this.clock = new ZoneClock(TimeType.zoneOf(type, settings.zone()));
+        this.precision = type instanceof DateTime64Type time ? time.precision() : -1;
         this.style = switch (settings.text(FormatSetting.DATE_TIME_OUTPUT_FORMAT)) {
             case "iso" -> Style.ISO;
             case "unix_timestamp" -> Style.UNIX;
@@ -78,10 +78,5 @@ final class DateTimeWriter extends PlainTextWriter {
             out.put('.');
             out.putPadded(fraction, precision);
         }
-    }
-
-    @Override
-    public void binary(Column c, int row, ByteSink out) {
-        out.putLittleEndian(Cells.integer(c, row, true), precision < 0 ? 4 : 8);
     }
 }

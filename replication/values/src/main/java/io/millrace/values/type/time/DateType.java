@@ -30,7 +30,7 @@ public enum DateType implements TimeType {
 
     @Override
     public ValueWriter newWriter(FormatSettings settings) {
-        return new DateWriter(this == DATE32);
+        return new DateWriter(this);
     }
 
     @Override

@@ -14,8 +14,9 @@ final class DateWriter extends PlainTextWriter {
 
     private final boolean wide;
 
-    DateWriter(boolean wide) {
-        this.wide = wide;
+    DateWriter(DateType type) {
+        super(type.shape());
+        this.wide = type == DateType.DATE32;
     }
 
     @Override
@@ -30,10 +31,5 @@ final class DateWriter extends PlainTextWriter {
         out.putPadded(date / 100 % 100, 2);
         out.put('-');
         out.putPadded(date % 100, 2);
-    }
-
-    @Override
-    public void binary(Column c, int row, ByteSink out) {
-        out.putLittleEndian(Cells.integer(c, row, wide), wide ? 4 : 2);
     }
 }

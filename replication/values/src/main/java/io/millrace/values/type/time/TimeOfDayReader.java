@@ -8,14 +8,14 @@ import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
-import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.FixedWidthReader;
 import java.nio.charset.StandardCharsets;
 
 /**
  * Time and Time64 in ClickHouse's forms: {@code [-]H:MM:SS} with up to three digits of hours, {@code M:SS} and {@code S}; for Time64
  * with a fraction. In JSON and in literals, an integer without quotes is the number of ticks.
  */
-final class TimeOfDayReader extends ValueReader {
+final class TimeOfDayReader extends FixedWidthReader {
     private static final int SHOWN_BYTES = 20;
     private static final int MAX_TICK_DIGITS = 18;
 
@@ -23,7 +23,7 @@ final class TimeOfDayReader extends ValueReader {
     private long ticks;
 
     TimeOfDayReader(ReadContext context, ColumnBuilder to, TimeOfDayType type) {
-        super(context, to);
+        super(context, to, type);
         this.type = type;
     }
 
@@ -127,17 +127,5 @@ final class TimeOfDayReader extends ValueReader {
         double seconds = Double.parseDouble(new String(b, from, endExclusive - from, StandardCharsets.US_ASCII));
         Append.bits(to, TimeOfDayCasts.ticksOf(seconds, type));
         return true;
-    }
-
-    @Override
-    public int binary(byte[] b, int p, int end) {
-        int width = type.shape().widthBytes();
-        Append.bits(to, littleEndian(b, p, end, width));
-        return p + width;
-    }
-
-    @Override
-    public String typeName() {
-        return type.text();
     }
 }

@@ -10,6 +10,7 @@ final class TimeOfDayWriter extends PlainTextWriter {
     private final TimeOfDayType type;
 
     TimeOfDayWriter(TimeOfDayType type) {
+        super(type.shape());
         this.type = type;
     }
 
@@ -30,10 +31,5 @@ final class TimeOfDayWriter extends PlainTextWriter {
             out.put('.');
             out.putPadded(Math.abs(ticks % type.ticksPerSecond()), type.scale());
         }
-    }
-
-    @Override
-    public void binary(Column c, int row, ByteSink out) {
-        out.putLittleEndian(Cells.integer(c, row, true), type.shape().widthBytes());
     }
 }

@@ -6,14 +6,14 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
-import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.FixedWidthReader;
 
 /** UUID with its dashes or without. */
-final class UuidReader extends ValueReader {
+final class UuidReader extends FixedWidthReader {
     private final byte[] scratch = new byte[16];
 
     UuidReader(ReadContext context, ColumnBuilder to) {
-        super(context, to);
+        super(context, to, UuidType.UUID);
     }
 
     @Override
@@ -67,19 +67,5 @@ final class UuidReader extends ValueReader {
     @Override
     public boolean saysType() {
         return true;
-    }
-
-    @Override
-    public int binary(byte[] b, int p, int end) {
-        if (p + 16 > end) {
-            throw allData(p, end, 16);
-        }
-        Append.bytes(to, b, p, 16);
-        return p + 16;
-    }
-
-    @Override
-    public String typeName() {
-        return "UUID";
     }
 }

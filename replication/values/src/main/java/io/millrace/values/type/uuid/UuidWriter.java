@@ -9,6 +9,10 @@ import io.millrace.values.text.PlainTextWriter;
 final class UuidWriter extends PlainTextWriter {
     private static final String HEX = "0123456789abcdef";
 
+    UuidWriter() {
+        super(UuidType.UUID.shape());
+    }
+
     @Override
     public void text(Column c, int row, ByteSink out) {
         FixedBytesColumn f = (FixedBytesColumn) c;
@@ -22,11 +26,5 @@ final class UuidWriter extends PlainTextWriter {
             out.put(HEX.charAt(value >> 4 & 15));
             out.put(HEX.charAt(value & 15));
         }
-    }
-
-    @Override
-    public void binary(Column c, int row, ByteSink out) {
-        FixedBytesColumn f = (FixedBytesColumn) c;
-        out.put(f.bytes(), f.startAt(row), 16);
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.values.type.wide;
 
-import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DoubleColumnBuilder;
 import io.millrace.values.error.ErrorCode;
@@ -10,20 +9,20 @@ import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
-import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.FixedWidthReader;
 import io.millrace.values.type.number.NumberType;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 
 /** Reads by the rules of the narrower integers: {@code input_format_integer_overflow} holds, and data may say {@code 3.0}. */
-final class WideIntegerReader extends ValueReader {
+final class WideIntegerReader extends FixedWidthReader {
     private final WideIntegerType type;
     private final WideValue value;
     private final boolean wraps;
     private final boolean takesBools;
 
     WideIntegerReader(ReadContext context, ColumnBuilder to, WideIntegerType type) {
-        super(context, to);
+        super(context, to, type);
         this.type = type;
         this.value = new WideValue(type.widthBytes());
         this.wraps = context.settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap");
@@ -112,21 +111,7 @@ final class WideIntegerReader extends ValueReader {
     }
 
     @Override
-    public int binary(byte[] b, int p, int end) {
-        if (p + type.widthBytes() > end) {
-            throw allData(p, end, type.widthBytes());
-        }
-        Append.bytes(to, b, p, type.widthBytes());
-        return p + type.widthBytes();
-    }
-
-    @Override
     public boolean saysType() {
         return true;
-    }
-
-    @Override
-    public String typeName() {
-        return type.text();
     }
 }

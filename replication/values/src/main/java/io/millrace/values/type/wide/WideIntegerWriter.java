@@ -1,19 +1,19 @@
 package io.millrace.values.type.wide;
 
 import io.millrace.values.column.Column;
-import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FixedWidthWriter;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
-import io.millrace.values.text.ValueWriter;
 
 /** Decimal digits. JSON quotes them when it quotes 64-bit integers. */
-final class WideIntegerWriter extends ValueWriter {
+final class WideIntegerWriter extends FixedWidthWriter {
     private final WideIntegerType type;
     private final WideValue value;
     private final boolean isQuotedInJson;
 
     WideIntegerWriter(WideIntegerType type, FormatSettings settings) {
+        super(type.shape());
         this.type = type;
         this.value = new WideValue(type.widthBytes());
         this.isQuotedInJson = settings.isOn(FormatSetting.OUTPUT_FORMAT_JSON_QUOTE_64BIT_INTEGERS);
@@ -48,11 +48,5 @@ final class WideIntegerWriter extends ValueWriter {
         if (isQuotedInJson) {
             out.put('"');
         }
-    }
-
-    @Override
-    public void binary(Column c, int row, ByteSink out) {
-        FixedBytesColumn values = (FixedBytesColumn) c;
-        out.put(values.bytes(), values.startAt(row), values.width());
     }
 }
