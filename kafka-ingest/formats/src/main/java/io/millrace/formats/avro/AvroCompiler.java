@@ -34,7 +34,7 @@ final class AvroCompiler {
         this.allowsMissing = settings.isOn(FormatSetting.INPUT_FORMAT_AVRO_ALLOW_MISSING_FIELDS);
         this.isNullDefault = settings.isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT)
                 || settings.isOn(FormatSetting.INPUT_FORMAT_AVRO_NULL_AS_DEFAULT);
-        this.wraps = settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap");
+        this.wraps = settings.wrapsIntegers();
     }
 
     /** Gives each slot the field of its name. {@code prefix} stands before their names in errors. */

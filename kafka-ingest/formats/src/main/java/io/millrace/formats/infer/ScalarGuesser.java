@@ -5,7 +5,7 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
-import io.millrace.values.text.JsonScan;
+import io.millrace.values.text.Integers;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
@@ -77,15 +77,15 @@ final class ScalarGuesser {
                 return after;
             }
         }
-        int q = afterDigits(b, start, end);
+        int q = Integers.afterDigits(b, start, end);
         boolean hasPoint = q < end && b[q] == '.';
-        q = hasPoint ? afterDigits(b, q + 1, end) : q;
+        q = hasPoint ? Integers.afterDigits(b, q + 1, end) : q;
         if (q - start == (hasPoint ? 1 : 0)) {
             return p;
         }
         if (takesExponents && q < end && (b[q] == 'e' || b[q] == 'E')) {
             int exponent = afterSign(b, q + 1, end);
-            int after = afterDigits(b, exponent, end);
+            int after = Integers.afterDigits(b, exponent, end);
             return after > exponent ? after : q;
         }
         return q;
@@ -98,7 +98,7 @@ final class ScalarGuesser {
             return null;
         }
         int start = afterSign(b, from, end);
-        if (!findsIntegers || afterDigits(b, start, end) != end) {
+        if (!findsIntegers || Integers.afterDigits(b, start, end) != end) {
             return Kind.FLOAT;
         }
         while (start < end - 1 && b[start] == '0') {
@@ -121,13 +121,5 @@ final class ScalarGuesser {
 
     private static int afterSign(byte[] b, int p, int end) {
         return p < end && (b[p] == '-' || b[p] == '+') ? p + 1 : p;
-    }
-
-    private static int afterDigits(byte[] b, int p, int end) {
-        int q = p;
-        while (q < end && JsonScan.isDigit(b[q])) {
-            q++;
-        }
-        return q;
     }
 }

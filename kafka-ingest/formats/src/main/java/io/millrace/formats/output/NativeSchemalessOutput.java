@@ -86,8 +86,7 @@ final class NativeSchemalessOutput {
         prefix.putVarint(names.size());
         for (String name : names) {
             byte[] bytes = name.getBytes(charset);
-            prefix.putVarint(bytes.length);
-            prefix.put(bytes);
+            prefix.putSized(bytes, 0, bytes.length);
         }
     }
 
@@ -189,8 +188,7 @@ final class NativeSchemalessOutput {
 
     /** As a String value. */
     private void moveScratch(ByteSink to) {
-        to.putVarint(scratch.length());
-        to.put(scratch.array(), 0, scratch.length());
+        to.putSized(scratch.array(), 0, scratch.length());
         scratch.clear();
     }
 }

@@ -3,7 +3,7 @@ package io.millrace.formats.output;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
-import io.millrace.values.text.JsonScan;
+import io.millrace.values.text.Integers;
 import io.millrace.values.text.Utf8;
 import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
@@ -323,10 +323,7 @@ final class PrettyTable {
     /** Underlines the digit before each group of three, as terminals show long numbers. */
     private static void writeDigitGroups(byte[] b, int from, int end, ByteSink out) {
         int first = from < end && b[from] == '-' ? from + 1 : from;
-        int point = first;
-        while (point < end && JsonScan.isDigit(b[point])) {
-            point++;
-        }
+        int point = Integers.afterDigits(b, first, end);
         out.put(b, from, first - from);
         for (int i = first; i < point; i++) {
             int left = point - i;

@@ -3,7 +3,6 @@ package io.millrace.formats.output;
 import io.millrace.formats.protobuf.ListEnvelope;
 import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.formats.protobuf.ProtobufRowOutput;
-import io.millrace.formats.protobuf.ProtobufWire;
 import io.millrace.formats.protobuf.RowMessage;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -76,9 +75,9 @@ final class ProtobufEncoder implements BlockEncoder {
     }
 
     private void writeWithLength(Column[] columns, int row, ByteSink out) {
-        int from = ProtobufWire.beginLength(out);
+        int from = out.beginSized();
         rows.write(columns, row, out);
-        ProtobufWire.endLength(from, out);
+        out.endSized(from);
     }
 
     private void writeOnlyRow(Column[] columns, int row, ByteSink out) {
@@ -99,8 +98,7 @@ final class ProtobufEncoder implements BlockEncoder {
     @Override
     public void end(OutputStatistics statistics, ByteSink out) {
         if (framing == ProtobufFraming.LIST) {
-            out.putVarint(list.length());
-            out.put(list.array(), 0, list.length());
+            out.putSized(list.array(), 0, list.length());
         }
     }
 }

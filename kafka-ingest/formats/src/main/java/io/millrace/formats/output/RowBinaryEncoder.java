@@ -38,8 +38,7 @@ public final class RowBinaryEncoder implements BlockEncoder {
 
     public static void string(String text, ByteSink out) {
         byte[] b = text.getBytes(StandardCharsets.UTF_8);
-        out.putVarint(b.length);
-        out.put(b);
+        out.putSized(b, 0, b.length);
     }
 
     @Override

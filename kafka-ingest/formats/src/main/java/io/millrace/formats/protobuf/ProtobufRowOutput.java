@@ -96,14 +96,14 @@ public final class ProtobufRowOutput {
         return (columns, row, out) -> {
             int before = out.length();
             ProtobufWire.putTag(number | (isGroup ? ProtobufWire.GROUP_START : ProtobufWire.LENGTH), out);
-            int from = isGroup ? out.length() : ProtobufWire.beginLength(out);
+            int from = isGroup ? out.length() : out.beginSized();
             body.write(columns, row, out);
             if (out.length() == from && !keepsEmpty) {
                 out.truncate(before);
             } else if (isGroup) {
                 ProtobufWire.putTag(number | ProtobufWire.GROUP_END, out);
             } else {
-                ProtobufWire.endLength(from, out);
+                out.endSized(from);
             }
         };
     }

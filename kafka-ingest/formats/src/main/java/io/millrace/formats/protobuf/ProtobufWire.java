@@ -151,23 +151,4 @@ public final class ProtobufWire {
     static void putTag(int tag, ByteSink out) {
         out.putVarint(Integer.toUnsignedLong(tag));
     }
-
-    /** Leaves room for a length. Write the bytes, then pass the result to {@link #endLength}. */
-    public static int beginLength(ByteSink out) {
-        out.put(0);
-        return out.length();
-    }
-
-    public static void endLength(int from, ByteSink out) {
-        int length = out.length() - from;
-        int extra = (31 - Integer.numberOfLeadingZeros(length | 1)) / 7;
-        byte[] array = out.reserve(extra);
-        if (extra > 0) {
-            System.arraycopy(array, from, array, from + extra, length);
-            out.advance(extra);
-        }
-        for (int i = 0; i <= extra; i++) {
-            array[from - 1 + i] = (byte) (length >>> 7 * i | (i < extra ? 0x80 : 0));
-        }
-    }
 }

@@ -8,7 +8,6 @@ import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.input.TypedInput;
-import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.TimeOverflow;
@@ -74,7 +73,7 @@ final class ScalarInput extends FieldInput {
         this.isNullable = slot.type().isNullable();
         this.isUnsigned = kind.isUnsigned();
         Shape shape = plain.shape();
-        this.checksRange = !settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap")
+        this.checksRange = !settings.wrapsIntegers()
                 && !(isUnsigned && plain == NumberType.UINT64);
         this.max = Long.MAX_VALUE >> Math.clamp(63 - 8L * shape.widthBytes() + (shape.isSigned() ? 1 : 0), 0, 63);
         this.min = shape.isSigned() ? ~max : 0;

@@ -69,7 +69,7 @@ final class ScalarOutput {
     private void writeBytes(Column column, int row, ByteSink out) {
         int before = out.length();
         ProtobufWire.putTag(tag, out);
-        int from = ProtobufWire.beginLength(out);
+        int from = out.beginSized();
         if (shape instanceof Shape.OfFixedBytes) {
             writer.binary(column, row, out);
         } else {
@@ -78,7 +78,7 @@ final class ScalarOutput {
         if (out.length() == from && !field.hasPresence()) {
             out.truncate(before);
         } else {
-            ProtobufWire.endLength(from, out);
+            out.endSized(from);
         }
     }
 

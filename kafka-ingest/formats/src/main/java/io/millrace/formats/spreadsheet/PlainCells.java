@@ -1,6 +1,7 @@
 package io.millrace.formats.spreadsheet;
 
 import io.millrace.values.calendar.CivilDate;
+import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonScan;
 
 /** Recognizes, without making a String, the spellings that clean files have and that the readers of all types take as they are. */
@@ -14,9 +15,9 @@ final class PlainCells {
     /** For a number such as {@code -12.5} or {@code 12}, the position of its point or its end; else negative. */
     static int pointOfNumber(byte[] b, int from, int to) {
         int start = b[from] == '-' ? from + 1 : from;
-        int point = afterDigits(b, start, to);
+        int point = Integers.afterDigits(b, start, to);
         boolean isNumber = point > start && (b[start] != '0' || point == start + 1)
-                && (point == to || b[point] == '.' && point + 1 < to && afterDigits(b, point + 1, to) == to);
+                && (point == to || b[point] == '.' && point + 1 < to && Integers.afterDigits(b, point + 1, to) == to);
         return isNumber ? point : -1;
     }
 
@@ -39,7 +40,7 @@ final class PlainCells {
     /** Of what {@link #yearOfDate} has taken. */
     static int fractionDigits(byte[] b, int from, int to) {
         int point = from + TIME_BYTES;
-        return point < to && b[point] == '.' ? afterDigits(b, point + 1, to) - point - 1 : 0;
+        return point < to && b[point] == '.' ? Integers.afterDigits(b, point + 1, to) - point - 1 : 0;
     }
 
     private static boolean isTime(byte[] b, int from, int to) {
@@ -62,13 +63,5 @@ final class PlainCells {
         return to - from == 4 && b[from] == 't' && b[from + 1] == 'r' && b[from + 2] == 'u' && b[from + 3] == 'e'
                 || to - from == 5 && b[from] == 'f' && b[from + 1] == 'a' && b[from + 2] == 'l' && b[from + 3] == 's'
                         && b[from + 4] == 'e';
-    }
-
-    private static int afterDigits(byte[] b, int from, int to) {
-        int p = from;
-        while (p < to && JsonScan.isDigit(b[p])) {
-            p++;
-        }
-        return p;
     }
 }

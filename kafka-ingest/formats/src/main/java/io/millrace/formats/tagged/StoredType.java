@@ -7,7 +7,6 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.input.TypedInput;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ValueWriter;
@@ -55,7 +54,7 @@ public final class StoredType {
                 ? IntStream.range(0, inner.length).mapToObj(tuple::nameAt).toList()
                 : List.of();
         this.utf8Names = names.stream().map(name -> name.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new);
-        this.wraps = settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap");
+        this.wraps = settings.wrapsIntegers();
     }
 
     static StoredType[] of(Schema schema, FormatSettings settings) {

@@ -118,14 +118,18 @@ public final class Casts {
         if (from instanceof NullableType n) {
             Conversion inner = of(n.inner(), to, context);
             return column -> {
-                if (ColumnShapes.nullMask(column) != null) {
-                    throw new UserException(ErrorCode.CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN,
-                            "Cannot convert NULL value to non-Nullable type");
-                }
+                requireNoNull(column);
                 return inner.apply(ColumnShapes.withoutNulls(column));
             };
         }
         return plain(from, to, context);
+    }
+
+    private static void requireNoNull(Column column) {
+        if (ColumnShapes.nullMask(column) != null) {
+            throw new UserException(
+                    ErrorCode.CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN, "Cannot convert NULL value to non-Nullable type");
+        }
     }
 
     private static Conversion toDynamic(DataType from, DataType to, Context context) {
@@ -171,13 +175,7 @@ public final class Casts {
 
     private static Conversion toNullable(DataType from, NullableType to, Context context) {
         if (NothingType.isNothing(from)) {
-            return column -> {
-                ColumnBuilder out = to.newBuilder(column.rowCount());
-                for (int i = 0; i < column.rowCount(); i++) {
-                    out.appendDefault();
-                }
-                return out.build();
-            };
+            return column -> Columns.defaults(to, column.rowCount()).copyFull();
         }
         if (to.inner() instanceof JsonType) {
             // Unlike for other types, a text that cannot be read is an error.
@@ -186,14 +184,10 @@ public final class Casts {
         }
         if (from instanceof NullableType fromNullable) {
             // CAST(Nullable(String) AS Nullable(T)): what cannot be read becomes NULL, and NULLs are not looked at.
-            Conversion inner = StringType.isStringLike(fromNullable.inner()) && to.inner() instanceof EnumType
-                    ? null
-                    : StringType.isStringLike(fromNullable.inner()) && to.inner() != StringType.STRING
-                            ? TextCasts.fromTextOrNull(to, context.serverZone(), false, true)
-                            : of(fromNullable.inner(), to, context);
-            if (inner == null) {
+            if (StringType.isStringLike(fromNullable.inner()) && to.inner() instanceof EnumType) {
                 return column -> skippingNulls(column, of(fromNullable.inner(), to.inner(), context), to);
             }
+            Conversion inner = of(fromNullable.inner(), to, context);
             return column -> {
                 byte[] mask = ColumnShapes.nullMask(column);
                 try {
@@ -278,10 +272,7 @@ public final class Casts {
         Column entries = entries(column);
         if (column.isNullable() && !to.isNullable()) {
             // Entry 0 stands for NULL even when no row has it.
-            if (ColumnShapes.nullMask(column) != null) {
-                throw new UserException(ErrorCode.CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN,
-                        "Cannot convert NULL value to non-Nullable type");
-            }
+            requireNoNull(column);
             entries = new NullableColumn(new byte[entries.rowCount()], 0, column.dictionary());
         }
         Column all = entries;

@@ -24,12 +24,18 @@ public final class Concatenation {
         }
         int rowCount = Allowance.arrayLength(total, 1);
         return switch (plain.getFirst()) {
-            case ByteColumn first -> bytes(plain, rowCount);
-            case ShortColumn first -> shorts(plain, rowCount);
-            case IntColumn first -> ints(plain, rowCount);
-            case LongColumn first -> longs(plain, rowCount);
-            case FloatColumn first -> floats(plain, rowCount);
-            case DoubleColumn first -> doubles(plain, rowCount);
+            case ByteColumn _ ->
+                new ByteColumn(joined(plain, new byte[Allowance.arrayLength(rowCount, 1)]), 0, rowCount);
+            case ShortColumn _ ->
+                new ShortColumn(joined(plain, new short[Allowance.arrayLength(rowCount, 2)]), 0, rowCount);
+            case IntColumn _ ->
+                new IntColumn(joined(plain, new int[Allowance.arrayLength(rowCount, 4)]), 0, rowCount);
+            case LongColumn _ ->
+                new LongColumn(joined(plain, new long[Allowance.arrayLength(rowCount, 8)]), 0, rowCount);
+            case FloatColumn _ ->
+                new FloatColumn(joined(plain, new float[Allowance.arrayLength(rowCount, 4)]), 0, rowCount);
+            case DoubleColumn _ ->
+                new DoubleColumn(joined(plain, new double[Allowance.arrayLength(rowCount, 8)]), 0, rowCount);
             case FixedBytesColumn first -> fixedBytes(plain, first.width(), rowCount);
             case StringColumn first -> strings(plain, rowCount);
             case DictionaryColumn first -> dictionaries(shape, plain, first, rowCount);
@@ -44,70 +50,25 @@ public final class Concatenation {
         return column instanceof ConstColumn c ? c.copyFull() : column;
     }
 
-    private static Column bytes(List<Column> parts, int rowCount) {
-        byte[] out = new byte[Allowance.arrayLength(rowCount, 1)];
+    /** Fills {@code out}, an array of the parts' own kind, with the one array in which each part has an element for each row. */
+    private static <A> A joined(List<Column> parts, A out) {
         int at = 0;
         for (Column part : parts) {
-            ByteColumn c = (ByteColumn) part;
-            System.arraycopy(c.values(), c.offset(), out, at, c.rowCount());
-            at += c.rowCount();
+            int count = part.rowCount();
+            switch (part) {
+                case ByteColumn c -> System.arraycopy(c.values(), c.offset(), out, at, count);
+                case ShortColumn c -> System.arraycopy(c.values(), c.offset(), out, at, count);
+                case IntColumn c -> System.arraycopy(c.values(), c.offset(), out, at, count);
+                case LongColumn c -> System.arraycopy(c.values(), c.offset(), out, at, count);
+                case FloatColumn c -> System.arraycopy(c.values(), c.offset(), out, at, count);
+                case DoubleColumn c -> System.arraycopy(c.values(), c.offset(), out, at, count);
+                case DictionaryColumn c -> System.arraycopy(c.codes(), c.offset(), out, at, count);
+                case NullableColumn c -> System.arraycopy(c.nulls(), c.offset(), out, at, count);
+                default -> throw new IllegalStateException("no such array in " + part.getClass().getSimpleName());
+            }
+            at += count;
         }
-        return new ByteColumn(out, 0, rowCount);
-    }
-
-    private static Column shorts(List<Column> parts, int rowCount) {
-        short[] out = new short[Allowance.arrayLength(rowCount, 2)];
-        int at = 0;
-        for (Column part : parts) {
-            ShortColumn c = (ShortColumn) part;
-            System.arraycopy(c.values(), c.offset(), out, at, c.rowCount());
-            at += c.rowCount();
-        }
-        return new ShortColumn(out, 0, rowCount);
-    }
-
-    private static Column ints(List<Column> parts, int rowCount) {
-        int[] out = new int[Allowance.arrayLength(rowCount, 4)];
-        int at = 0;
-        for (Column part : parts) {
-            IntColumn c = (IntColumn) part;
-            System.arraycopy(c.values(), c.offset(), out, at, c.rowCount());
-            at += c.rowCount();
-        }
-        return new IntColumn(out, 0, rowCount);
-    }
-
-    private static Column longs(List<Column> parts, int rowCount) {
-        long[] out = new long[Allowance.arrayLength(rowCount, 8)];
-        int at = 0;
-        for (Column part : parts) {
-            LongColumn c = (LongColumn) part;
-            System.arraycopy(c.values(), c.offset(), out, at, c.rowCount());
-            at += c.rowCount();
-        }
-        return new LongColumn(out, 0, rowCount);
-    }
-
-    private static Column floats(List<Column> parts, int rowCount) {
-        float[] out = new float[Allowance.arrayLength(rowCount, 4)];
-        int at = 0;
-        for (Column part : parts) {
-            FloatColumn c = (FloatColumn) part;
-            System.arraycopy(c.values(), c.offset(), out, at, c.rowCount());
-            at += c.rowCount();
-        }
-        return new FloatColumn(out, 0, rowCount);
-    }
-
-    private static Column doubles(List<Column> parts, int rowCount) {
-        double[] out = new double[Allowance.arrayLength(rowCount, 8)];
-        int at = 0;
-        for (Column part : parts) {
-            DoubleColumn c = (DoubleColumn) part;
-            System.arraycopy(c.values(), c.offset(), out, at, c.rowCount());
-            at += c.rowCount();
-        }
-        return new DoubleColumn(out, 0, rowCount);
+        return out;
     }
 
     private static Column fixedBytes(List<Column> parts, int width, int rowCount) {
@@ -151,13 +112,7 @@ public final class Concatenation {
 
     private static Column dictionaries(Shape shape, List<Column> parts, DictionaryColumn first, int rowCount) {
         if (parts.stream().allMatch(p -> ((DictionaryColumn) p).dictionary().equals(first.dictionary()))) {
-            int[] codes = new int[Allowance.arrayLength(rowCount, 4)];
-            int at = 0;
-            for (Column part : parts) {
-                DictionaryColumn c = (DictionaryColumn) part;
-                System.arraycopy(c.codes(), c.offset(), codes, at, c.rowCount());
-                at += c.rowCount();
-            }
+            int[] codes = joined(parts, new int[Allowance.arrayLength(rowCount, 4)]);
             return new DictionaryColumn(first.dictionary(), first.isNullable(), codes, 0, rowCount);
         }
         DictionaryColumnBuilder out = (DictionaryColumnBuilder) shape.newBuilder(rowCount);
@@ -179,16 +134,8 @@ public final class Concatenation {
     }
 
     private static Column nullables(Shape shape, List<Column> parts, int rowCount) {
-        byte[] nulls = new byte[rowCount];
-        List<Column> values = new ArrayList<>(parts.size());
-        int at = 0;
-        for (Column part : parts) {
-            NullableColumn c = (NullableColumn) part;
-            System.arraycopy(c.nulls(), c.offset(), nulls, at, c.rowCount());
-            values.add(c.values());
-            at += c.rowCount();
-        }
-        return new NullableColumn(nulls, 0, of(((Shape.OfNullable) shape).values(), values));
+        List<Column> values = parts.stream().map(p -> ((NullableColumn) p).values()).toList();
+        return new NullableColumn(joined(parts, new byte[rowCount]), 0, of(((Shape.OfNullable) shape).values(), values));
     }
 
     private static Column arrays(Shape shape, List<Column> parts, int rowCount) {

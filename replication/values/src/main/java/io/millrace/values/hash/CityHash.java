@@ -90,7 +90,7 @@ public final class CityHash {
     }
 
     /** 32 bytes into {@code out}, which also holds the two seeds. */
-    private static void weak(byte[] b, int at, long seedA, long seedB, long[] out) {
+    static void weak(byte[] b, int at, long seedA, long seedB, long[] out) {
         long w = word(b, at);
         long x = word(b, at + 8);
         long y = word(b, at + 16);

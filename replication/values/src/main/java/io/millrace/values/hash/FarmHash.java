@@ -112,16 +112,6 @@ public final class FarmHash {
                 third + Long.rotateRight(fourth + first, 18) + g, multiplier);
     }
 
-    /** 32 bytes into {@code out}. */
-    private static void weak(byte[] b, int at, long seedA, long seedB, long[] out) {
-        long a = seedA + word(b, at);
-        long z = word(b, at + 24);
-        long s = Long.rotateRight(seedB + a + z, 21);
-        long sum = a + word(b, at + 8) + word(b, at + 16);
-        out[0] = sum + z;
-        out[1] = s + Long.rotateRight(sum, 44) + a;
-    }
-
     private static long fingerprintBeyond64(byte[] b, int from, int length) {
         long y = 0x226bb95b4e64b6d4L; // SEED * K1 + 113
         long z = mix(y * K2 + 113) * K2;
@@ -135,8 +125,8 @@ public final class FarmHash {
             x ^= w[1];
             y += v[0] + word(b, at + 40);
             z = Long.rotateRight(z + w[0], 33) * K1;
-            weak(b, at, v[1] * K1, x + w[0], v);
-            weak(b, at + 32, z + w[1], y + word(b, at + 16), w);
+            CityHash.weak(b, at, v[1] * K1, x + w[0], v);
+            CityHash.weak(b, at + 32, z + w[1], y + word(b, at + 16), w);
             long swap = z;
             z = x;
             x = swap;
@@ -151,8 +141,8 @@ public final class FarmHash {
         x ^= w[1] * 9;
         y += v[0] * 9 + word(b, last + 40);
         z = Long.rotateRight(z + w[0], 33) * multiplier;
-        weak(b, last, v[1] * multiplier, x + w[0], v);
-        weak(b, last + 32, z + w[1], y + word(b, last + 16), w);
+        CityHash.weak(b, last, v[1] * multiplier, x + w[0], v);
+        CityHash.weak(b, last + 32, z + w[1], y + word(b, last + 16), w);
         return pair(pair(v[0], w[0], multiplier) + mix(y) * K0 + x, pair(v[1], w[1], multiplier) + z, multiplier);
     }
 
@@ -206,8 +196,8 @@ public final class FarmHash {
         x ^= w[1] * 9;
         y += v[0] + word(b, last + 40);
         z = Long.rotateRight(z + w[0], 33) * multiplier;
-        weak(b, last, v[1] * multiplier, x + w[0], v);
-        weak(b, last + 32, z + w[1], y + word(b, last + 16), w);
+        CityHash.weak(b, last, v[1] * multiplier, x + w[0], v);
+        CityHash.weak(b, last + 32, z + w[1], y + word(b, last + 16), w);
         return turn(pair(v[0] + x, w[0] ^ y, multiplier) + z - u, turn(v[1] + y, w[1] + z, 30) ^ x, 31);
     }
 

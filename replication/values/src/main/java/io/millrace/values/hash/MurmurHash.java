@@ -90,8 +90,8 @@ public final class MurmurHash {
         second ^= length;
         first += second;
         second += first;
-        first = finish(first);
-        second = finish(second);
+        first = IntHash.mix64(first);
+        second = IntHash.mix64(second);
         first += second;
         return new long[] {first, second + first};
     }
@@ -102,11 +102,5 @@ public final class MurmurHash {
 
     private static long scrambleSecond(long k) {
         return Long.rotateLeft(k * 0x4cf5ad432745937fL, 33) * 0x87c37b91114253d5L;
-    }
-
-    private static long finish(long value) {
-        long k = (value ^ value >>> 33) * 0xff51afd7ed558ccdL;
-        k = (k ^ k >>> 33) * 0xc4ceb9fe1a85ec53L;
-        return k ^ k >>> 33;
     }
 }

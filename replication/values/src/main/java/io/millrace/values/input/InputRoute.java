@@ -11,7 +11,6 @@ import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
-import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.Integers;
 import io.millrace.values.type.Conversion;
@@ -51,7 +50,7 @@ final class InputRoute {
         this.isSigned = from.shape().isSigned();
         this.unit = Integers.powerOfTen(scale);
         this.checksRange = to.isWholeNumber()
-                && !settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap");
+                && !settings.wrapsIntegers();
         this.takesNegatives = to.shape().isSigned();
         this.magnitudeBits = to.shape().widthBytes() * 8 - (takesNegatives ? 1 : 0);
         this.times = to instanceof TimeType time ? new TimeRoute(from, time, settings) : null;

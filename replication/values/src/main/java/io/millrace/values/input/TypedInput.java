@@ -63,7 +63,7 @@ public final class TypedInput {
         this.times = plainType instanceof TimeType time ? new TimeGuard(time, settings) : null;
         this.plain = new PlainInput(plainType, settings);
         this.text = ValueText.ofInput(plainType, settings,
-                !settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap"));
+                !settings.wrapsIntegers());
         this.column = column;
         this.values = valuesOf(column);
         this.inner = new TypedInput[plainType.innerTypes().size()];

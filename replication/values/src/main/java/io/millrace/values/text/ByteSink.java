@@ -149,6 +149,32 @@ public final class ByteSink {
         put((int) rest);
     }
 
+    /** The bytes after their length, which is a varint. */
+    public void putSized(byte[] source, int from, int endExclusive) {
+        putVarint(endExclusive - from);
+        put(source, from, endExclusive - from);
+    }
+
+    /** As {@link #putSized}, for bytes whose length is not known yet. Write them, then pass the result to {@link #endSized}. */
+    public int beginSized() {
+        put(0);
+        return length;
+    }
+
+    public void endSized(int start) {
+        int size = length - start;
+        if (size < 0x80) {
+            bytes[start - 1] = (byte) size;
+            return;
+        }
+        int extra = (31 - Integer.numberOfLeadingZeros(size)) / 7;
+        reserve(extra);
+        System.arraycopy(bytes, start, bytes, start + extra, size);
+        length = start - 1;
+        putVarint(size);
+        length += size;
+    }
+
     /** The low {@code width} bytes, little-endian. */
     public void putLittleEndian(long value, int width) {
         reserve(width);

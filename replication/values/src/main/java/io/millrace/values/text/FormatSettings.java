@@ -174,6 +174,11 @@ public final class FormatSettings {
         return clock;
     }
 
+    /** Whether input cuts off an integer that is out of range, as ClickHouse does, instead of rejecting it. */
+    public boolean wrapsIntegers() {
+        return text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap");
+    }
+
     public TimeOverflow timeOverflow() {
         return switch (text(FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR)) {
             case "ignore" -> TimeOverflow.IGNORE;

@@ -55,11 +55,16 @@ public final class Integers {
     /** Whether the range is digits, perhaps after one sign. */
     public static boolean isInteger(byte[] b, int from, int endExclusive) {
         int first = from < endExclusive && (b[from] == '-' || b[from] == '+') ? from + 1 : from;
-        int p = first;
-        while (p < endExclusive && JsonScan.isDigit(b[p])) {
+        return first < endExclusive && afterDigits(b, first, endExclusive) == endExclusive;
+    }
+
+    /** The end of the digits at {@code from}, of which there may be none. */
+    public static int afterDigits(byte[] b, int from, int end) {
+        int p = from;
+        while (p < end && JsonScan.isDigit(b[p])) {
             p++;
         }
-        return p > first && p == endExclusive;
+        return p;
     }
 
     /** The number between two positions that {@link #read} gave, wrapping. */

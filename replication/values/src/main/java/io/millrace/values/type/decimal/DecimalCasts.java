@@ -3,6 +3,7 @@ package io.millrace.values.type.decimal;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.Shape;
 import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -11,11 +12,11 @@ import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
-import io.millrace.values.type.LongInput;
 import io.millrace.values.type.NoCommonType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.ValueCast;
 import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberCasts;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import java.math.BigDecimal;
@@ -30,17 +31,14 @@ final class DecimalCasts {
 
     static @Nullable Conversion of(DataType from, DataType to) {
         if (to instanceof DecimalType d) {
-            if (from instanceof DecimalType f) {
-                return column -> rescale(column, f.scale(), d);
-            }
             if (NumberRules.isFloating(from)) {
                 return column -> fromFloat(column, from, d);
             }
-            return NumberRules.isInteger(from) ? column -> fromInteger(column, from, d) : null;
+            return from instanceof DecimalType || NumberRules.isInteger(from) ? column -> rescale(column, from, d) : null;
         }
         if (from instanceof DecimalType f) {
             if (to instanceof NumberType n) {
-                return n.isFloating() ? column -> toFloat(column, f, n) : column -> toInteger(column, f, n);
+                return n.isFloating() ? column -> NumberCasts.toFloat(column, f, n) : column -> toInteger(column, f, n);
             }
             if (to == BoolType.BOOL) {
                 return DecimalCasts::toBool;
@@ -57,25 +55,14 @@ final class DecimalCasts {
         return ColumnShapes.ofBytes(out, out.length);
     }
 
-    private static Column rescale(Column column, int scale, DecimalType to) {
+    private static Column rescale(Column column, DataType from, DecimalType to) {
         ColumnBuilder out = to.newBuilder(column.rowCount());
-        BigInteger up = BigInteger.TEN.pow(Math.max(0, to.scale() - scale));
-        BigInteger down = BigInteger.TEN.pow(Math.max(0, scale - to.scale()));
+        boolean isSigned = TypeTraits.isSigned(from);
+        int shift = to.scale() - from.scale();
+        BigInteger factor = BigInteger.TEN.pow(Math.abs(shift));
         for (int i = 0; i < column.rowCount(); i++) {
-            append(out, WideIntegers.at(column, i).multiply(up).divide(down), to);
-        }
-        return out.build();
-    }
-
-    private static Column fromInteger(Column column, DataType from, DecimalType to) {
-        LongInput in = LongInput.of(column, from);
-        ColumnBuilder out = to.newBuilder(column.rowCount());
-        BigInteger factor = BigInteger.TEN.pow(to.scale());
-        boolean unsigned = !TypeTraits.isSigned(from);
-        for (int i = 0; i < column.rowCount(); i++) {
-            long v = in.at(i);
-            BigInteger wide = unsigned && v < 0 ? new BigInteger(Long.toUnsignedString(v)) : BigInteger.valueOf(v);
-            append(out, wide.multiply(factor), to);
+            BigInteger value = WideIntegers.at(column, i, isSigned);
+            append(out, shift < 0 ? value.divide(factor) : value.multiply(factor), to);
         }
         return out.build();
     }
@@ -105,24 +92,13 @@ final class DecimalCasts {
         }
     }
 
-    private static Column toFloat(Column column, DecimalType from, NumberType to) {
-        DoubleInput in = DoubleInput.of(column, from);
-        double[] out = new double[column.rowCount()];
-        for (int i = 0; i < out.length; i++) {
-            out[i] = in.at(i);
-        }
-        return ColumnShapes.ofDoubles(to, out, out.length);
-    }
-
     private static Column toInteger(Column column, DecimalType from, NumberType to) {
         BigInteger factor = BigInteger.TEN.pow(from.scale());
+        Shape shape = to.shape();
         long[] out = new long[column.rowCount()];
         for (int i = 0; i < out.length; i++) {
             BigInteger whole = WideIntegers.at(column, i).divide(factor);
-            int bits = to.widthBytes() * 8;
-            boolean fits = to.isSigned() ? whole.bitLength() <= bits - 1
-                    : whole.signum() >= 0 && whole.bitLength() <= bits;
-            if (!fits) {
+            if (!WideIntegers.fits(whole, shape)) {
                 throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
                         "Convert overflow: " + whole + " does not fit " + to.text());
             }

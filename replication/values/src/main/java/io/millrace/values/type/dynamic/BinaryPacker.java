@@ -68,9 +68,9 @@ final class BinaryPacker {
     }
 
     private void withCode(DataType type, int depth) {
-        int start = Packing.beginSized(out);
+        int start = out.beginSized();
         TypeCodes.write(type, out);
-        Packing.endSized(out, start);
+        out.endSized(start);
         value(type, depth + 1);
     }
 
@@ -91,14 +91,14 @@ final class BinaryPacker {
             TypedPath typed = type.findTyped(in.bytes, from, in.at);
             // An object inside another value is taken as it is: one made by json.^a has the SKIP clauses of its parent.
             boolean isSkipped = typed == null && depth == 0 && type.skipped.coversWithParents(in.bytes, from, in.at);
-            Packing.putSized(in.bytes, from, in.at, out);
-            int value = Packing.beginSized(out);
+            out.putSized(in.bytes, from, in.at);
+            int value = out.beginSized();
             if (typed == null) {
                 dynamic(depth + 1);
             } else {
                 value(typed.type(), depth + 1);
             }
-            Packing.endSized(out, value);
+            out.endSized(value);
             if (isSkipped) {
                 out.truncate(entry);
             }
@@ -110,9 +110,9 @@ final class BinaryPacker {
         in.checkDepth(depth);
         switch (type) {
             case SchemalessType inner -> {
-                int start = Packing.beginSized(out);
+                int start = out.beginSized();
                 schemaless(inner, depth);
-                Packing.endSized(out, start);
+                out.endSized(start);
             }
             case LowCardinalityType low -> value(low.inner(), depth);
             case NullableType nullable -> {
@@ -123,7 +123,7 @@ final class BinaryPacker {
             case ArrayType array -> elements(array.element(), depth + 1);
             case MapType map -> elements(map.entry(), depth);
             case TupleType tuple -> tuple.elements().forEach(element -> value(element, depth + 1));
-            case StringType _ -> Packing.putSized(in.bytes, in.skip(in.readVarint()), in.at, out);
+            case StringType _ -> out.putSized(in.bytes, in.skip(in.readVarint()), in.at);
             case BoolType _ -> copyFlag();
             case EnumType names -> {
                 int number = in.readSigned(names.widthBytes());

@@ -60,14 +60,14 @@ final class DeclaredPacker {
             case VariantType _ -> plain(type, kind, node);
             case JsonType _ when kind != JsonKind.OBJECT -> false;
             case SchemalessType inner -> {
-                int start = Packing.beginSized(out);
+                int start = out.beginSized();
                 schemaless.accept(inner, node);
-                Packing.endSized(out, start);
+                out.endSized(start);
                 yield true;
             }
             case StringType _ when kind == JsonKind.STRING -> {
                 tape.load(node);
-                Packing.putSized(tape.text, tape.textFrom, tape.textEnd, out);
+                out.putSized(tape.text, tape.textFrom, tape.textEnd);
                 yield true;
             }
             default -> plain(type, kind, node);

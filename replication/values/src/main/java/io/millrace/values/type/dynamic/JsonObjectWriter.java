@@ -132,7 +132,7 @@ final class JsonObjectWriter extends BytesWriter {
         }
         out.putVarint(count);
         for (entries.open(c, row); entries.advance();) {
-            Packing.putSized(entries.path, entries.pathFrom, entries.pathEnd, out);
+            out.putSized(entries.path, entries.pathFrom, entries.pathEnd);
             entries.writeBinary(out);
         }
     }

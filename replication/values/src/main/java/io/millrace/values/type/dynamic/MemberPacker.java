@@ -27,7 +27,7 @@ public final class MemberPacker {
 
     /** Packs the value that was appended. */
     public void end(ByteSink out) {
-        Packing.putSized(code, 0, code.length, out);
+        out.putSized(code, 0, code.length);
         writer.binary(value.build(), 0, out);
     }
 }

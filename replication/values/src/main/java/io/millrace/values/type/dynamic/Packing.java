@@ -25,31 +25,6 @@ final class Packing {
         return type instanceof SchemalessType ? StringType.STRING : type.mapInnerTypes(Packing::carrier);
     }
 
-    /** Starts bytes whose length is not known yet. Pass the result to {@link #endSized}. */
-    static int beginSized(ByteSink out) {
-        out.put(0);
-        return out.length();
-    }
-
-    static void endSized(ByteSink out, int start) {
-        int length = out.length() - start;
-        if (length < 0x80) {
-            out.array()[start - 1] = (byte) length;
-            return;
-        }
-        int extra = (31 - Integer.numberOfLeadingZeros(length)) / 7;
-        byte[] bytes = out.reserve(extra);
-        System.arraycopy(bytes, start, bytes, start + extra, length);
-        out.truncate(start - 1);
-        out.putVarint(length);
-        out.advance(length);
-    }
-
-    static void putSized(byte[] bytes, int from, int end, ByteSink out) {
-        out.putVarint(end - from);
-        out.put(bytes, from, end - from);
-    }
-
     /** Where the sized bytes start whose length stands at {@code p}. */
     static int start(byte[] bytes, int p) {
         return bytes[p] >= 0 ? p + 1 : BinaryScan.position(BinaryScan.varint(bytes, p, bytes.length));

@@ -56,7 +56,7 @@ public final class PathColumns {
                     return;
                 }
                 p = Packing.end(bytes, pathEnd);
-                Packing.putSized(bytes, rest, pathEnd, out);
+                out.putSized(bytes, rest, pathEnd);
                 out.put(bytes, pathEnd, p - pathEnd);
             }
         });

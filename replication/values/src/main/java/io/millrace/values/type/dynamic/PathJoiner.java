@@ -112,10 +112,10 @@ final class PathJoiner {
             this.values = some.values();
             this.writer = Packing.carrier(some.type()).newWriter(Packing.SETTINGS);
             ByteSink bytes = new ByteSink(32);
-            Packing.putSized(name, 0, name.length, bytes);
-            this.valueStart = Packing.beginSized(bytes);
+            bytes.putSized(name, 0, name.length);
+            this.valueStart = bytes.beginSized();
             if (!isTyped) {
-                Packing.putSized(some.code(), 0, some.code().length, bytes);
+                bytes.putSized(some.code(), 0, some.code().length);
             }
             this.head = bytes.copyBytes();
         }
@@ -128,11 +128,11 @@ final class PathJoiner {
             } else if (values instanceof DictionaryColumn coded && !coded.isNullable()
                     && coded.dictionary() instanceof StringColumn strings) {
                 int entry = coded.codeAt(place);
-                Packing.putSized(strings.bytes(), strings.startAt(entry), strings.endAt(entry), to);
+                to.putSized(strings.bytes(), strings.startAt(entry), strings.endAt(entry));
             } else {
                 writer.binary(values, place, to);
             }
-            Packing.endSized(to, start);
+            to.endSized(start);
         }
     }
 }

@@ -146,7 +146,7 @@ public final class PathRead implements Conversion {
             int source = sources[row] - 1;
             if (source >= 0) {
                 PathValues some = byType.get(source);
-                Packing.putSized(some.code(), 0, some.code().length, out);
+                out.putSized(some.code(), 0, some.code().length);
                 writers.get(source).binary(some.values(), used[source]++, out);
             }
         });

@@ -82,7 +82,7 @@ final class TextPacker {
     void packString(byte[] b, int from, int end) {
         tape.show(b, from, end - from);
         TypeGuess.Bottom bottom = TypeGuess.Bottom.of(guesses.time.read(b, from, end));
-        Packing.putSized(bottom.code, 0, bottom.code.length, out);
+        out.putSized(bottom.code, 0, bottom.code.length);
         bottom(0, bottom, JsonType.JSON);
     }
 
@@ -132,8 +132,8 @@ final class TextPacker {
             members(type, node, pathFrom);
             return;
         }
-        Packing.putSized(path.array(), pathFrom, path.length(), out);
-        int start = Packing.beginSized(out);
+        out.putSized(path.array(), pathFrom, path.length());
+        int start = out.beginSized();
         if (typed == null) {
             dynamic(node, type.inArrays(), TypeGuess.NULL);
         } else if (!declared.tryPack(typed.type(), node)) {
@@ -144,7 +144,7 @@ final class TextPacker {
             }
             out.truncate(start);
         }
-        Packing.endSized(out, start);
+        out.endSized(start);
     }
 
     /** @param assumed {@link TypeGuess#NULL} makes the plain elements of arrays Nullable even if none is null; else 0 */
@@ -158,7 +158,7 @@ final class TextPacker {
         boolean isObject = bottom == TypeGuess.Bottom.JSON;
         boolean isNullable = depth > 0 && bottom != TypeGuess.Bottom.DYNAMIC
                 && ((isObject ? guess : guess | assumed) & TypeGuess.NULL) != 0;
-        int start = Packing.beginSized(out);
+        int start = out.beginSized();
         for (int i = 0; i < depth; i++) {
             out.put(TypeCodes.ARRAY);
         }
@@ -170,7 +170,7 @@ final class TextPacker {
         } else {
             out.put(bottom.code);
         }
-        Packing.endSized(out, start);
+        out.endSized(start);
         if (depth == 0) {
             bottom(node, bottom, objects);
         } else {
@@ -204,11 +204,11 @@ final class TextPacker {
             case DAY -> out.putLittleEndian(guesses.time.day(), 2);
             case SECOND -> out.putLittleEndian(guesses.time.seconds(), 4);
             case NANOSECOND -> out.putLittleEndian(guesses.time.nanos(), 8);
-            case TEXT -> Packing.putSized(tape.text, tape.textFrom, tape.textEnd, out);
+            case TEXT -> out.putSized(tape.text, tape.textFrom, tape.textEnd);
             case JSON, DYNAMIC -> {
-                int start = Packing.beginSized(out);
+                int start = out.beginSized();
                 schemaless(bottom == TypeGuess.Bottom.JSON ? objects : DynamicType.DYNAMIC, node);
-                Packing.endSized(out, start);
+                out.endSized(start);
             }
         }
     }

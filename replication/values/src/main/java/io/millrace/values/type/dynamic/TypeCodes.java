@@ -196,9 +196,9 @@ final class TypeCodes {
     }
 
     private static void putText(String text, ByteSink out) {
-        int start = Packing.beginSized(out);
+        int start = out.beginSized();
         out.put(text);
-        Packing.endSized(out, start);
+        out.endSized(start);
     }
 
     static DataType read(BinaryCursor in, int depth) {

@@ -28,7 +28,7 @@ final class EnumReader extends ValueReader {
     EnumReader(ReadContext context, ColumnBuilder to, EnumType type) {
         super(context, to, type::text);
         this.type = type;
-        this.wraps = context.settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap");
+        this.wraps = context.settings.wrapsIntegers();
         this.names = type.utf8Names().toArray(new byte[0][]);
         this.values = type.entries().stream().mapToInt(EnumType.Entry::value).toArray();
         this.table = new int[Integer.highestOneBit(names.length) * 4];

@@ -1,7 +1,6 @@
 package io.millrace.values.type.number;
 
 import io.millrace.values.error.ErrorCode;
-import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
@@ -24,7 +23,7 @@ public final class IntegerRange {
         int bits = type.widthBytes() * 8;
         this.type = type;
         this.typeName = typeName;
-        this.wraps = settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap");
+        this.wraps = settings.wrapsIntegers();
         this.isLongUnsigned = bits == 64 && !type.isSigned();
         this.max = type.isSigned() ? -1L >>> 65 - bits : bits == 64 ? Long.MAX_VALUE : -1L >>> 64 - bits;
     }

@@ -14,7 +14,7 @@ import io.millrace.values.type.ValueCast;
 import org.jspecify.annotations.Nullable;
 
 /** Among numbers and Bool. Integers wrap, floats are cut towards zero. */
-final class NumberCasts {
+public final class NumberCasts {
     private NumberCasts() {}
 
     static Conversion of(DataType from, NumberType to) {
@@ -39,7 +39,8 @@ final class NumberCasts {
         return out;
     }
 
-    private static Column toFloat(Column column, DataType from, NumberType target) {
+    /** Also of decimals and wide integers. */
+    public static Column toFloat(Column column, DataType from, NumberType target) {
         DoubleInput in = DoubleInput.of(column, from);
         double[] out = new double[column.rowCount()];
         for (int i = 0; i < out.length; i++) {

@@ -61,7 +61,8 @@ final class TimeCasts {
         return NumberRules.isInteger(from) ? ValueCast.ofBits(fromNumber(from, to, serverZone).get()) : null;
     }
 
-    private static Conversion longs(DataType from, DataType to, Supplier<LongUnaryOperator> operator) {
+    /** @param operator is made anew for each column, because it may hold a clock that is not thread-safe */
+    static Conversion longs(DataType from, DataType to, Supplier<LongUnaryOperator> operator) {
         return column -> {
             LongUnaryOperator f = operator.get();
             LongInput in = LongInput.of(column, from);

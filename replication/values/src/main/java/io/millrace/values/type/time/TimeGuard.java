@@ -2,7 +2,6 @@ package io.millrace.values.type.time;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.ChangedTimes;
-import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.Integers;
 import io.millrace.values.text.ParseFailure;
@@ -30,7 +29,7 @@ public final class TimeGuard {
         this.type = type;
         this.range = TimeRange.of(type, settings.zone());
         this.overflow = settings.timeOverflow();
-        this.wraps = settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap");
+        this.wraps = settings.wrapsIntegers();
         this.changed = settings.changedTimes();
     }
 

@@ -13,7 +13,6 @@ import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
-import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.ValueCast;
 import io.millrace.values.type.decimal.DecimalType;
@@ -23,8 +22,6 @@ import java.math.BigDecimal;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.function.IntToLongFunction;
-import java.util.function.LongUnaryOperator;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Casts of Time and Time64. Numbers are seconds. Digits that do not fit are cut off, and CAST stops at 999:59:59. */
@@ -47,12 +44,12 @@ final class TimeOfDayCasts {
                     new BigDecimal(WideIntegers.at(column, row, TypeTraits.isSigned(from)), from.scale()), to));
         }
         return switch (from) {
-            case TimeOfDayType time -> longs(from, to, () -> v -> rescaled(v, time.scale(), to));
-            case DateType _ -> longs(from, to, () -> _ -> 0);
+            case TimeOfDayType time -> TimeCasts.longs(from, to, () -> v -> rescaled(v, time.scale(), to));
+            case DateType _ -> TimeCasts.longs(from, to, () -> _ -> 0);
             case DateTimeType(ZoneId zone) -> onTheClock(from, 0, zone, to, context);
             case DateTime64Type(int precision, ZoneId zone) -> onTheClock(from, precision, zone, to, context);
             default -> !NumberRules.isInteger(from) ? null
-                    : longs(from, to,
+                    : TimeCasts.longs(from, to,
                             () -> v -> unit * (v < 0 && from == NumberType.UINT64 ? MAX : Math.clamp(v, -MAX, MAX)));
         };
     }
@@ -61,7 +58,7 @@ final class TimeOfDayCasts {
     static @Nullable Conversion to(TimeOfDayType from, DataType to, CastContext context) {
         if (TimeType.isTime(to)) {
             DataType instant = new DateTime64Type(from.scale(), ZoneId.of("UTC"));
-            Conversion widened = longs(from, instant, () -> v -> v);
+            Conversion widened = TimeCasts.longs(from, instant, () -> v -> v);
             Conversion onward = context.between(instant, to);
             return column -> onward.apply(widened.apply(column));
         }
@@ -124,20 +121,12 @@ final class TimeOfDayCasts {
     private static Conversion onTheClock(DataType from, int precision, @Nullable ZoneId zone, TimeOfDayType to,
             CastContext context) {
         long unit = Integers.powerOfTen(precision);
-        return longs(from, to, () -> {
+        return TimeCasts.longs(from, to, () -> {
             ZoneClock clock = new ZoneClock(zone == null ? context.serverZone() : zone);
             return v -> rescaled(
                     Math.floorMod(clock.toLocal(Math.floorDiv(v, unit)), DAY_SECONDS) * unit + Math.floorMod(v, unit),
                     precision, to);
         });
-    }
-
-    private static Conversion longs(DataType from, DataType to, Supplier<LongUnaryOperator> operators) {
-        return column -> {
-            LongUnaryOperator operator = operators.get();
-            LongInput in = LongInput.of(column, from);
-            return each(column, to, row -> operator.applyAsLong(in.at(row)));
-        };
     }
 
     private static Column each(Column column, DataType to, IntToLongFunction ofRow) {

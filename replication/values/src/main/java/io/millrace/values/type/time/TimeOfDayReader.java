@@ -30,7 +30,7 @@ final class TimeOfDayReader extends FixedWidthReader {
     private int parse(byte[] b, int start, int end) {
         boolean isNegative = start < end && b[start] == '-';
         int first = isNegative ? start + 1 : start;
-        int p = afterDigits(b, first, end);
+        int p = Integers.afterDigits(b, first, end);
         if (p == first) {
             throw bad(ErrorCode.CANNOT_PARSE_DATETIME, "expected HH:MM:SS", b, start, end);
         }
@@ -38,7 +38,7 @@ final class TimeOfDayReader extends FixedWidthReader {
         long seconds = Integers.sum(b, first, p);
         int colons = 0;
         while (colons < 2 && p < end && b[p] == ':') {
-            if (afterDigits(b, p + 1, end) != p + 3 || b[p + 1] > '5') {
+            if (Integers.afterDigits(b, p + 1, end) != p + 3 || b[p + 1] > '5') {
                 throw bad(ErrorCode.CANNOT_PARSE_TEXT, "minutes and seconds go from 00 to 59", b, start, end);
             }
             seconds = 60 * seconds + Integers.sum(b, p + 1, p + 3);
@@ -50,20 +50,12 @@ final class TimeOfDayReader extends FixedWidthReader {
         }
         ticks = seconds * type.ticksPerSecond();
         if (type.isWide() && p < end && b[p] == '.') {
-            int last = afterDigits(b, p + 1, end);
+            int last = Integers.afterDigits(b, p + 1, end);
             int kept = Math.min(type.scale(), last - p - 1);
             ticks += Integers.sum(b, p + 1, p + 1 + kept) * Integers.powerOfTen(type.scale() - kept);
             p = last;
         }
         ticks = isNegative ? -ticks : ticks;
-        return p;
-    }
-
-    private static int afterDigits(byte[] b, int from, int end) {
-        int p = from;
-        while (p < end && JsonScan.isDigit(b[p])) {
-            p++;
-        }
         return p;
     }
 
@@ -104,7 +96,7 @@ final class TimeOfDayReader extends FixedWidthReader {
             after = JsonScan.expect(quote, b, parse(b, p + 1, end), end);
         } else {
             int first = b[p] == '-' ? p + 1 : p;
-            after = afterDigits(b, first, end);
+            after = Integers.afterDigits(b, first, end);
             if (after == first) {
                 throw bad(ErrorCode.CANNOT_PARSE_DATETIME, "expected a string or an integer", b, p, end);
             }

@@ -16,6 +16,7 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberCasts;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.DateTimeType;
@@ -57,11 +58,7 @@ final class WideIntegerCasts {
     static @Nullable Conversion fromWide(WideIntegerType from, DataType to, CastContext context) {
         if (NumberRules.isFloating(to) || to == BoolType.BOOL) {
             Conversion fromDouble = context.between(NumberType.FLOAT64, to);
-            return column -> {
-                double[] out = new double[column.rowCount()];
-                Arrays.setAll(out, DoubleInput.of(column, from)::at);
-                return fromDouble.apply(ColumnShapes.ofDoubles(NumberType.FLOAT64, out, out.length));
-            };
+            return column -> fromDouble.apply(NumberCasts.toFloat(column, from, NumberType.FLOAT64));
         }
         if (to instanceof NumberType || to instanceof DateTimeType) {
             return column -> {

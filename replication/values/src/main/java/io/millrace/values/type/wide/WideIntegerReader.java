@@ -25,7 +25,7 @@ final class WideIntegerReader extends FixedWidthReader {
         super(context, to, type);
         this.type = type;
         this.value = new WideValue(type.widthBytes());
-        this.wraps = context.settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap");
+        this.wraps = context.settings.wrapsIntegers();
         this.takesBools = context.settings.isOn(FormatSetting.INPUT_FORMAT_JSON_READ_BOOLS_AS_NUMBERS);
     }
 
