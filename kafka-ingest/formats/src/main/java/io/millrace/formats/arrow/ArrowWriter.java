@@ -9,11 +9,10 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
-import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.arrow.flatbuf.Block;
 import org.apache.arrow.flatbuf.BodyCompression;
 import org.apache.arrow.flatbuf.Buffer;
@@ -39,7 +38,7 @@ public final class ArrowWriter implements ColumnarWriter {
     private final List<Written> batches = new ArrayList<>();
     private long offset;
 
-    public ArrowWriter(List<String> names, List<DataType> types, FormatSettings settings, boolean isStream) {
+    public ArrowWriter(List<Field> columns, FormatSettings settings, boolean isStream) {
         String method = settings.text(FormatSetting.OUTPUT_FORMAT_ARROW_COMPRESSION_METHOD);
         this.codec = switch (method) {
             case "none" -> ColumnarCodec.NONE;
@@ -49,8 +48,8 @@ public final class ArrowWriter implements ColumnarWriter {
                     "Arrow compression '" + method + "' is not supported. Use none, lz4_frame or zstd");
         };
         this.isStream = isStream;
-        this.fields = IntStream.range(0, names.size())
-                .mapToObj(i -> new ArrowVectorWriter(names.get(i), types.get(i).valueType(), settings))
+        this.fields = columns.stream()
+                .map(column -> new ArrowVectorWriter(column.name(), column.type().valueType(), settings))
                 .toList();
         this.vectors = fields.stream().flatMap(ArrowVectorWriter::flatten).toArray(ArrowVectorWriter[]::new);
     }

@@ -2,6 +2,7 @@ package io.millrace.formats.infer;
 
 import io.millrace.formats.infer.FieldRows.Span;
 import io.millrace.formats.layout.EscapingRule;
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.formats.layout.RuleScanner;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
@@ -16,10 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the columns of rows whose fields are known by their position, and tells a header from data. Owned by one thread. */
 final class PositionalSampler {
-    /** What stands before the rows. */
-    enum Header {
-        NONE, DETECTED, NAMES, NAMES_AND_TYPES
-    }
 
     private final Sample in;
     private final FormatSettings settings;
@@ -42,20 +39,21 @@ final class PositionalSampler {
         this.isRagged = isRagged;
     }
 
-    FoundColumns sample(Header header) {
+    /** @param detects whether to look for a header that the format does not promise */
+    FoundColumns sample(HeaderLines header, boolean detects) {
         List<Span> first = rows.next();
         if (first == null) {
             return columns;
         }
-        if (header == Header.NAMES) {
+        if (header == HeaderLines.NAMES) {
             return data(texts(first));
         }
-        if (header == Header.NAMES_AND_TYPES) {
+        if (header == HeaderLines.NAMES_AND_TYPES) {
             List<Span> second = rows.next();
             return declared(texts(first), second == null ? List.of() : texts(second));
         }
         ahead.add(guesses(first));
-        return header == Header.DETECTED && isAllText(ahead.getFirst()) ? detect(texts(first)) : data(null);
+        return detects && isAllText(ahead.getFirst()) ? detect(texts(first)) : data(null);
     }
 
     /** A line of text is a header if some later value is not text. */

@@ -1,10 +1,10 @@
 package io.millrace.formats.infer;
 
 import io.millrace.formats.avro.AvroSchemaColumns;
-import io.millrace.formats.infer.PositionalSampler.Header;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.layout.CustomLayout;
 import io.millrace.formats.layout.EscapingRule;
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -33,7 +33,7 @@ final class Samplers {
     }
 
     private interface Headered {
-        FoundColumns sample(Sample in, FormatSettings settings, Header header);
+        FoundColumns sample(Sample in, FormatSettings settings, HeaderLines header);
     }
 
     private static final Map<String, Sampler> BY_NAME = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -114,48 +114,44 @@ final class Samplers {
 
     private static void headered(Headered sampler, String... names) {
         for (String name : names) {
-            add((in, settings) -> sampler.sample(in, settings, Header.NONE), name);
-            add((in, settings) -> sampler.sample(in, settings, Header.NAMES), name + "WithNames");
-            add((in, settings) -> sampler.sample(in, settings, Header.NAMES_AND_TYPES), name + "WithNamesAndTypes");
+            for (HeaderLines header : HeaderLines.values()) {
+                add((in, settings) -> sampler.sample(in, settings, header), name + header.suffix());
+            }
         }
     }
 
-    private static Header detected(Header header, boolean detects) {
-        return header == Header.NONE && detects ? Header.DETECTED : header;
-    }
-
-    private static FoundColumns csv(Sample in, FormatSettings settings, Header header) {
+    private static FoundColumns csv(Sample in, FormatSettings settings, HeaderLines header) {
         return new PositionalSampler(in, settings, new CsvAndTsvRows(in, settings, EscapingRule.CSV), EscapingRule.CSV,
                 settings.isOn(FormatSetting.INPUT_FORMAT_CSV_ALLOW_VARIABLE_NUMBER_OF_COLUMNS))
-                .sample(detected(header, settings.isOn(FormatSetting.INPUT_FORMAT_CSV_DETECT_HEADER)));
+                .sample(header, settings.isOn(FormatSetting.INPUT_FORMAT_CSV_DETECT_HEADER));
     }
 
-    private static FoundColumns tsv(Sample in, FormatSettings settings, Header header, EscapingRule rule) {
+    private static FoundColumns tsv(Sample in, FormatSettings settings, HeaderLines header, EscapingRule rule) {
         return new PositionalSampler(in, settings, new CsvAndTsvRows(in, settings, rule), rule,
                 settings.isOn(FormatSetting.INPUT_FORMAT_TSV_ALLOW_VARIABLE_NUMBER_OF_COLUMNS))
-                .sample(detected(header, settings.isOn(FormatSetting.INPUT_FORMAT_TSV_DETECT_HEADER)));
+                .sample(header, settings.isOn(FormatSetting.INPUT_FORMAT_TSV_DETECT_HEADER));
     }
 
-    private static FoundColumns custom(Sample in, FormatSettings settings, Header header, boolean ignoresSpaces) {
+    private static FoundColumns custom(Sample in, FormatSettings settings, HeaderLines header, boolean ignoresSpaces) {
         CustomLayout layout = CustomLayout.of(settings, ignoresSpaces);
         return new PositionalSampler(in, settings, new CustomRows(in, settings, layout), layout.rule(),
                 settings.isOn(FormatSetting.INPUT_FORMAT_CUSTOM_ALLOW_VARIABLE_NUMBER_OF_COLUMNS))
-                .sample(detected(header, settings.isOn(FormatSetting.INPUT_FORMAT_CUSTOM_DETECT_HEADER)));
+                .sample(header, settings.isOn(FormatSetting.INPUT_FORMAT_CUSTOM_DETECT_HEADER));
     }
 
-    private static FoundColumns compactJson(Sample in, FormatSettings settings, Header header) {
+    private static FoundColumns compactJson(Sample in, FormatSettings settings, HeaderLines header) {
         return new PositionalSampler(in, settings, new BracketedRows(in, settings, EscapingRule.JSON),
                 EscapingRule.JSON,
-                settings.isOn(FormatSetting.INPUT_FORMAT_JSON_COMPACT_ALLOW_VARIABLE_NUMBER_OF_COLUMNS)).sample(header);
+                settings.isOn(FormatSetting.INPUT_FORMAT_JSON_COMPACT_ALLOW_VARIABLE_NUMBER_OF_COLUMNS)).sample(header, false);
     }
 
     private static FoundColumns values(Sample in, FormatSettings settings) {
         return new PositionalSampler(in, settings, new BracketedRows(in, settings, EscapingRule.QUOTED),
-                EscapingRule.QUOTED, false).sample(Header.NONE);
+                EscapingRule.QUOTED, false).sample(HeaderLines.NONE, false);
     }
 
     private static FoundColumns regexp(Sample in, FormatSettings settings) {
         EscapingRule rule = EscapingRule.named(settings.text(FormatSetting.FORMAT_REGEXP_ESCAPING_RULE));
-        return new PositionalSampler(in, settings, new RegexpRows(in, settings, rule), rule, false).sample(Header.NONE);
+        return new PositionalSampler(in, settings, new RegexpRows(in, settings, rule), rule, false).sample(HeaderLines.NONE, false);
     }
 }

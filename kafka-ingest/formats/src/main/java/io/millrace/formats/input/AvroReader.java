@@ -18,7 +18,7 @@ final class AvroReader extends RowReader {
     private @Nullable UnknownFields kept;
 
     private AvroReader(Schema schema, FormatSettings settings, Function<AvroColumns, AvroRows> framing) {
-        super(new FieldReaders(schema, settings));
+        super(schema, settings);
         this.columns = new AvroColumns(schema, settings, fields::appendOmitted);
         this.rows = framing.apply(columns);
     }

@@ -1,7 +1,9 @@
 package io.millrace.formats.input;
 
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.Schema;
 
 /** What the binary formats with typed values share: every error has its row, and a bad row can be skipped once its end is known. */
 abstract class BinaryRowReader extends RowReader {
@@ -10,17 +12,12 @@ abstract class BinaryRowReader extends RowReader {
     /** {@link #readRow} sets this as early as it can. */
     int rowEnd;
 
-    BinaryRowReader(FieldReaders fields) {
-        super(fields);
+    BinaryRowReader(Schema schema, FormatSettings settings) {
+        super(schema, settings);
     }
 
     /** As {@link #row}, but may also throw {@link UserException}. */
     abstract int readRow(byte[] b, int p, int end, long rowNumber);
-
-    @Override
-    int prefix(byte[] b, int p, int end) {
-        return p;
-    }
 
     @Override
     final int row(byte[] b, int p, int end, long rowNumber) {

@@ -9,15 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** CapnProto. The schema is loaded for the first message, and again after SYSTEM DROP FORMAT SCHEMA CACHE. */
 final class CapnProtoReader extends BinaryRowReader {
-    private final Schema schema;
-    private final FormatSettings settings;
     private @Nullable CapnRowInput rows;
     private long generation = -1;
 
     CapnProtoReader(Schema schema, FormatSettings settings) {
-        super(new FieldReaders(schema, settings));
-        this.schema = schema;
-        this.settings = settings;
+        super(schema, settings);
     }
 
     @Override

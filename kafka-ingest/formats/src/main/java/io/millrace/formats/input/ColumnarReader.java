@@ -28,7 +28,7 @@ final class ColumnarReader extends RowReader {
 
     private ColumnarReader(Schema schema, FormatSettings settings, ColumnarRows.Matching matching,
             Function<InputSection, ColumnarFile> format) {
-        super(new FieldReaders(schema, settings));
+        super(schema, settings);
         this.rows = new ColumnarRows(schema, settings, matching, fields::appendOmitted);
         this.format = format;
     }

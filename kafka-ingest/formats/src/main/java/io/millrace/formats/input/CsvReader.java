@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.formats.layout.Lines;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.column.ColumnBuilder;
@@ -23,9 +24,7 @@ final class CsvReader extends HeaderedReader {
     private final boolean emptyAsDefault;
     private final boolean badAsDefault;
     private final boolean trim;
-    private final boolean detect;
     private final boolean variable;
-    private final boolean hasHeader;
     private final boolean allowsCr;
     private final boolean keepsLeadingBlanks;
     private final boolean skipsLastLines;
@@ -33,26 +32,19 @@ final class CsvReader extends HeaderedReader {
     private final CsvTuples tuples;
     private boolean endsAtCr;
 
-    CsvReader(Schema schema, FormatSettings settings, boolean names, boolean types) {
-        super(schema, settings, names, types);
+    CsvReader(Schema schema, FormatSettings settings, HeaderLines header) {
+        super(schema, settings, header, settings.isOn(FormatSetting.INPUT_FORMAT_CSV_DETECT_HEADER));
         this.delimiter = fields.context.field.delimiter();
         this.nullText = ByteText.encode(settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION));
         this.emptyAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_EMPTY_AS_DEFAULT);
         this.badAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_USE_DEFAULT_ON_BAD_VALUES);
         this.trim = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_TRIM_WHITESPACES);
-        this.detect = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_DETECT_HEADER);
         this.variable = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_ALLOW_VARIABLE_NUMBER_OF_COLUMNS);
         this.tuples = new CsvTuples(schema, settings);
-        this.hasHeader = names;
         this.allowsCr = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_ALLOW_CR_END_OF_LINE);
         this.keepsLeadingBlanks = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_ALLOW_WHITESPACE_OR_TAB_AS_DELIMITER);
         this.skipsLastLines = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_SKIP_TRAILING_EMPTY_LINES);
         this.skipLines = settings.count(FormatSetting.INPUT_FORMAT_CSV_SKIP_FIRST_LINES);
-    }
-
-    @Override
-    boolean detectsHeader() {
-        return detect;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.millrace.formats.input;
 import io.millrace.formats.layout.CustomLayout;
 import io.millrace.formats.layout.Delimiter;
 import io.millrace.formats.layout.EscapingRule;
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.formats.layout.RuleScanner;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
@@ -16,26 +17,17 @@ final class CustomReader extends HeaderedReader {
     private final EscapingRule rule;
     private final Delimiter rowEnd;
     private final RuleScanner.Stop stop;
-    private final boolean hasHeader;
-    private final boolean detect;
     private final boolean variable;
     private final boolean skipsLastLines;
 
-    CustomReader(Schema schema, FormatSettings settings, boolean ignoresSpaces, boolean names, boolean types) {
-        super(schema, settings, names, types);
+    CustomReader(Schema schema, FormatSettings settings, boolean ignoresSpaces, HeaderLines header) {
+        super(schema, settings, header, settings.isOn(FormatSetting.INPUT_FORMAT_CUSTOM_DETECT_HEADER));
         this.layout = CustomLayout.of(settings, ignoresSpaces);
         this.rule = layout.rule().requireReadable();
         this.rowEnd = layout.afterRow().or(layout.betweenRows());
         this.stop = new RuleScanner.Stop(layout.betweenFields(), rowEnd);
-        this.hasHeader = names;
-        this.detect = settings.isOn(FormatSetting.INPUT_FORMAT_CUSTOM_DETECT_HEADER);
         this.variable = settings.isOn(FormatSetting.INPUT_FORMAT_CUSTOM_ALLOW_VARIABLE_NUMBER_OF_COLUMNS);
         this.skipsLastLines = settings.isOn(FormatSetting.INPUT_FORMAT_CUSTOM_SKIP_TRAILING_EMPTY_LINES);
-    }
-
-    @Override
-    boolean detectsHeader() {
-        return detect;
     }
 
     @Override

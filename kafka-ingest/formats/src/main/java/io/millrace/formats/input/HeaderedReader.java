@@ -1,17 +1,16 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.layout.ByteOrderMark;
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
-import io.millrace.values.type.LowCardinalityType;
-import io.millrace.values.type.NullableType;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.enumeration.EnumType;
-import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,9 +18,11 @@ import java.util.List;
 
 /** Formats with the fields of a row in a fixed order, which a header of names, and one of types, may give. */
 abstract class HeaderedReader extends RowReader {
-    private final FormatSettings settings;
-    private final boolean names;
-    private final boolean types;
+    /** Whether the name of the format says that there is a header. */
+    final boolean hasHeader;
+
+    private final boolean hasTypes;
+    private final boolean detectsHeader;
     private final ColumnNames columnNames;
     /** Column by position in the row, -1 for one that is skipped. */
     private int[] order = new int[0];
@@ -34,11 +35,12 @@ abstract class HeaderedReader extends RowReader {
     /** Whether no line stood before the first row. */
     private boolean isHeadless;
 
-    HeaderedReader(Schema schema, FormatSettings settings, boolean names, boolean types) {
-        super(new FieldReaders(schema, settings));
-        this.settings = settings;
-        this.names = names;
-        this.types = types;
+    /** @param detectsHeader whether a first line that holds only column names is taken for a header */
+    HeaderedReader(Schema schema, FormatSettings settings, HeaderLines header, boolean detectsHeader) {
+        super(schema, settings);
+        this.hasHeader = header != HeaderLines.NONE;
+        this.hasTypes = header == HeaderLines.NAMES_AND_TYPES;
+        this.detectsHeader = detectsHeader;
         this.columnNames = new ColumnNames(schema, settings);
     }
 
@@ -91,11 +93,6 @@ abstract class HeaderedReader extends RowReader {
         return ByteOrderMark.skip(b, p, end);
     }
 
-    /** Whether a first line that holds only column names is taken for a header. */
-    boolean detectsHeader() {
-        return false;
-    }
-
     /**
      * Called when the header or the first row, which begins at {@code p}, has failed. Usual line ends thus cost no check.
      *
@@ -134,7 +131,7 @@ abstract class HeaderedReader extends RowReader {
         int q = start(b, p, end);
         inSchemaOrder();
         rowAfterBlanks = 0;
-        if (names && q < end) {
+        if (hasHeader && q < end) {
             List<String> found = new ArrayList<>();
             q = headerLine(b, q, end, found);
             boolean usesHeader = settings.isOn(FormatSetting.INPUT_FORMAT_WITH_NAMES_USE_HEADER);
@@ -142,13 +139,13 @@ abstract class HeaderedReader extends RowReader {
             if (usesHeader) {
                 inOrderOf(found, q);
             }
-            if (types) {
+            if (hasTypes) {
                 q = typesLine(b, q, end, found);
             }
-        } else if (!names && detectsHeader()) {
+        } else if (!hasHeader && detectsHeader) {
             q = detectHeader(b, q, end);
         }
-        isHeadless = !names && q == ByteOrderMark.skip(b, p, end);
+        isHeadless = !hasHeader && q == ByteOrderMark.skip(b, p, end);
         return q;
     }
 
@@ -225,7 +222,7 @@ abstract class HeaderedReader extends RowReader {
         for (int i = 0; i < texts.size() && settings.isOn(FormatSetting.INPUT_FORMAT_WITH_TYPES_USE_HEADER); i++) {
             int column = order.length == texts.size() ? order[i] : -1;
             if (column >= 0) {
-                Field field = fields.schema.field(column);
+                Field field = schema.field(column);
                 if (!texts.get(i).equals(field.declaredType().text())) {
                     throw inHeader(
                             "Type of '" + field.name() + "' must be " + field.declaredType().text() + ", not "
@@ -266,7 +263,7 @@ abstract class HeaderedReader extends RowReader {
         joinTypes(second);
         boolean isTypes = second.size() == found.size();
         for (int i = 0; isTypes && i < second.size(); i++) {
-            isTypes = order[i] >= 0 && second.get(i).equals(fields.schema.field(order[i]).declaredType().text());
+            isTypes = order[i] >= 0 && second.get(i).equals(schema.field(order[i]).declaredType().text());
         }
         return isTypes ? r : q;
     }
@@ -288,18 +285,12 @@ abstract class HeaderedReader extends RowReader {
 
     /** Whether the column accepts any text, so that a name in it cannot be told from a value. */
     final boolean holdsText(int column) {
-        return holdsText(fields.schema.field(column).type());
+        return holdsText(schema.field(column).type());
     }
 
     static boolean holdsText(DataType type) {
-        return switch (type) {
-            case LowCardinalityType t -> holdsText(t.inner());
-            case NullableType t -> holdsText(t.inner());
-            case FixedStringType t -> true;
-            case EnumType t -> true;
-            case StringType t -> true;
-            default -> false;
-        };
+        DataType plain = TypeTraits.plain(type);
+        return StringType.isStringLike(plain) || plain instanceof EnumType;
     }
 
     private static ParseFailure inHeader(String message, int p) {

@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.formats.layout.JsonColumnsKind;
 import io.millrace.formats.layout.SchemalessLayout;
 import io.millrace.formats.protobuf.ProtobufFraming;
@@ -21,7 +22,7 @@ public final class InputFormats {
     }
 
     private interface FormatWithHeader {
-        RowReader open(Schema schema, FormatSettings settings, boolean hasNames, boolean hasTypes);
+        RowReader open(Schema schema, FormatSettings settings, HeaderLines header);
     }
 
     private static final Map<String, Format> BY_NAME = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -29,9 +30,9 @@ public final class InputFormats {
     static {
         add(JsonEachRowReader::new, "JSONEachRow", "JSONLines", "JSONL", "NDJSON");
         add((schema, settings) -> new JsonEachRowReader(schema, settings, true), "JSONStringsEachRow");
-        addWithHeaders((schema, settings, names, types) -> new JsonCompactReader(schema, settings, names, types, false),
+        addWithHeaders((schema, settings, header) -> new JsonCompactReader(schema, settings, header, false),
                 "JSONCompactEachRow");
-        addWithHeaders((schema, settings, names, types) -> new JsonCompactReader(schema, settings, names, types, true),
+        addWithHeaders((schema, settings, header) -> new JsonCompactReader(schema, settings, header, true),
                 "JSONCompactStringsEachRow");
         add((schema, settings) -> new JsonDocumentReader(schema, settings, false, false), "JSON");
         add((schema, settings) -> new JsonDocumentReader(schema, settings, false, true), "JSONStrings");
@@ -43,21 +44,21 @@ public final class InputFormats {
         add((schema, settings) -> new JsonColumnsReader(schema, settings, JsonColumnsKind.WITH_METADATA),
                 "JSONColumnsWithMetadata");
         add(JsonObjectsReader::new, "JSONObjectEachRow");
-        addWithHeaders((schema, settings, names, types) -> new CustomReader(schema, settings, false, names, types),
+        addWithHeaders((schema, settings, header) -> new CustomReader(schema, settings, false, header),
                 "CustomSeparated");
-        addWithHeaders((schema, settings, names, types) -> new CustomReader(schema, settings, true, names, types),
+        addWithHeaders((schema, settings, header) -> new CustomReader(schema, settings, true, header),
                 "CustomSeparatedIgnoreSpaces");
         add((schema, settings) -> new TemplateReader(schema, settings, false), "Template");
         add((schema, settings) -> new TemplateReader(schema, settings, true), "TemplateIgnoreSpaces");
         add(RegexpReader::new, "Regexp");
         addWithHeaders(CsvReader::new, "CSV");
-        addWithHeaders((schema, settings, names, types) -> new TsvReader(schema, settings, false, names, types),
+        addWithHeaders((schema, settings, header) -> new TsvReader(schema, settings, false, header),
                 "TabSeparated", "TSV");
-        addWithHeaders((schema, settings, names, types) -> new TsvReader(schema, settings, true, names, types),
+        addWithHeaders((schema, settings, header) -> new TsvReader(schema, settings, true, header),
                 "TabSeparatedRaw", "TSVRaw", "Raw");
-        addWithHeaders((schema, settings, names, types) -> new RowBinaryReader(schema, settings, names, types, false),
+        addWithHeaders((schema, settings, header) -> new RowBinaryReader(schema, settings, header, false),
                 "RowBinary");
-        add((schema, settings) -> new RowBinaryReader(schema, settings, false, false, true), "RowBinaryWithDefaults");
+        add((schema, settings) -> new RowBinaryReader(schema, settings, HeaderLines.NONE, true), "RowBinaryWithDefaults");
         add(TskvReader::new, "TSKV");
         add((schema, settings) -> new ProtobufReader(schema, settings, ProtobufFraming.DELIMITED), "Protobuf");
         add((schema, settings) -> new ProtobufReader(schema, settings, ProtobufFraming.SINGLE), "ProtobufSingle");
@@ -91,9 +92,9 @@ public final class InputFormats {
 
     private static void addWithHeaders(FormatWithHeader format, String... names) {
         for (String name : names) {
-            add((schema, settings) -> format.open(schema, settings, false, false), name);
-            add((schema, settings) -> format.open(schema, settings, true, false), name + "WithNames");
-            add((schema, settings) -> format.open(schema, settings, true, true), name + "WithNamesAndTypes");
+            for (HeaderLines header : HeaderLines.values()) {
+                add((schema, settings) -> format.open(schema, settings, header), name + header.suffix());
+            }
         }
     }
 

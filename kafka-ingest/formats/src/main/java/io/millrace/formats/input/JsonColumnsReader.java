@@ -17,7 +17,6 @@ import java.util.List;
 
 /** JSONColumns, JSONCompactColumns and JSONColumnsWithMetadata. One call of {@link #row} takes a whole document. */
 final class JsonColumnsReader extends RowReader {
-    private final FormatSettings settings;
     private final ColumnNames names;
     private final JsonEnvelope envelope;
     private final JsonColumnsKind kind;
@@ -26,8 +25,7 @@ final class JsonColumnsReader extends RowReader {
     private int rowCount;
 
     JsonColumnsReader(Schema schema, FormatSettings settings, JsonColumnsKind kind) {
-        super(new FieldReaders(schema, settings));
-        this.settings = settings;
+        super(schema, settings);
         this.names = new ColumnNames(schema, settings);
         this.envelope = new JsonEnvelope(settings);
         this.kind = kind;
@@ -58,7 +56,7 @@ final class JsonColumnsReader extends RowReader {
         }
         List<JsonEnvelope.Declared> declared = new ArrayList<>();
         int q = envelope.open(b, at, end, declared);
-        JsonEnvelope.checkTypes(declared, fields.schema, settings, q);
+        JsonEnvelope.checkTypes(declared, schema, settings, q);
         return envelope.close(b, columns(b, q, end), end);
     }
 
@@ -102,7 +100,7 @@ final class JsonColumnsReader extends RowReader {
     }
 
     private int values(int column, byte[] b, int p, int end) {
-        String name = fields.schema.field(column).name();
+        String name = schema.field(column).name();
         if (present[column]) {
             throw incorrect("Duplicate column " + name, p);
         }

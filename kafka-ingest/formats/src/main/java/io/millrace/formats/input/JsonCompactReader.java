@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonScan;
@@ -15,8 +16,8 @@ final class JsonCompactReader extends HeaderedReader {
     private final boolean emptyAsDefault;
     private final int maxDepth;
 
-    JsonCompactReader(Schema schema, FormatSettings settings, boolean names, boolean types, boolean strings) {
-        super(schema, settings, names, types);
+    JsonCompactReader(Schema schema, FormatSettings settings, HeaderLines header, boolean strings) {
+        super(schema, settings, header, false);
         this.strings = strings;
         this.variable = settings.isOn(FormatSetting.INPUT_FORMAT_JSON_COMPACT_ALLOW_VARIABLE_NUMBER_OF_COLUMNS);
         this.emptyAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_JSON_EMPTY_AS_DEFAULT);

@@ -1,6 +1,7 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.layout.ByteOrderMark;
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.formats.layout.JsonEnvelope;
 import io.millrace.formats.unknown.UnknownFields;
 import io.millrace.values.text.FieldText;
@@ -17,23 +18,19 @@ import java.util.List;
 final class JsonDocumentReader extends RowReader {
     private static final byte[] META = "\"meta\"".getBytes(StandardCharsets.UTF_8);
 
-    private final Schema schema;
-    private final FormatSettings settings;
     private final RowReader rows;
     private final JsonEnvelope envelope;
     private final ColumnNames names;
     private boolean isDocument;
 
     JsonDocumentReader(Schema schema, FormatSettings settings, boolean compact, boolean strings) {
-        this(schema, settings, compact ? new JsonCompactReader(schema, settings, false, false, strings)
+        this(schema, settings, compact ? new JsonCompactReader(schema, settings, HeaderLines.NONE, strings)
                 : new JsonEachRowReader(schema, settings, strings));
     }
 
     private JsonDocumentReader(Schema schema, FormatSettings settings, RowReader rows) {
         super(rows.fields);
-        this.schema = schema;
         this.names = new ColumnNames(schema, settings);
-        this.settings = settings;
         this.rows = rows;
         this.envelope = new JsonEnvelope(settings);
     }

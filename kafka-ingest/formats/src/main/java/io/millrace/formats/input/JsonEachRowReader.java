@@ -1,6 +1,7 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.layout.ByteOrderMark;
+import io.millrace.formats.layout.JsonEnvelope;
 import io.millrace.formats.unknown.FieldTally;
 import io.millrace.formats.unknown.UnknownFields;
 import io.millrace.values.error.ErrorCode;
@@ -30,7 +31,6 @@ final class JsonEachRowReader extends RowReader {
     private final boolean strings;
     private final int maxDepth;
     private final boolean emptyAsDefault;
-    private final FormatSettings settings;
     private JsonKeys keys;
     private final JsonKeys.Key head = JsonKeys.head();
     /** The number of the row that last had the field. */
@@ -58,9 +58,8 @@ final class JsonEachRowReader extends RowReader {
 
     /** @param strings each value is its text in a JSON string */
     JsonEachRowReader(Schema schema, FormatSettings settings, boolean strings) {
-        super(new FieldReaders(schema, settings));
+        super(schema, settings);
         this.strings = strings;
-        this.settings = settings;
         this.context = fields.context;
         this.readers = new ValueReader[schema.size()];
         this.nullAsDefault = new boolean[schema.size()];
@@ -84,7 +83,7 @@ final class JsonEachRowReader extends RowReader {
         unknown = to;
         keptColumn = to.keptColumn();
         if (keptColumn != UnknownFields.NO_COLUMN) {
-            keys = new JsonKeys(new ColumnNames(fields.schema, settings, keptColumn));
+            keys = new JsonKeys(new ColumnNames(schema, settings, keptColumn));
         }
         return true;
     }
@@ -276,7 +275,7 @@ final class JsonEachRowReader extends RowReader {
     }
 
     private ParseFailure ofKey(ParseFailure e, int column) {
-        return e.with("(while reading the value of key " + fields.schema.field(column).name() + ")");
+        return e.with("(while reading the value of key " + schema.field(column).name() + ")");
     }
 
     private int skip(byte[] b, int p, int end, JsonKeys.Key key) {
@@ -326,17 +325,7 @@ final class JsonEachRowReader extends RowReader {
 
     @Override
     int suffix(byte[] b, int p, int end) {
-        int q = JsonScan.skipSpace(b, p, end);
-        if (inBrackets) {
-            q = JsonScan.skipSpace(b, JsonScan.expect(']', b, q, end), end);
-        }
-        if (q < end && b[q] == ';') {
-            q = JsonScan.skipSpace(b, q + 1, end);
-        }
-        if (q < end) {
-            throw ParseFailure.expected("eof", b, q, end);
-        }
-        return q;
+        return JsonEnvelope.expectEnd(b, inBrackets ? JsonEnvelope.token(']', b, p, end) : p, end);
     }
 
     /** Gives a column of the last row the value at {@code p}. */

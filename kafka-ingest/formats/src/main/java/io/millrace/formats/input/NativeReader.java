@@ -28,18 +28,11 @@ import java.util.stream.Collectors;
 final class NativeReader extends RowReader {
     private static final Pattern ZONE = Pattern.compile("(?<=DateTime)\\('[^']*'\\)|(?<=DateTime64\\(\\d), '[^']*'");
 
-    private final Schema schema;
     private final boolean skipUnknown;
 
     NativeReader(Schema schema, FormatSettings settings) {
-        super(new FieldReaders(schema, settings));
-        this.schema = schema;
+        super(schema, settings);
         this.skipUnknown = settings.isOn(FormatSetting.INPUT_FORMAT_SKIP_UNKNOWN_FIELDS);
-    }
-
-    @Override
-    int prefix(byte[] b, int p, int end) {
-        return p;
     }
 
     @Override
@@ -91,7 +84,6 @@ final class NativeReader extends RowReader {
         present[position] = true;
         DataType wanted = schema.field(position).type();
         if (SchemalessType.isIn(wanted)) {
-            FormatSettings settings = fields.context.settings;
             CastContext casts = Casts.context(settings.zone(), DynamicCasts.TEXT_SETTINGS.stream()
                     .collect(Collectors.toMap(FormatSetting::settingName, settings::text)));
             append(casts.between(type, wanted).apply(in.readColumn(type, rows)), position);

@@ -26,7 +26,7 @@ final class ProtobufReader extends BinaryRowReader {
     private byte @Nullable [] idInHeader;
 
     ProtobufReader(Schema schema, FormatSettings settings, ProtobufFraming framing) {
-        super(new FieldReaders(schema, settings));
+        super(schema, settings);
         this.framing = framing;
         this.inputs = new ProtobufInputs(schema, settings, framing);
         this.columns = fields.target()::column;

@@ -23,7 +23,7 @@ final class RegexpReader extends RowReader {
     private final boolean skipsUnmatched;
 
     RegexpReader(Schema schema, FormatSettings settings) {
-        super(new FieldReaders(schema, settings));
+        super(schema, settings);
         this.matcher = compile(settings.text(FormatSetting.FORMAT_REGEXP)).matcher(new byte[0]);
         this.rule = EscapingRule.named(settings.text(FormatSetting.FORMAT_REGEXP_ESCAPING_RULE)).requireReadable();
         this.skipsUnmatched = settings.isOn(FormatSetting.FORMAT_REGEXP_SKIP_UNMATCHED);
@@ -75,7 +75,7 @@ final class RegexpReader extends RowReader {
             return;
         }
         ValueReader reader = fields.get(column);
-        if (from == end && !HeaderedReader.holdsText(fields.schema.field(column).type())) {
+        if (from == end && !HeaderedReader.holdsText(schema.field(column).type())) {
             fields.appendOmitted(column);
             return;
         }

@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.BinaryScan;
 import io.millrace.values.text.FormatSettings;
@@ -15,8 +16,8 @@ final class RowBinaryReader extends HeaderedReader {
     private boolean countRead;
 
     /** {@code defaults}: each value has a byte before it that says whether it is left out. */
-    RowBinaryReader(Schema schema, FormatSettings settings, boolean names, boolean types, boolean defaults) {
-        super(schema, settings, names, types);
+    RowBinaryReader(Schema schema, FormatSettings settings, HeaderLines header, boolean defaults) {
+        super(schema, settings, header, false);
         this.defaults = defaults;
     }
 

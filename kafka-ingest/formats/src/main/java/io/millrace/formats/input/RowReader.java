@@ -1,7 +1,9 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.unknown.UnknownFields;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,14 +15,23 @@ abstract class RowReader {
     static final int NO_ROW = -1;
 
     final FieldReaders fields;
+    final Schema schema;
+    final FormatSettings settings;
     /** Where {@link #row} stopped without a row. */
     int at;
 
     /** Whether more bytes may come behind {@code end}. */
     boolean mayContinue;
 
+    RowReader(Schema schema, FormatSettings settings) {
+        this(new FieldReaders(schema, settings));
+    }
+
+    /** For a reader that leaves the rows to another one, and shares its fields. */
     RowReader(FieldReaders fields) {
         this.fields = fields;
+        this.schema = fields.schema;
+        this.settings = fields.context.settings;
     }
 
     /** Directs rows to {@code target}; called whenever the target changes. */
@@ -29,7 +40,9 @@ abstract class RowReader {
     }
 
     /** Reads what stands before the first row; resets all state of the previous message. */
-    abstract int prefix(byte[] b, int p, int end);
+    int prefix(byte[] b, int p, int end) {
+        return p;
+    }
 
     /** Appends one row; {@code rowNumber} counts from 0. */
     abstract int row(byte[] b, int p, int end, long rowNumber);

@@ -11,7 +11,7 @@ final class TaggedReader extends BinaryRowReader {
     private final TaggedRows rows;
 
     private TaggedReader(Schema schema, FormatSettings settings, TaggedRows rows) {
-        super(new FieldReaders(schema, settings));
+        super(schema, settings);
         this.rows = rows;
     }
 

@@ -20,7 +20,7 @@ final class TemplateReader extends RowReader {
     private final boolean[] present;
 
     TemplateReader(Schema schema, FormatSettings settings, boolean ignoresSpaces) {
-        super(new FieldReaders(schema, settings));
+        super(schema, settings);
         this.layout = TemplateLayout.of(schema, settings, ignoresSpaces);
         this.slots = layout.row().slots();
         this.afterData = layout.result().slots().get(layout.dataSlot()).after();

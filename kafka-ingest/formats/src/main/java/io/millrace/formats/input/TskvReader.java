@@ -21,7 +21,7 @@ final class TskvReader extends RowReader {
     private long serial;
 
     TskvReader(Schema schema, FormatSettings settings) {
-        super(new FieldReaders(schema, settings));
+        super(schema, settings);
         this.skipUnknown = settings.isOn(FormatSetting.INPUT_FORMAT_SKIP_UNKNOWN_FIELDS);
         this.allowsCrLf = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_CRLF_END_OF_LINE);
         this.nullText = ByteText.encode(settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION));

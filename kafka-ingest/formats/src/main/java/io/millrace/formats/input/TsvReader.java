@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.formats.layout.Lines;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.error.ErrorCode;
@@ -18,33 +19,24 @@ final class TsvReader extends HeaderedReader {
     private static final byte[] EMPTY_LINE = {'\n'};
 
     private final boolean raw;
-    private final boolean hasHeader;
     private final byte[] nullText;
     private final boolean emptyAsDefault;
     private final boolean allowsCrLf;
-    private final boolean detect;
     private final boolean variable;
     private final boolean skipsLastLines;
     private final int skipLines;
     private boolean crlf;
     private boolean endsAtCr;
 
-    TsvReader(Schema schema, FormatSettings settings, boolean raw, boolean names, boolean types) {
-        super(schema, settings, names, types);
+    TsvReader(Schema schema, FormatSettings settings, boolean raw, HeaderLines header) {
+        super(schema, settings, header, settings.isOn(FormatSetting.INPUT_FORMAT_TSV_DETECT_HEADER));
         this.raw = raw;
-        this.hasHeader = names;
         this.nullText = ByteText.encode(settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION));
         this.emptyAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_EMPTY_AS_DEFAULT);
         this.allowsCrLf = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_CRLF_END_OF_LINE);
-        this.detect = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_DETECT_HEADER);
         this.variable = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_ALLOW_VARIABLE_NUMBER_OF_COLUMNS);
         this.skipsLastLines = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_SKIP_TRAILING_EMPTY_LINES);
         this.skipLines = settings.count(FormatSetting.INPUT_FORMAT_TSV_SKIP_FIRST_LINES);
-    }
-
-    @Override
-    boolean detectsHeader() {
-        return detect;
     }
 
     @Override

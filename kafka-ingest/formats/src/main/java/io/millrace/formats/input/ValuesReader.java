@@ -20,7 +20,7 @@ final class ValuesReader extends RowReader {
     private final @Nullable ValuesExpressionFallback fallback;
 
     ValuesReader(Schema schema, FormatSettings settings, @Nullable ValuesExpressionFallback fallback) {
-        super(new FieldReaders(schema, settings));
+        super(schema, settings);
         this.fallback = settings.isOn(FormatSetting.INPUT_FORMAT_VALUES_INTERPRET_EXPRESSIONS) ? fallback : null;
     }
 
@@ -111,7 +111,7 @@ final class ValuesReader extends RowReader {
             throw notAnExpression(column, b, p, end, end);
         }
         try {
-            if (!fallback.append(b, p, endOfExpression, fields.schema.field(column),
+            if (!fallback.append(b, p, endOfExpression, schema.field(column),
                     fields.target().column(column))) {
                 fields.appendOmitted(column);
             }
@@ -191,7 +191,7 @@ final class ValuesReader extends RowReader {
 
     private ParseFailure notAnExpression(int column, byte[] b, int p, int end, int failedAt) {
         return new ParseFailure(ErrorCode.SYNTAX_ERROR, "Cannot parse expression of type "
-                + fields.schema.field(column).type().text() + " here: " + ParseFailure.shown(b, p, end, SHOWN_BYTES),
+                + schema.field(column).type().text() + " here: " + ParseFailure.shown(b, p, end, SHOWN_BYTES),
                 failedAt);
     }
 

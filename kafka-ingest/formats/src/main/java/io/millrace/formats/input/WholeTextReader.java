@@ -1,6 +1,7 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.layout.ByteOrderMark;
+import io.millrace.formats.layout.JsonEnvelope;
 import io.millrace.formats.layout.Lines;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -8,8 +9,6 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.LowCardinalityType;
-import io.millrace.values.type.NullableType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.JsonType;
@@ -26,12 +25,12 @@ final class WholeTextReader extends RowReader {
     private boolean inBrackets;
 
     WholeTextReader(Schema schema, FormatSettings settings, Unit unit) {
-        this(new FieldReaders(schema, settings), unit, false);
+        this(schema, settings, unit, false);
         check(schema, unit);
     }
 
-    private WholeTextReader(FieldReaders fields, Unit unit, boolean parsesObjects) {
-        super(fields);
+    private WholeTextReader(Schema schema, FormatSettings settings, Unit unit, boolean parsesObjects) {
+        super(schema, settings);
         this.unit = unit;
         this.parsesObjects = parsesObjects;
     }
@@ -42,18 +41,12 @@ final class WholeTextReader extends RowReader {
                     "The format JSONAsObject needs a single column of type JSON, but the types are "
                             + schema.fields().stream().map(field -> field.type().text()).toList());
         }
-        return new WholeTextReader(new FieldReaders(schema, settings), Unit.JSON_OBJECT, true);
+        return new WholeTextReader(schema, settings, Unit.JSON_OBJECT, true);
     }
 
     private static void check(Schema schema, Unit unit) {
         String only = "This input format is only suitable for tables with a single column of type String";
-        DataType type = schema.field(0).type();
-        if (type instanceof LowCardinalityType lc) {
-            type = lc.inner();
-        }
-        if (type instanceof NullableType n) {
-            type = n.inner();
-        }
+        DataType type = TypeTraits.plain(schema.field(0).type());
         if (unit == Unit.LINE) {
             if (schema.size() != 1 || type != StringType.STRING) {
                 throw new UserException(ErrorCode.INCORRECT_QUERY, only);
@@ -137,14 +130,6 @@ final class WholeTextReader extends RowReader {
         if (unit != Unit.JSON_OBJECT) {
             return p;
         }
-        int q = inBrackets ? JsonScan.expect(']', b, p, end) : p;
-        q = JsonScan.skipSpace(b, q, end);
-        if (q < end && b[q] == ';') {
-            q = JsonScan.skipSpace(b, q + 1, end);
-        }
-        if (q < end) {
-            throw ParseFailure.expected("eof", b, q, end);
-        }
-        return q;
+        return JsonEnvelope.expectEnd(b, inBrackets ? JsonScan.expect(']', b, p, end) : p, end);
     }
 }

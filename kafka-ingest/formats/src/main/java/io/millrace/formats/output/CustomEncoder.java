@@ -2,10 +2,10 @@ package io.millrace.formats.output;
 
 import io.millrace.formats.layout.CustomLayout;
 import io.millrace.formats.layout.Delimiter;
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.List;
 
@@ -16,19 +16,14 @@ final class CustomEncoder implements BlockEncoder {
     private final ByteSink head = new ByteSink(64);
     private long rows;
 
-    CustomEncoder(Schema schema, FormatSettings settings, boolean names, boolean types) {
+    CustomEncoder(Schema schema, FormatSettings settings, HeaderLines header) {
         this.writers = new Writers(schema, settings, false);
         this.layout = CustomLayout.of(settings, false);
         layout.beforeResult().write(head);
-        if (names) {
-            header(schema.fields().stream().map(Field::name).toList(), settings);
-        }
-        if (types) {
-            header(schema.fields().stream().map(field -> field.declaredType().text()).toList(), settings);
-        }
+        header.texts(schema.fields()).forEach(line -> headerLine(line, settings));
     }
 
-    private void header(List<String> texts, FormatSettings settings) {
+    private void headerLine(List<String> texts, FormatSettings settings) {
         for (int i = 0; i < texts.size(); i++) {
             beforeField(i).write(head);
             layout.rule().write(texts.get(i), settings, head);

@@ -1,5 +1,6 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
@@ -22,18 +23,16 @@ final class DelimitedEncoder implements BlockEncoder {
     private final Schema schema;
     private final Writers writers;
     private final Notation notation;
-    private final boolean names;
-    private final boolean types;
+    private final HeaderLines header;
     private final boolean splitsTuples;
     private final byte[] separator;
     private final byte[] lineEnd;
 
-    DelimitedEncoder(Schema schema, FormatSettings settings, Notation notation, boolean names, boolean types) {
+    DelimitedEncoder(Schema schema, FormatSettings settings, Notation notation, HeaderLines header) {
         this.schema = schema;
         this.writers = new Writers(schema, settings, false);
         this.notation = notation;
-        this.names = names;
-        this.types = types;
+        this.header = header;
         boolean csv = notation == Notation.CSV;
         this.splitsTuples = csv && settings.isOn(FormatSetting.OUTPUT_FORMAT_CSV_SERIALIZE_TUPLE_INTO_SEPARATE_COLUMNS)
                 && settings.isOn(FormatSetting.OUTPUT_FORMAT_CSV_HEADER_SERIALIZE_TUPLE_INTO_SEPARATE_COLUMNS);
@@ -52,15 +51,10 @@ final class DelimitedEncoder implements BlockEncoder {
     @Override
     public void begin(ByteSink out) {
         List<Field> fields = splitsTuples ? TupleWriter.csvFields(schema.fields()) : schema.fields();
-        if (names) {
-            header(fields.stream().map(f -> f.name()).toList(), out);
-        }
-        if (types) {
-            header(fields.stream().map(f -> f.declaredType().text()).toList(), out);
-        }
+        header.texts(fields).forEach(line -> headerLine(line, out));
     }
 
-    private void header(List<String> texts, ByteSink out) {
+    private void headerLine(List<String> texts, ByteSink out) {
         for (int i = 0; i < texts.size(); i++) {
             if (i > 0) {
                 out.put(separator);
@@ -122,7 +116,7 @@ final class DelimitedEncoder implements BlockEncoder {
     @Override
     public String contentType() {
         return switch (notation) {
-            case CSV -> "text/csv; charset=UTF-8; header=" + (names ? "present" : "absent");
+            case CSV -> "text/csv; charset=UTF-8; header=" + (header == HeaderLines.NONE ? "absent" : "present");
             case TSV, TSV_RAW, TSKV -> "text/tab-separated-values; charset=UTF-8";
             case RAW_BYTES -> "application/octet-stream";
         };

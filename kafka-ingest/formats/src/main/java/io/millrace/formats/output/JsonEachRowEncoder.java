@@ -1,11 +1,13 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** One JSON value a line: objects, or arrays for the Compact family; values as they are, or all as strings. */
 final class JsonEachRowEncoder implements BlockEncoder {
@@ -14,19 +16,16 @@ final class JsonEachRowEncoder implements BlockEncoder {
     private final JsonCells cells;
     private final byte[][] keys;
     private final boolean compact;
-    private final boolean names;
-    private final boolean types;
+    private final HeaderLines header;
     private final boolean inArray;
     private boolean first = true;
 
-    JsonEachRowEncoder(Schema schema, FormatSettings settings, boolean compact, boolean strings, boolean names,
-            boolean types) {
+    JsonEachRowEncoder(Schema schema, FormatSettings settings, boolean compact, boolean strings, HeaderLines header) {
         this.schema = schema;
         this.writers = new Writers(schema, settings, false);
         this.cells = new JsonCells(settings, strings, false);
         this.compact = compact;
-        this.names = names;
-        this.types = types;
+        this.header = header;
         this.inArray = settings.isOn(FormatSetting.OUTPUT_FORMAT_JSON_ARRAY_OF_ROWS) && !compact;
         this.keys = new byte[schema.size()][];
         for (int i = 0; i < keys.length; i++) {
@@ -43,21 +42,16 @@ final class JsonEachRowEncoder implements BlockEncoder {
         if (inArray) {
             out.put("[\n");
         }
-        if (names) {
-            header(out, false);
-        }
-        if (types) {
-            header(out, true);
-        }
+        header.texts(schema.fields()).forEach(line -> headerLine(line, out));
     }
 
-    private void header(ByteSink out, boolean ofTypes) {
+    private void headerLine(List<String> texts, ByteSink out) {
         out.put('[');
-        for (int i = 0; i < schema.size(); i++) {
+        for (int i = 0; i < texts.size(); i++) {
             if (i > 0) {
                 out.put(", ");
             }
-            cells.string(ofTypes ? schema.field(i).declaredType().text() : schema.field(i).name(), out);
+            cells.string(texts.get(i), out);
         }
         out.put("]\n");
     }

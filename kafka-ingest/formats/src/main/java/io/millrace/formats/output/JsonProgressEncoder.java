@@ -1,5 +1,6 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
@@ -14,7 +15,7 @@ final class JsonProgressEncoder implements BlockEncoder {
     JsonProgressEncoder(Schema schema, FormatSettings settings, boolean compact, boolean strings) {
         this.schema = schema;
         this.cells = new JsonCells(settings, strings, false);
-        this.rows = new JsonEachRowEncoder(schema, settings, compact, strings, false, false);
+        this.rows = new JsonEachRowEncoder(schema, settings, compact, strings, HeaderLines.NONE);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.formats.output;
 
 import io.millrace.formats.arrow.ArrowWriter;
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.formats.layout.JsonColumnsKind;
 import io.millrace.formats.layout.SchemalessLayout;
 import io.millrace.formats.orc.OrcWriter;
@@ -68,21 +69,20 @@ public final class OutputFormats {
     public static BlockEncoder encoder(String name, Schema schema, FormatSettings settings) {
         SchemalessLayout.checkFormat(name, schema, false);
         String lower = name.toLowerCase(Locale.ROOT);
-        boolean names = lower.endsWith("withnames") || lower.endsWith("withnamesandtypes");
-        boolean types = lower.endsWith("withnamesandtypes");
-        String family = types ? lower.substring(0, lower.length() - 17)
-                : names ? lower.substring(0, lower.length() - 9) : lower;
-        return switch (family) {
-            case "tabseparated", "tsv" -> new DelimitedEncoder(schema, settings, Notation.TSV, names, types);
+        HeaderLines header = lower.endsWith("withnamesandtypes")
+                ? HeaderLines.NAMES_AND_TYPES
+                : lower.endsWith("withnames") ? HeaderLines.NAMES : HeaderLines.NONE;
+        return switch (lower.substring(0, lower.length() - header.suffix().length())) {
+            case "tabseparated", "tsv" -> new DelimitedEncoder(schema, settings, Notation.TSV, header);
             case "tabseparatedraw", "tsvraw", "raw" ->
-                new DelimitedEncoder(schema, settings, Notation.TSV_RAW, names, types);
-            case "customseparated" -> new CustomEncoder(schema, settings, names, types);
-            case "csv" -> new DelimitedEncoder(schema, settings, Notation.CSV, names, types);
-            case "jsoncompacteachrow" -> new JsonEachRowEncoder(schema, settings, true, false, names, types);
-            case "jsoncompactstringseachrow" -> new JsonEachRowEncoder(schema, settings, true, true, names, types);
-            case "rowbinary" -> new RowBinaryEncoder(schema, settings, names, types);
+                new DelimitedEncoder(schema, settings, Notation.TSV_RAW, header);
+            case "customseparated" -> new CustomEncoder(schema, settings, header);
+            case "csv" -> new DelimitedEncoder(schema, settings, Notation.CSV, header);
+            case "jsoncompacteachrow" -> new JsonEachRowEncoder(schema, settings, true, false, header);
+            case "jsoncompactstringseachrow" -> new JsonEachRowEncoder(schema, settings, true, true, header);
+            case "rowbinary" -> new RowBinaryEncoder(schema, settings, header);
             default -> {
-                if (names) {
+                if (header != HeaderLines.NONE) {
                     throw unknown(name);
                 }
                 yield plain(name, lower, schema, settings);
@@ -93,17 +93,17 @@ public final class OutputFormats {
     private static BlockEncoder plain(String name, String lower, Schema schema, FormatSettings settings) {
         return switch (lower) {
             case "null" -> new NullEncoder();
-            case "tskv" -> new DelimitedEncoder(schema, settings, Notation.TSKV, false, false);
-            case "rawblob" -> new DelimitedEncoder(schema, settings, Notation.RAW_BYTES, false, false);
-            case "lineasstring" -> new DelimitedEncoder(schema, settings, Notation.TSV_RAW, false, false);
+            case "tskv" -> new DelimitedEncoder(schema, settings, Notation.TSKV, HeaderLines.NONE);
+            case "rawblob" -> new DelimitedEncoder(schema, settings, Notation.RAW_BYTES, HeaderLines.NONE);
+            case "lineasstring" -> new DelimitedEncoder(schema, settings, Notation.TSV_RAW, HeaderLines.NONE);
             case "values" -> new ValuesEncoder(schema, settings);
             case "json" -> new JsonEncoder(schema, settings, false, false);
             case "jsonstrings" -> new JsonEncoder(schema, settings, false, true);
             case "jsoncompact" -> new JsonEncoder(schema, settings, true, false);
             case "jsoncompactstrings" -> new JsonEncoder(schema, settings, true, true);
             case "jsoneachrow", "jsonlines", "jsonl", "ndjson" ->
-                new JsonEachRowEncoder(schema, settings, false, false, false, false);
-            case "jsonstringseachrow" -> new JsonEachRowEncoder(schema, settings, false, true, false, false);
+                new JsonEachRowEncoder(schema, settings, false, false, HeaderLines.NONE);
+            case "jsonstringseachrow" -> new JsonEachRowEncoder(schema, settings, false, true, HeaderLines.NONE);
             case "jsoneachrowwithprogress", "jsonstringseachrowwithprogress", "jsoncompacteachrowwithprogress",
                     "jsoncompactstringseachrowwithprogress" ->
                 new JsonProgressEncoder(schema, settings, lower.contains("compact"), lower.contains("strings"));
@@ -138,9 +138,8 @@ public final class OutputFormats {
             case "avroconfluent" -> new AvroConfluentEncoder(schema, settings);
             case "orc" -> new ColumnarEncoder(new OrcWriter(schema, settings));
             case "parquet" -> new ColumnarEncoder(new ParquetWriter(schema, settings));
-            case "arrow", "arrowstream" ->
-                new ColumnarEncoder(new ArrowWriter(schema.fields().stream().map(Field::name).toList(),
-                        schema.fields().stream().map(Field::type).toList(), settings, lower.equals("arrowstream")));
+            case "arrow" -> new ColumnarEncoder(new ArrowWriter(schema.fields(), settings, false));
+            case "arrowstream" -> new ColumnarEncoder(new ArrowWriter(schema.fields(), settings, true));
             case "native" -> new NativeEncoder(schema, settings, 0);
             default -> throw unknown(name);
         };

@@ -1,8 +1,7 @@
 package io.millrace.formats.output;
 
 /** The lines of a table, by style and character set. */
-record PrettyGrid(String headTop, String headSide, String headBottom, String rowSide, String between, String bottom,
-        String foot, String footTop, String footBottom, String dash, String thickDash, String cut, String wrapEnd,
+record PrettyGrid(String headTop, String headSide, String headBottom, String rowSide, String between, String top, String bottom, String footTop, String footBottom, String dash, String thickDash, String cut, String wrapEnd,
         String wrapStart) {
 
     enum Style {
@@ -13,6 +12,6 @@ record PrettyGrid(String headTop, String headSide, String headBottom, String row
         // Each line: left corner, dash between, right corner.
         return ascii
                 ? new PrettyGrid("+++", "|", "+++", "|", "+++", "+++", "+++", "+++", "+++", "-", "-", "~", "\\", ">")
-                : new PrettyGrid("┏┳┓", "┃", "┡╇┩", "│", "├┼┤", "└┴┘", "└┴┘", "┢╈┪", "┗┻┛", "─", "━", "⋯", "↴", "↳");
+                : new PrettyGrid("┏┳┓", "┃", "┡╇┩", "│", "├┼┤", "┌┬┐", "└┴┘", "┢╈┪", "┗┻┛", "─", "━", "⋯", "↴", "↳");
     }
 }

@@ -148,16 +148,12 @@ final class PrettyTable {
                 fullNames(out);
                 line(grid.headBottom(), grid.thickDash(), out);
             }
-            case COMPACT -> compactNames(corner(grid, "┌┬┐"), out);
+            case COMPACT -> compactNames(grid.top(), out);
             case SPACE -> {
                 spaceNames(out);
                 out.put("\n");
             }
         }
-    }
-
-    private static String corner(PrettyGrid grid, String lines) {
-        return grid.dash().equals("-") ? "+++" : lines;
     }
 
     private void footer(ByteSink out) {
@@ -173,7 +169,7 @@ final class PrettyTable {
             }
             case COMPACT -> {
                 if (footerWanted) {
-                    compactNames(grid.foot(), out);
+                    compactNames(grid.bottom(), out);
                 } else {
                     line(grid.bottom(), grid.dash(), out);
                 }

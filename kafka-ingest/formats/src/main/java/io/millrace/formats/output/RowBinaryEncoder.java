@@ -1,38 +1,32 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.HeaderLines;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** The RowBinary family. */
 public final class RowBinaryEncoder implements BlockEncoder {
     private final Schema schema;
     private final Writers writers;
-    private final boolean names;
-    private final boolean types;
+    private final HeaderLines header;
 
-    RowBinaryEncoder(Schema schema, FormatSettings settings, boolean names, boolean types) {
+    RowBinaryEncoder(Schema schema, FormatSettings settings, HeaderLines header) {
         this.schema = schema;
         this.writers = new Writers(schema, settings, false);
-        this.names = names;
-        this.types = types;
+        this.header = header;
     }
 
     @Override
     public void begin(ByteSink out) {
-        if (names) {
+        if (header != HeaderLines.NONE) {
             out.putVarint(schema.size());
-            for (Field f : schema.fields()) {
-                string(f.name(), out);
-            }
         }
-        if (types) {
-            for (Field f : schema.fields()) {
-                string(f.declaredType().text(), out);
-            }
+        for (List<String> line : header.texts(schema.fields())) {
+            line.forEach(text -> string(text, out));
         }
     }
 
