@@ -5,8 +5,6 @@ import io.millrace.formats.capnproto.schema.CapnType;
 import io.millrace.formats.tagged.StoredType;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DoubleColumn;
-import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -112,8 +110,7 @@ final class CapnScalar implements CapnStep {
 
     private long bitsOf(Column column, int row) {
         if (type.kind() == CapnType.Kind.FLOAT) {
-            return type.bitsOf(
-                    column instanceof FloatColumn floats ? floats.valueAt(row) : ((DoubleColumn) column).valueAt(row));
+            return type.bitsOf(Cells.floating(column, row));
         }
         long value = Cells.integer(column, row, shape.isSigned());
         if (values != null) {

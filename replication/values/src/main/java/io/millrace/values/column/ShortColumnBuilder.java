@@ -8,10 +8,6 @@ public final class ShortColumnBuilder extends PrimitiveColumnBuilder {
     private short[] values;
     private final short defaultValue;
 
-    public ShortColumnBuilder(int expectedRowCount) {
-        this(expectedRowCount, (short) 0);
-    }
-
     /** {@code defaultValue} is not zero for an Enum. */
     public ShortColumnBuilder(int expectedRowCount, short defaultValue) {
         super(Short.BYTES);

@@ -1,9 +1,8 @@
 package io.millrace.values.type;
 
 import io.millrace.values.column.ByteText;
+import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DictionaryColumn;
-import io.millrace.values.column.NullableColumn;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
@@ -27,24 +26,12 @@ final class NullableWriter extends ValueWriter {
         this.csvNull = ByteText.encode(settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION));
     }
 
-    private static Column values(Column c) {
-        return switch (c) {
-            case NullableColumn n -> n.values();
-            case DictionaryColumn d -> d.dictionary();
-            default -> c;
-        };
-    }
-
-    private static int row(Column c, int row) {
-        return c instanceof DictionaryColumn d ? d.codeAt(row) : row;
-    }
-
     @Override
     public void text(Column c, int row, ByteSink out) {
         if (c.isNull(row)) {
             out.put(FANCY_NULL);
         } else {
-            inner.text(values(c), row(c, row), out);
+            inner.text(Cells.plain(c), Cells.plainRow(c, row), out);
         }
     }
 
@@ -53,7 +40,7 @@ final class NullableWriter extends ValueWriter {
         if (c.isNull(row)) {
             out.put("NULL");
         } else {
-            inner.quoted(values(c), row(c, row), out);
+            inner.quoted(Cells.plain(c), Cells.plainRow(c, row), out);
         }
     }
 
@@ -62,7 +49,7 @@ final class NullableWriter extends ValueWriter {
         if (c.isNull(row)) {
             out.put(tsvNull);
         } else {
-            inner.escaped(values(c), row(c, row), out);
+            inner.escaped(Cells.plain(c), Cells.plainRow(c, row), out);
         }
     }
 
@@ -71,7 +58,7 @@ final class NullableWriter extends ValueWriter {
         if (c.isNull(row)) {
             out.put(tsvNull);
         } else {
-            inner.raw(values(c), row(c, row), out);
+            inner.raw(Cells.plain(c), Cells.plainRow(c, row), out);
         }
     }
 
@@ -80,7 +67,7 @@ final class NullableWriter extends ValueWriter {
         if (c.isNull(row)) {
             out.put(csvNull);
         } else {
-            inner.csv(values(c), row(c, row), out);
+            inner.csv(Cells.plain(c), Cells.plainRow(c, row), out);
         }
     }
 
@@ -89,7 +76,7 @@ final class NullableWriter extends ValueWriter {
         if (c.isNull(row)) {
             out.put("null");
         } else {
-            inner.json(values(c), row(c, row), out);
+            inner.json(Cells.plain(c), Cells.plainRow(c, row), out);
         }
     }
 
@@ -98,7 +85,7 @@ final class NullableWriter extends ValueWriter {
         if (c.isNull(row)) {
             out.put("\\N");
         } else {
-            inner.xml(values(c), row(c, row), out);
+            inner.xml(Cells.plain(c), Cells.plainRow(c, row), out);
         }
     }
 
@@ -108,7 +95,7 @@ final class NullableWriter extends ValueWriter {
             out.put(c.isNull(row) ? 1 : 0);
         }
         if (!c.isNull(row)) {
-            inner.binary(values(c), row(c, row), out);
+            inner.binary(Cells.plain(c), Cells.plainRow(c, row), out);
         }
     }
 }

@@ -24,10 +24,6 @@ final class NumberWriter extends ValueWriter {
         this.quoteDenormals = settings.isOn(FormatSetting.OUTPUT_FORMAT_JSON_QUOTE_DENORMALS);
     }
 
-    private double floating(Column c, int row) {
-        return type == NumberType.FLOAT32 ? ((FloatColumn) c).valueAt(row) : ((DoubleColumn) c).valueAt(row);
-    }
-
     @Override
     public void text(Column c, int row, ByteSink out) {
         if (type == NumberType.FLOAT32) {
@@ -44,7 +40,7 @@ final class NumberWriter extends ValueWriter {
     @Override
     public void json(Column c, int row, ByteSink out) {
         boolean quotes = quoteInJson;
-        if (type.isFloating() && !Double.isFinite(floating(c, row))) {
+        if (type.isFloating() && !Double.isFinite(Cells.floating(c, row))) {
             if (!quoteDenormals) {
                 // Also here ClickHouse puts what is 64 bits wide in quotes.
                 out.put(quoteInJson ? "\"null\"" : "null");
