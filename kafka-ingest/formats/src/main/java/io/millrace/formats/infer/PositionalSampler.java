@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the columns of rows whose fields are known by their position, and tells a header from data. Owned by one thread. */
 final class PositionalSampler {
-
     private final Sample in;
     private final FormatSettings settings;
     private final FieldRows rows;

@@ -142,7 +142,8 @@ final class Samplers {
     private static FoundColumns compactJson(Sample in, FormatSettings settings, HeaderLines header) {
         return new PositionalSampler(in, settings, new BracketedRows(in, settings, EscapingRule.JSON),
                 EscapingRule.JSON,
-                settings.isOn(FormatSetting.INPUT_FORMAT_JSON_COMPACT_ALLOW_VARIABLE_NUMBER_OF_COLUMNS)).sample(header, false);
+                settings.isOn(FormatSetting.INPUT_FORMAT_JSON_COMPACT_ALLOW_VARIABLE_NUMBER_OF_COLUMNS))
+                .sample(header, false);
     }
 
     private static FoundColumns values(Sample in, FormatSettings settings) {
@@ -152,6 +153,7 @@ final class Samplers {
 
     private static FoundColumns regexp(Sample in, FormatSettings settings) {
         EscapingRule rule = EscapingRule.named(settings.text(FormatSetting.FORMAT_REGEXP_ESCAPING_RULE));
-        return new PositionalSampler(in, settings, new RegexpRows(in, settings, rule), rule, false).sample(HeaderLines.NONE, false);
+        return new PositionalSampler(in, settings, new RegexpRows(in, settings, rule), rule, false)
+                .sample(HeaderLines.NONE, false);
     }
 }

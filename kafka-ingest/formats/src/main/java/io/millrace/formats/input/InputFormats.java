@@ -58,7 +58,8 @@ public final class InputFormats {
                 "TabSeparatedRaw", "TSVRaw", "Raw");
         addWithHeaders((schema, settings, header) -> new RowBinaryReader(schema, settings, header, false),
                 "RowBinary");
-        add((schema, settings) -> new RowBinaryReader(schema, settings, HeaderLines.NONE, true), "RowBinaryWithDefaults");
+        add((schema, settings) -> new RowBinaryReader(schema, settings, HeaderLines.NONE, true),
+                "RowBinaryWithDefaults");
         add(TskvReader::new, "TSKV");
         add((schema, settings) -> new ProtobufReader(schema, settings, ProtobufFraming.DELIMITED), "Protobuf");
         add((schema, settings) -> new ProtobufReader(schema, settings, ProtobufFraming.SINGLE), "ProtobufSingle");

@@ -22,12 +22,12 @@ public enum HeaderLines {
 
     /** The texts of each line. */
     public List<List<String>> texts(List<Field> fields) {
+        if (this == NONE) {
+            return List.of();
+        }
         List<String> names = fields.stream().map(Field::name).toList();
-        return switch (this) {
-            case NONE -> List.of();
-            case NAMES -> List.of(names);
-            case NAMES_AND_TYPES ->
-                List.of(names, fields.stream().map(field -> field.declaredType().text()).toList());
-        };
+        return this == NAMES
+                ? List.of(names)
+                : List.of(names, fields.stream().map(field -> field.declaredType().text()).toList());
     }
 }

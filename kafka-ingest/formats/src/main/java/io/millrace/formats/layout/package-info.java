@@ -1,4 +1,4 @@
-/** What surrounds the values (byte order marks, line ends, delimiters, templates, JSON documents), and how each value is escaped. */
+/** What surrounds the values (byte order marks, headers, line ends, delimiters, templates, JSON documents), and how they are escaped. */
 @NullMarked
 package io.millrace.formats.layout;
 

@@ -51,7 +51,9 @@ final class DelimitedEncoder implements BlockEncoder {
     @Override
     public void begin(ByteSink out) {
         List<Field> fields = splitsTuples ? TupleWriter.csvFields(schema.fields()) : schema.fields();
-        header.texts(fields).forEach(line -> headerLine(line, out));
+        for (List<String> line : header.texts(fields)) {
+            headerLine(line, out);
+        }
     }
 
     private void headerLine(List<String> texts, ByteSink out) {

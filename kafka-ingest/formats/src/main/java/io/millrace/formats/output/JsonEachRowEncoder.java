@@ -42,7 +42,9 @@ final class JsonEachRowEncoder implements BlockEncoder {
         if (inArray) {
             out.put("[\n");
         }
-        header.texts(schema.fields()).forEach(line -> headerLine(line, out));
+        for (List<String> line : header.texts(schema.fields())) {
+            headerLine(line, out);
+        }
     }
 
     private void headerLine(List<String> texts, ByteSink out) {

@@ -50,7 +50,7 @@ public final class Concatenation {
         return column instanceof ConstColumn c ? c.copyFull() : column;
     }
 
-    /** Fills {@code out}, an array of the parts' own kind, with the one array in which each part has an element for each row. */
+    /** Copies the values, codes or NULL masks of the parts into {@code out}, an array of the same kind. */
     private static <A> A joined(List<Column> parts, A out) {
         int at = 0;
         for (Column part : parts) {
@@ -135,7 +135,8 @@ public final class Concatenation {
 
     private static Column nullables(Shape shape, List<Column> parts, int rowCount) {
         List<Column> values = parts.stream().map(p -> ((NullableColumn) p).values()).toList();
-        return new NullableColumn(joined(parts, new byte[rowCount]), 0, of(((Shape.OfNullable) shape).values(), values));
+        byte[] nulls = joined(parts, new byte[rowCount]);
+        return new NullableColumn(nulls, 0, of(((Shape.OfNullable) shape).values(), values));
     }
 
     private static Column arrays(Shape shape, List<Column> parts, int rowCount) {

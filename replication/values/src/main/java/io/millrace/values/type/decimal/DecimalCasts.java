@@ -34,7 +34,9 @@ final class DecimalCasts {
             if (NumberRules.isFloating(from)) {
                 return column -> fromFloat(column, from, d);
             }
-            return from instanceof DecimalType || NumberRules.isInteger(from) ? column -> rescale(column, from, d) : null;
+            return from instanceof DecimalType || NumberRules.isInteger(from)
+                    ? column -> rescale(column, from, d)
+                    : null;
         }
         if (from instanceof DecimalType f) {
             if (to instanceof NumberType n) {
