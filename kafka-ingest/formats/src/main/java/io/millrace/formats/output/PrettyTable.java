@@ -3,7 +3,7 @@ package io.millrace.formats.output;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
-import io.millrace.values.text.JsonScan;
+import io.millrace.values.text.Integers;
 import io.millrace.values.text.Utf8;
 import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
@@ -148,16 +148,12 @@ final class PrettyTable {
                 fullNames(out);
                 line(grid.headBottom(), grid.thickDash(), out);
             }
-            case COMPACT -> compactNames(corner(grid, "┌┬┐"), out);
+            case COMPACT -> compactNames(grid.top(), out);
             case SPACE -> {
                 spaceNames(out);
                 out.put("\n");
             }
         }
-    }
-
-    private static String corner(PrettyGrid grid, String lines) {
-        return grid.dash().equals("-") ? "+++" : lines;
     }
 
     private void footer(ByteSink out) {
@@ -173,7 +169,7 @@ final class PrettyTable {
             }
             case COMPACT -> {
                 if (footerWanted) {
-                    compactNames(grid.foot(), out);
+                    compactNames(grid.bottom(), out);
                 } else {
                     line(grid.bottom(), grid.dash(), out);
                 }
@@ -323,10 +319,7 @@ final class PrettyTable {
     /** Underlines the digit before each group of three, as terminals show long numbers. */
     private static void writeDigitGroups(byte[] b, int from, int end, ByteSink out) {
         int first = from < end && b[from] == '-' ? from + 1 : from;
-        int point = first;
-        while (point < end && JsonScan.isDigit(b[point])) {
-            point++;
-        }
+        int point = Integers.afterDigits(b, first, end);
         out.put(b, from, first - from);
         for (int i = first; i < point; i++) {
             int left = point - i;

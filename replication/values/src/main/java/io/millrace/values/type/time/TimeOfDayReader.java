@@ -8,14 +8,14 @@ import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
-import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.FixedWidthReader;
 import java.nio.charset.StandardCharsets;
 
 /**
  * Time and Time64 in ClickHouse's forms: {@code [-]H:MM:SS} with up to three digits of hours, {@code M:SS} and {@code S}; for Time64
  * with a fraction. In JSON and in literals, an integer without quotes is the number of ticks.
  */
-final class TimeOfDayReader extends ValueReader {
+final class TimeOfDayReader extends FixedWidthReader {
     private static final int SHOWN_BYTES = 20;
     private static final int MAX_TICK_DIGITS = 18;
 
@@ -23,14 +23,14 @@ final class TimeOfDayReader extends ValueReader {
     private long ticks;
 
     TimeOfDayReader(ReadContext context, ColumnBuilder to, TimeOfDayType type) {
-        super(context, to);
+        super(context, to, type);
         this.type = type;
     }
 
     private int parse(byte[] b, int start, int end) {
         boolean isNegative = start < end && b[start] == '-';
         int first = isNegative ? start + 1 : start;
-        int p = afterDigits(b, first, end);
+        int p = Integers.afterDigits(b, first, end);
         if (p == first) {
             throw bad(ErrorCode.CANNOT_PARSE_DATETIME, "expected HH:MM:SS", b, start, end);
         }
@@ -38,7 +38,7 @@ final class TimeOfDayReader extends ValueReader {
         long seconds = Integers.sum(b, first, p);
         int colons = 0;
         while (colons < 2 && p < end && b[p] == ':') {
-            if (afterDigits(b, p + 1, end) != p + 3 || b[p + 1] > '5') {
+            if (Integers.afterDigits(b, p + 1, end) != p + 3 || b[p + 1] > '5') {
                 throw bad(ErrorCode.CANNOT_PARSE_TEXT, "minutes and seconds go from 00 to 59", b, start, end);
             }
             seconds = 60 * seconds + Integers.sum(b, p + 1, p + 3);
@@ -50,20 +50,12 @@ final class TimeOfDayReader extends ValueReader {
         }
         ticks = seconds * type.ticksPerSecond();
         if (type.isWide() && p < end && b[p] == '.') {
-            int last = afterDigits(b, p + 1, end);
+            int last = Integers.afterDigits(b, p + 1, end);
             int kept = Math.min(type.scale(), last - p - 1);
             ticks += Integers.sum(b, p + 1, p + 1 + kept) * Integers.powerOfTen(type.scale() - kept);
             p = last;
         }
         ticks = isNegative ? -ticks : ticks;
-        return p;
-    }
-
-    private static int afterDigits(byte[] b, int from, int end) {
-        int p = from;
-        while (p < end && JsonScan.isDigit(b[p])) {
-            p++;
-        }
         return p;
     }
 
@@ -104,7 +96,7 @@ final class TimeOfDayReader extends ValueReader {
             after = JsonScan.expect(quote, b, parse(b, p + 1, end), end);
         } else {
             int first = b[p] == '-' ? p + 1 : p;
-            after = afterDigits(b, first, end);
+            after = Integers.afterDigits(b, first, end);
             if (after == first) {
                 throw bad(ErrorCode.CANNOT_PARSE_DATETIME, "expected a string or an integer", b, p, end);
             }
@@ -127,17 +119,5 @@ final class TimeOfDayReader extends ValueReader {
         double seconds = Double.parseDouble(new String(b, from, endExclusive - from, StandardCharsets.US_ASCII));
         Append.bits(to, TimeOfDayCasts.ticksOf(seconds, type));
         return true;
-    }
-
-    @Override
-    public int binary(byte[] b, int p, int end) {
-        int width = type.shape().widthBytes();
-        Append.bits(to, littleEndian(b, p, end, width));
-        return p + width;
-    }
-
-    @Override
-    public String typeName() {
-        return type.text();
     }
 }
