@@ -114,9 +114,9 @@ final class Network {
             @Override
             public TableState fetchHoldings(PeerAddress peer, UUID table) throws IOException, RefusedException {
                 Listener listener = connect(host, peer.host());
-                Optional<TableState> directGrants = listener.source().directGrants(table);
+                Optional<TableState> holdings = listener.source().holdings(table);
                 pass(host, peer.host(), listener);
-                return directGrants.orElseThrow(() -> refused("no holdings of " + table));
+                return holdings.orElseThrow(() -> refused("no holdings of " + table));
             }
         };
     }

@@ -54,7 +54,7 @@ final class QuorumWork {
     private final boolean isOn;
     private final int size;
     /** By table path and node. */
-    private final Map<String, Map<String, Holding>> directGrants = new TreeMap<>();
+    private final Map<String, Map<String, Holding>> holdings = new TreeMap<>();
     private final Set<PartId> acknowledged = new HashSet<>();
     private long judgedTransactions;
     private boolean isWiped;
@@ -64,12 +64,12 @@ final class QuorumWork {
         this.dice = world.dice("quorum");
         this.isOn = world.plan().has(FaultKind.QUORUM);
         this.size = dice.oneIn(3) ? dice.between(2, world.plan().nodes()) : 2;
-        Tables.PATHS.forEach(path -> directGrants.put(path, new TreeMap<>()));
+        Tables.PATHS.forEach(path -> holdings.put(path, new TreeMap<>()));
     }
 
     void opened(NodeProcess process, TableReplica replica) {
         if (isOn) {
-            directGrants.get(replica.path().path()).put(process.node(), new Holding(process.process(), replica));
+            holdings.get(replica.path().path()).put(process.node(), new Holding(process.process(), replica));
         }
     }
 
@@ -84,7 +84,7 @@ final class QuorumWork {
 
     QuorumInsert insert(NodeProcess process, PreparedParts parts, Quorum quorum) {
         return new QuorumInsert(parts,
-                () -> directGrants.values().stream().map(byNode -> byNode.get(process.node()).quorum).toList(),
+                () -> holdings.values().stream().map(byNode -> byNode.get(process.node()).quorum).toList(),
                 () -> quorum);
     }
 
@@ -177,7 +177,7 @@ final class QuorumWork {
         }
         for (TableModel model : world.auditor().tables()) {
             boolean isChanged = judgedTransactions != world.auditor().transactionCount();
-            for (Holding holding : directGrants.get(model.path()).values()) {
+            for (Holding holding : holdings.get(model.path()).values()) {
                 long changeCount = holding.replica.storage().index().changeCount();
                 if (changeCount != holding.changeCount && !holding.process.isDead()
                         && holding.replica.view().phase() != ReplicaPhase.CLOSED) {
@@ -209,7 +209,7 @@ final class QuorumWork {
     }
 
     private List<String> holders(TableModel model, TableModel.Part part) {
-        return directGrants.get(model.path())
+        return holdings.get(model.path())
                 .entrySet()
                 .stream()
                 .filter(each -> each.getValue().inserts.containsAll(part.inserts()))
@@ -250,7 +250,7 @@ final class QuorumWork {
     /** From now on one copy of acknowledged rows is enough. */
     void wiped(SimulatedNode victim) {
         isWiped = true;
-        directGrants.values().forEach(byNode -> byNode.remove(victim.name()));
+        holdings.values().forEach(byNode -> byNode.remove(victim.name()));
     }
 
     /** The verdict expects every committed row, and a replica to clone from. Where the acknowledged rows are is not asked. */

@@ -20,8 +20,8 @@ record NameOwner(String cluster, List<String> others) {
     /** No cluster has claimed the names yet. */
     static final NameOwner NOBODY = new NameOwner("", List.of());
 
-    boolean isDecidedFor(String scope) {
-        return !cluster.isEmpty() || others.contains(scope);
+    boolean isDecidedFor(String kafkaCluster) {
+        return !cluster.isEmpty() || others.contains(kafkaCluster);
     }
 
     NameOwner ownedBy(String owner) {

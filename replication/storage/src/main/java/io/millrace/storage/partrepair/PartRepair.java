@@ -73,11 +73,11 @@ final class PartRepair {
         missing = record.fact(); // its data version may have risen
         readLog();
         PartCopies.Census census = replica.copies().census();
-        List<PartRecord> directGrants = census.directGrants().values().stream().flatMap(List::stream).toList();
-        if (directGrants.stream().anyMatch(part -> part.partId().equals(missing.partId()) && part.state().hasBytes())) {
+        List<PartRecord> holdings = census.holdings().values().stream().flatMap(List::stream).toList();
+        if (holdings.stream().anyMatch(part -> part.partId().equals(missing.partId()) && part.state().hasBytes())) {
             return;
         }
-        RepairPlan plan = new RepairPlan(record, history, directGrants);
+        RepairPlan plan = new RepairPlan(record, history, holdings);
         context.reach(RepairFailpoints.AFTER_CENSUS);
         requireNoPurgedRows(plan);
         refusals.keySet().retainAll(plan.gaps().stream().map(RepairPlan.Gap::part).toList());

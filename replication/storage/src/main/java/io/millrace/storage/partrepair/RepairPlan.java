@@ -32,11 +32,11 @@ final class RepairPlan {
     private final List<Gap> gaps = new ArrayList<>();
     private final List<PartRecord> doubtful = new ArrayList<>();
 
-    /** @param directGrants the records of all replicas */
-    RepairPlan(PartRecord missing, PartHistory history, List<PartRecord> directGrants) {
+    /** @param holdings the records of all replicas */
+    RepairPlan(PartRecord missing, PartHistory history, List<PartRecord> holdings) {
         this.missing = missing;
         this.history = history;
-        directGrants.stream()
+        holdings.stream()
                 .filter(part -> part.state().hasBytes() && contains(missing, part))
                 .forEach(part -> available.put(part.partId(), part));
         if (history.find(missing.partId()).isPresent()) {

@@ -27,19 +27,19 @@ public final class PartCopies {
     /**
      * What the registered replicas have, this one included.
      *
-     * @param directGrants by replica, for those that answered; see {@link TransferSource#directGrants}
+     * @param holdings by replica, for those that answered; see {@link TransferSource#holdings}
      * @param silent   those that did not
      */
-    public record Census(Map<String, List<PartRecord>> directGrants, List<String> silent) {
+    public record Census(Map<String, List<PartRecord>> holdings, List<String> silent) {
         public Census {
-            directGrants = Collections.unmodifiableMap(new TreeMap<>(directGrants));
+            holdings = Collections.unmodifiableMap(new TreeMap<>(holdings));
             silent = List.copyOf(silent);
         }
 
         /** The replicas that did not say that they have no file of the part. */
         public List<String> possibleHolders(PartId part) {
             List<String> names = new ArrayList<>(silent);
-            directGrants.forEach((name, parts) -> {
+            holdings.forEach((name, parts) -> {
                 if (parts.stream().noneMatch(each -> each.partId().equals(part) && !each.state().hasBytes())) {
                     names.add(name);
                 }
@@ -60,8 +60,8 @@ public final class PartCopies {
         this.fetches = fetches;
     }
 
-    /** See {@link TransferSource#directGrants}. */
-    Optional<TableState> directGrants() {
+    /** See {@link TransferSource#holdings}. */
+    Optional<TableState> holdings() {
         PartIndex index = replica.storage().index();
         long changeCount = index.changeCount();
         List<byte[]> parts = Stream.concat(index.standIns().stream(), replica.storage().partSet().stream())
@@ -86,20 +86,20 @@ public final class PartCopies {
     /** Asks all replicas. */
     public Census census() {
         List<ReplicaStatus> registered = context.fence().readSettled(replica.registry()::list);
-        Map<String, List<PartRecord>> directGrants = new HashMap<>();
-        directGrants().ifPresent(own -> directGrants.put(replica.replica(), decode(own)));
+        Map<String, List<PartRecord>> holdings = new HashMap<>();
+        holdings().ifPresent(own -> holdings.put(replica.replica(), decode(own)));
         for (Peers.Peer peer : fetches.peers().of(replica)) {
             try {
-                directGrants.put(peer.replica(),
+                holdings.put(peer.replica(),
                         decode(context.transfers().fetchHoldings(peer.address(), replica.tableId())));
             } catch (RefusedException | IOException e) {
                 LOG.debug("Replica {} cannot list its files of {}: {}", peer.replica(), replica.path(), e.getMessage());
             }
         }
-        return new Census(directGrants,
+        return new Census(holdings,
                 Stream.concat(Stream.of(replica.replica()), registered.stream().map(ReplicaStatus::replica))
                         .distinct()
-                        .filter(name -> !directGrants.containsKey(name))
+                        .filter(name -> !holdings.containsKey(name))
                         .toList());
     }
 

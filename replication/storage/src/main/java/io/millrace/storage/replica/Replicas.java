@@ -260,8 +260,8 @@ public final class Replicas implements AutoCloseable {
             }
 
             @Override
-            public Optional<TableState> directGrants(UUID tableId) {
-                return find(tableId).flatMap(table -> table.copies().directGrants());
+            public Optional<TableState> holdings(UUID tableId) {
+                return find(tableId).flatMap(table -> table.copies().holdings());
             }
         };
     }

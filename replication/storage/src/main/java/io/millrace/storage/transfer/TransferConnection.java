@@ -168,7 +168,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         if (type == Frames.GET_STATE) {
             sendState(ctx, new UUID(high, low), source::state);
         } else if (type == Frames.GET_HOLDINGS) {
-            sendState(ctx, new UUID(high, low), source::directGrants);
+            sendState(ctx, new UUID(high, low), source::holdings);
         } else {
             sendPart(ctx, new PartId(high, low), frame.readLong());
         }

@@ -21,7 +21,7 @@ public interface TransferSource {
      * The table's local parts and stand-ins, and those known parts of which this node certainly has no file, not even a damaged one.
      * Empty if it cannot tell now.
      */
-    default Optional<TableState> directGrants(UUID tableId) {
+    default Optional<TableState> holdings(UUID tableId) {
         return Optional.empty();
     }
 
