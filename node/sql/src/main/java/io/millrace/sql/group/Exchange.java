@@ -99,7 +99,7 @@ final class Exchange implements AutoCloseable {
         if (front.size() > 0) {
             GroupPiece piece = front.toPiece();
             front = new GroupTable(groupBy);
-            enqueue(Partial.scattered(piece, Partial.hashesOf(piece, groupBy), 0, thresholds.partitionBits()));
+            enqueue(Partial.scattered(piece, groupBy, 0, thresholds.partitionBits()));
         }
     }
 

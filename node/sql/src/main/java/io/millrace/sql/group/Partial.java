@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Partial(GroupPiece piece, int @Nullable [] starts) {
     /** Sorts a piece into partitions by the {@code bits} after the highest {@code usedBits} of its hashes. */
-    static Partial scattered(GroupPiece piece, long[] hashes, int usedBits, int bits) {
-        Buckets order = Buckets.byBits(hashes, usedBits, bits);
+    static Partial scattered(GroupPiece piece, GroupBy groupBy, int usedBits, int bits) {
+        Buckets order = Buckets.byBits(hashesOf(piece, groupBy), usedBits, bits);
         return new Partial(piece.gather(order.rows(), piece.rowCount()), order.starts());
     }
 

@@ -140,7 +140,7 @@ final class Partition {
 
         void add(GroupPiece piece) {
             if (piece.rowCount() > 0) {
-                collected.add(Partial.scattered(piece, Partial.hashesOf(piece, groupBy), usedBits, SPLIT_BITS));
+                collected.add(Partial.scattered(piece, groupBy, usedBits, SPLIT_BITS));
                 collectedBytes += piece.sizeBytes();
             }
             if (collectedBytes >= EXTENT_BYTES) {

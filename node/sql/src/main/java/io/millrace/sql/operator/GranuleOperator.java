@@ -13,7 +13,8 @@ final class GranuleOperator implements Operator {
     private final Granules granules;
     private final GranuleReader reader;
 
-    private GranuleOperator(GranuleSteps steps, Layout layout, Run run) {
+    /** Takes ownership of the granules. */
+    GranuleOperator(GranuleSteps steps, Layout layout, Run run) {
         this.granules = steps.granules();
         this.reader = new GranuleReader(steps, layout, ColumnShapes.sequence(granules.count()),
                 GranuleReader.Step.NONE, run.context());
@@ -21,12 +22,7 @@ final class GranuleOperator implements Operator {
 
     /** Empty if the plan is not one for {@link GranuleSteps}. */
     static Optional<Operator> open(PlanNode plan, Run run) {
-        return GranuleSteps.open(plan, run.context()).map(steps -> over(steps, plan.layout(), run));
-    }
-
-    /** Takes ownership of the granules. */
-    static Operator over(GranuleSteps steps, Layout layout, Run run) {
-        return new GranuleOperator(steps, layout, run);
+        return GranuleSteps.open(plan, run.context()).map(steps -> new GranuleOperator(steps, plan.layout(), run));
     }
 
     @Override

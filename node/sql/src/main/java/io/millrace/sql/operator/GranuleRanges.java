@@ -21,10 +21,6 @@ final class GranuleRanges implements RowRanges {
     private int nextGranule;
 
     /** Takes ownership of the granules. */
-    GranuleRanges(GranuleSteps steps, Layout layout, QueryContext context) {
-        this(steps, layout, Cut.USUAL, context);
-    }
-
     GranuleRanges(GranuleSteps steps, Layout layout, Cut cut, QueryContext context) {
         this.steps = steps;
         this.layout = layout;

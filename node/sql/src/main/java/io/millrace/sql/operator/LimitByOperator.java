@@ -30,11 +30,8 @@ final class LimitByOperator implements Operator {
 
     @Override
     public @Nullable Batch next() {
-        while (true) {
-            Batch batch = isEnough ? null : source.next();
-            if (batch == null) {
-                return null;
-            }
+        Batch batch;
+        while (!isEnough && (batch = source.next()) != null) {
             Batch kept = keep(batch);
             hold(index.sizeBytes() + 8L * counts.length);
             isEnough = isDistinct() && !most.allows(index.size(), heldBytes);
@@ -42,6 +39,7 @@ final class LimitByOperator implements Operator {
                 return kept;
             }
         }
+        return null;
     }
 
     private void hold(long bytes) {

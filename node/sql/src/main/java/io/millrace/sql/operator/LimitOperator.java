@@ -27,14 +27,8 @@ final class LimitOperator implements Operator {
             run.countBeforeLimit(seen);
             return null;
         }
-        while (true) {
-            if (seen >= end) {
-                return null;
-            }
-            Batch batch = source.next();
-            if (batch == null) {
-                return null;
-            }
+        Batch batch;
+        while (seen < end && (batch = source.next()) != null) {
             long start = seen;
             seen += batch.rowCount();
             if (!(node.input() instanceof SortNode
@@ -47,6 +41,7 @@ final class LimitOperator implements Operator {
                 return from == 0 && to == batch.rowCount() ? batch : batch.slice(from, to);
             }
         }
+        return null;
     }
 
     @Override

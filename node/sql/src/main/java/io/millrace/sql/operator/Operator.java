@@ -38,10 +38,14 @@ public interface Operator extends AutoCloseable {
             case WindowNode node -> new WindowOperator(node, run);
             case FillNode node -> new FillOperator(node, run);
             case TiesNode node -> new TiesOperator(node, run);
-            case FilterNode node -> GranuleOperator.open(node, run).orElseGet(() -> new FilterOperator(node, run));
+            case FilterNode node ->
+                GranuleOperator.open(node, run)
+                        .orElseGet(() -> new BatchOperator(open(node.input(), run), BatchOperator.filter(node)));
             case LimitByNode node -> DistinctOperator.open(node, run).orElseGet(() -> new LimitByOperator(node, run));
             case LimitNode node -> new LimitOperator(node, run);
-            case ProjectNode node -> GranuleOperator.open(node, run).orElseGet(() -> new ProjectOperator(node, run));
+            case ProjectNode node ->
+                GranuleOperator.open(node, run)
+                        .orElseGet(() -> new BatchOperator(open(node.input(), run), BatchOperator.projection(node)));
             case ExchangeNode node -> ExchangeOperator.open(node, run);
             case ScanNode node when node.table().spread().isPresent() ->
                 open(new ExchangeNode(node.table(), node), run);

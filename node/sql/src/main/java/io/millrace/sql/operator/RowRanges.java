@@ -51,9 +51,9 @@ interface RowRanges extends AutoCloseable {
         }
         return switch (plan) {
             case FilterNode node when !node.condition().isVolatile() ->
-                open(node.input(), cut.withoutCodes(), run).map(batch -> FilterOperator.filter(node, batch));
+                open(node.input(), cut.withoutCodes(), run).map(BatchOperator.filter(node));
             case ProjectNode node when node.expressions().stream().noneMatch(Bound::isVolatile) ->
-                open(node.input(), cut.withoutCodes(), run).map(batch -> ProjectOperator.project(node, batch));
+                open(node.input(), cut.withoutCodes(), run).map(BatchOperator.projection(node));
             case BarrierNode node -> open(node.input(), cut, run);
             case JoinNode node -> {
                 Operator join = run.join(node);

@@ -6,7 +6,6 @@ import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
-import io.millrace.values.column.Column;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -65,7 +64,7 @@ public final class Run {
 
     /** The row stays until the statement ends. */
     void keepTotals(GroupingNode node, Batch row) {
-        allowance().hold(row.columns().stream().mapToLong(Column::sizeBytes).sum());
+        allowance().hold(row.sizeBytes());
         totals.put(node, row);
     }
 

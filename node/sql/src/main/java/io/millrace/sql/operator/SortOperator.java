@@ -93,8 +93,8 @@ final class SortOperator implements Operator {
 
     private static RowRanges rangesOf(GranuleSteps steps, Layout layout, Run run) {
         return new ReadLimits(run.context()).limitsSize()
-                ? new PulledRanges(GranuleOperator.over(steps, layout, run), run.context())
-                : new GranuleRanges(steps, layout, run.context());
+                ? new PulledRanges(new GranuleOperator(steps, layout, run), run.context())
+                : new GranuleRanges(steps, layout, RowRanges.Cut.USUAL, run.context());
     }
 
     @Override

@@ -42,8 +42,7 @@ final class Unfolding {
     }
 
     long sizeBytes() {
-        return batch.columns().stream().mapToLong(Column::sizeBytes).sum()
-                + arrays.stream().mapToLong(Column::sizeBytes).sum();
+        return batch.sizeBytes() + arrays.stream().mapToLong(Column::sizeBytes).sum();
     }
 
     /** The next rows, or null at the end. */

@@ -18,22 +18,18 @@ final class UnionOperator implements Operator {
 
     @Override
     public @Nullable Batch next() {
-        while (true) {
-            Operator current = source;
-            if (current == null) {
-                if (at == node.inputs().size()) {
-                    return null;
-                }
-                current = Operator.open(node.inputs().get(at++), run);
-                source = current;
+        while (source != null || at < node.inputs().size()) {
+            if (source == null) {
+                source = Operator.open(node.inputs().get(at++), run);
             }
-            Batch batch = current.next();
+            Batch batch = source.next();
             if (batch != null) {
                 return new Batch(node.layout(), batch.columns(), batch.rowCount());
             }
-            current.close();
+            source.close();
             source = null;
         }
+        return null;
     }
 
     @Override
