@@ -113,6 +113,16 @@ public record AggregateUse(String name, List<String> parameters, List<DataType> 
         requireCount("arguments", types.size(), least, most);
     }
 
+    /** Checks that there are so many arguments, and that all are {@linkplain #isNumeric numbers}. */
+    public void requireNumbers(int count) {
+        requireArguments(count, count);
+        for (DataType type : types) {
+            if (!isNumeric(type)) {
+                throw illegal(type);
+            }
+        }
+    }
+
     public void requireParameters(int least, int most) {
         requireCount("parameters", parameters.size(), least, most);
     }

@@ -80,7 +80,8 @@ public final class BasicAggregates {
     }
 
     private static AggregateFunction sumAs(AggregateUse use, DataType wanted, boolean checksOverflow) {
-        DataType type = numeric(use, use.onlyType());
+        use.requireNumbers(1);
+        DataType type = use.onlyType();
         DataType result = wanted instanceof BoolType ? NumberType.UINT8 : wanted;
         if (result.shape() instanceof Shape.OfWideInteger) {
             return use.function(result, () -> new WideSum(type, result, checksOverflow));
@@ -97,14 +98,16 @@ public final class BasicAggregates {
     }
 
     private static AggregateFunction sumKahan(AggregateUse use) {
-        DataType type = numeric(use, use.onlyType());
+        use.requireNumbers(1);
+        DataType type = use.onlyType();
         // Decimals lose nothing as they are.
         return type instanceof DecimalType ? sum(use.withName("sum"))
                 : use.function(NumberType.FLOAT64, () -> new KahanSum(type));
     }
 
     private static AggregateFunction bits(AggregateUse use, LongBinaryOperator operator, long start) {
-        DataType type = numeric(use, use.onlyType());
+        use.requireNumbers(1);
+        DataType type = use.onlyType();
         if (NumberRules.isFloating(type) || type instanceof DecimalType) {
             throw use.illegal(type);
         }
@@ -117,22 +120,14 @@ public final class BasicAggregates {
         if (TimeType.isTime(type) || type instanceof TimeOfDayType) {
             return use.function(type, () -> new ExactAverage(type, isPlain));
         }
-        boolean isFloating = NumberRules.isFloating(numeric(use, type));
+        use.requireNumbers(1);
         return use.function(NumberType.FLOAT64,
-                () -> isFloating ? new FloatAverage(use.types()) : new ExactAverage(type, isPlain));
+                () -> NumberRules.isFloating(type) ? new FloatAverage(use.types()) : new ExactAverage(type, isPlain));
     }
 
     private static AggregateFunction weightedAverage(AggregateUse use) {
-        use.requireArguments(2, 2);
-        use.types().forEach(type -> numeric(use, type));
+        use.requireNumbers(2);
         return use.function(NumberType.FLOAT64, () -> new FloatAverage(use.types()));
-    }
-
-    static DataType numeric(AggregateUse use, DataType type) {
-        if (!AggregateUse.isNumeric(type)) {
-            throw use.illegal(type);
-        }
-        return type;
     }
 
     static boolean hasNoOrder(DataType type) {

@@ -34,9 +34,7 @@ public final class StatisticAggregates {
 
     private static AggregateSignature of(Moments.Kind kind, Moments.Formula formula) {
         return use -> {
-            int count = kind == Moments.Kind.VARIANCE ? 1 : 2;
-            use.requireArguments(count, count);
-            use.types().forEach(type -> BasicAggregates.numeric(use, type));
+            use.requireNumbers(kind == Moments.Kind.VARIANCE ? 1 : 2);
             NumberType result = use.types().stream().allMatch(t -> t == NumberType.FLOAT32) ? NumberType.FLOAT32
                     : NumberType.FLOAT64;
             return use.function(result, () -> new Moments(kind, formula, use.types(), result));

@@ -11,13 +11,11 @@ import io.millrace.values.type.DataType;
 /** groupUniqArray: the first distinct values of each group, in the order they came. */
 final class UniqueValues extends Accumulator {
     private final long most;
-    private final ElementCodec codec;
     private final GroupedSet set;
 
     UniqueValues(DataType type, long most) {
         this.most = most;
-        this.codec = ElementCodec.ofSet(type);
-        this.set = new GroupedSet(codec);
+        this.set = new GroupedSet(ElementCodec.ofSet(type));
     }
 
     @Override
@@ -55,7 +53,7 @@ final class UniqueValues extends Accumulator {
             if (set.size(group) < most) {
                 set.add(group, in);
             } else {
-                codec.skip(in);
+                set.skip(in);
             }
         }
     }

@@ -1,9 +1,8 @@
 package io.millrace.sql.aggregate.collecting;
 
 import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.aggregate.CountedValues;
 import io.millrace.sql.aggregate.state.ElementCodec;
-import io.millrace.sql.aggregate.state.GroupedCounts;
-import io.millrace.sql.aggregate.state.GroupedSet;
 import io.millrace.sql.aggregate.state.StateBytes;
 import io.millrace.sql.aggregate.state.StateInput;
 import io.millrace.sql.function.Kernels;
@@ -18,29 +17,20 @@ import java.util.Arrays;
 import java.util.List;
 
 /** How often each value occurs, for the first distinct values of each group. Several arguments count as one tuple. */
-final class ValueCounts extends Accumulator {
+final class ValueCounts extends CountedValues {
     /** Makes the result column. */
     interface Answer {
         Column of(ValueCounts counts, int groupCount);
     }
 
-    private final GroupedSet set;
-    private final GroupedCounts counts = new GroupedCounts();
-    private final ElementCodec codec;
     /** A group with so many values takes no more rows. */
     private final int most;
     private final Answer answer;
 
     ValueCounts(List<DataType> types, int most, Answer answer) {
-        this.codec = ElementCodec.rowBinary(types.size() == 1 ? types.getFirst() : new TupleType(types));
-        this.set = new GroupedSet(codec);
+        super(ElementCodec.rowBinary(types.size() == 1 ? types.getFirst() : new TupleType(types)));
         this.most = most;
         this.answer = answer;
-    }
-
-    @Override
-    protected void resize(int capacity) {
-        set.resize(capacity);
     }
 
     @Override
@@ -49,7 +39,7 @@ final class ValueCounts extends Accumulator {
                 : new TupleColumn(List.of(arguments), arguments[0].rowCount());
         for (int row = 0; row < rowCount; row++) {
             if (set.size(groups[row]) < most) {
-                counts.add(set.add(groups[row], values, row), 1);
+                addCount(set.add(groups[row], values, row), 1);
             }
         }
     }
@@ -59,7 +49,7 @@ final class ValueCounts extends Accumulator {
         ValueCounts that = (ValueCounts) other;
         for (int entry : that.set.entries(otherGroup)) {
             if (set.size(group) < most) {
-                counts.add(set.add(group, that.set, entry), that.counts.of(entry));
+                addCount(set.add(group, that.set, entry), that.count(entry));
             }
         }
     }
@@ -70,7 +60,7 @@ final class ValueCounts extends Accumulator {
         out.putVarint(set.size(group));
         for (int entry : set.entries(group)) {
             set.writeElement(entry, out);
-            out.putVarint(counts.of(entry));
+            out.putVarint(count(entry));
         }
     }
 
@@ -79,9 +69,9 @@ final class ValueCounts extends Accumulator {
         StateBytes.readOwnMark(in);
         for (int left = in.varintCount(2); left > 0; left--) {
             if (set.size(group) < most) {
-                counts.add(set.add(group, in), in.varint());
+                addCount(set.add(group, in), in.varint());
             } else {
-                codec.skip(in);
+                set.skip(in);
                 in.varint();
             }
         }
@@ -100,10 +90,10 @@ final class ValueCounts extends Accumulator {
     Column entropies(int groupCount) {
         return Kernels.doubles(NumberType.FLOAT64, groupCount, group -> {
             int[] entries = set.entries(group);
-            double total = Arrays.stream(entries).mapToDouble(entry -> (double) counts.of(entry)).sum();
+            double total = Arrays.stream(entries).mapToDouble(entry -> (double) count(entry)).sum();
             double entropy = 0;
             for (int entry : entries) {
-                double share = counts.of(entry) / total;
+                double share = count(entry) / total;
                 entropy -= share * (StrictMath.log(share) / StrictMath.log(2));
             }
             return entropy;
@@ -122,10 +112,5 @@ final class ValueCounts extends Accumulator {
             }
         }
         return out.build();
-    }
-
-    @Override
-    public long sizeBytes(int groupCount) {
-        return set.sizeBytes() + counts.sizeBytes();
     }
 }

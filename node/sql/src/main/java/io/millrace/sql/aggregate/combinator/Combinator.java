@@ -22,7 +22,6 @@ import io.millrace.values.type.state.StateFunctions;
 import io.millrace.values.type.state.StateType;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A suffix that makes one aggregate function of another. */
@@ -153,8 +152,7 @@ public enum Combinator {
                     "Illegal type " + state.text() + " of argument for aggregate function " + use.name()
                             + ": it needs states of " + new AggregateName(name, use.parameters()).text());
         }
-        return SameStates.fedBy(nested, (inner, arguments, groups, rowCount, groupCount) -> inner
-                .addStates(arguments[0], groups, rowCount, groupCount));
+        return SameStates.merging(nested);
     }
 
     private static AggregateFunction unfinished(AggregateUse inner, AggregateFunction nested, StateFunctions states) {
@@ -164,17 +162,13 @@ public enum Combinator {
         // groupBitmapOr and its like make a state of the function whose states they take.
         if (ending(inner.name()) == null && inner.types().size() == 1 && inner.onlyType() instanceof StateType taken
                 && taken.format().layout().equals(nested.layout())) {
-            return new AggregateFunction(taken, nested.layout(), states(nested));
+            return new AggregateFunction(taken, nested.layout(), SameStates.states(nested));
         }
         // The states of fMerge are those of f.
         AggregateUse owner = ending(inner.name()) == MERGE ? new AggregateUse(MERGE.innerName(inner.name()),
                 inner.parameters(), ((StateType) inner.onlyType()).arguments()) : inner;
         return new AggregateFunction(
                 states.stateType(new AggregateName(owner.name(), owner.parameters()), owner.types()), nested.layout(),
-                states(nested));
-    }
-
-    private static Supplier<Accumulator> states(AggregateFunction nested) {
-        return () -> new SameStates(nested.newAccumulator(), Accumulator::add, Accumulator::states);
+                SameStates.states(nested));
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.sql.aggregate.combinator;
 
-import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.AggregateOrigin;
 import io.millrace.sql.aggregate.Division;
@@ -12,7 +11,6 @@ import io.millrace.values.type.string.StringType;
  * the plain call, unless its {@link Division} is by rows.
  */
 public final class OwnStates {
-
     /** Of the column between the halves. */
     public static final DataType TYPE = StringType.STRING;
 
@@ -21,14 +19,13 @@ public final class OwnStates {
     /** Takes the function's arguments, and gives states. */
     public static AggregateFunction making(AggregateFunction function) {
         return new AggregateFunction(TYPE, function.layout(),
-                () -> new SameStates(function.newAccumulator(), Accumulator::add, Accumulator::states), Division.STATES,
+                SameStates.states(function), Division.STATES,
                 new AggregateOrigin.StatesOf(function));
     }
 
     /** Takes states, and gives the function's result. */
     public static AggregateFunction merging(AggregateFunction function) {
-        AggregateFunction fed = SameStates.fedBy(function, (inner, arguments, groups, rowCount, groupCount) -> inner
-                .addStates(arguments[0], groups, rowCount, groupCount));
+        AggregateFunction fed = SameStates.merging(function);
         return new AggregateFunction(fed.declaredType(), fed.layout(), fed.accumulator(), Division.STATES);
     }
 }

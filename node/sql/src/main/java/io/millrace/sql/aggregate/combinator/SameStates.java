@@ -8,6 +8,7 @@ import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.ColumnShapes;
 import java.util.Arrays;
+import java.util.function.Supplier;
 
 /** Has the states of another accumulator, but is fed or finished in another way: -If, -Array, -Merge, -State. */
 final class SameStates extends Accumulator {
@@ -34,6 +35,17 @@ final class SameStates extends Accumulator {
     static AggregateFunction fedBy(AggregateFunction nested, Feed feed) {
         return new AggregateFunction(nested.declaredType(), nested.layout(),
                 () -> new SameStates(nested.newAccumulator(), feed, Accumulator::result));
+    }
+
+    /** Takes a column of the function's states. */
+    static AggregateFunction merging(AggregateFunction nested) {
+        return fedBy(nested, (inner, arguments, groups, rowCount, groupCount) ->
+                inner.addStates(arguments[0], groups, rowCount, groupCount));
+    }
+
+    /** Gives the function's states in place of its results. */
+    static Supplier<Accumulator> states(AggregateFunction nested) {
+        return () -> new SameStates(nested.newAccumulator(), Accumulator::add, Accumulator::states);
     }
 
     /** Passes on the rows at which {@code wanted} is 1. */

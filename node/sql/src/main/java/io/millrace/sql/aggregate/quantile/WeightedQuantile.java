@@ -1,9 +1,7 @@
 package io.millrace.sql.aggregate.quantile;
 
-import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.aggregate.CountedValues;
 import io.millrace.sql.aggregate.state.ElementCodec;
-import io.millrace.sql.aggregate.state.GroupedCounts;
-import io.millrace.sql.aggregate.state.GroupedSet;
 import io.millrace.sql.aggregate.state.StateInput;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -15,21 +13,14 @@ import io.millrace.values.type.number.NumberRules;
 import java.util.function.IntPredicate;
 
 /** Values that count as often as their weights say. All distinct values are kept. */
-final class WeightedQuantile extends Accumulator {
+final class WeightedQuantile extends CountedValues {
     private final DataType type;
     private final QuantileLevels levels;
-    private final GroupedSet set;
-    private final GroupedCounts weights = new GroupedCounts();
 
     WeightedQuantile(DataType type, QuantileLevels levels) {
+        super(ElementCodec.rowBinary(type));
         this.type = type;
         this.levels = levels;
-        this.set = new GroupedSet(ElementCodec.rowBinary(type));
-    }
-
-    @Override
-    protected void resize(int capacity) {
-        set.resize(capacity);
     }
 
     @Override
@@ -39,16 +30,8 @@ final class WeightedQuantile extends Accumulator {
         LongInput weight = LongInput.of(arguments[1], false);
         for (int row = 0; row < rowCount; row++) {
             if (counts.test(row)) {
-                weights.add(set.add(groups[row], arguments[0], row), weight.at(row));
+                addCount(set.add(groups[row], arguments[0], row), weight.at(row));
             }
-        }
-    }
-
-    @Override
-    public void merge(int group, Accumulator other, int otherGroup) {
-        WeightedQuantile that = (WeightedQuantile) other;
-        for (int entry : that.set.entries(otherGroup)) {
-            weights.add(set.add(group, that.set, entry), that.weights.of(entry));
         }
     }
 
@@ -57,14 +40,14 @@ final class WeightedQuantile extends Accumulator {
         out.putVarint(set.size(group));
         for (int entry : set.entries(group)) {
             set.writeElement(entry, out);
-            out.putLittleEndian(weights.of(entry), 8);
+            out.putLittleEndian(count(entry), 8);
         }
     }
 
     @Override
     public void read(int group, StateInput in) {
         for (int left = in.varintCount(9); left > 0; left--) {
-            weights.add(set.add(group, in), in.signed(8));
+            addCount(set.add(group, in), in.signed(8));
         }
     }
 
@@ -77,7 +60,7 @@ final class WeightedQuantile extends Accumulator {
             int[] sorted = set.entries(g, order);
             double total = 0;
             for (int entry : sorted) {
-                total += (double) weights.of(entry);
+                total += (double) count(entry);
             }
             for (double level : levels.all()) {
                 if (sorted.length == 0 && NumberRules.isFloating(type) && !levels.isArray()) {
@@ -96,16 +79,11 @@ final class WeightedQuantile extends Accumulator {
     private int reaching(int[] sorted, double threshold) {
         double sum = 0;
         for (int entry : sorted) {
-            sum += (double) weights.of(entry);
+            sum += (double) count(entry);
             if (sum >= threshold) {
                 return entry;
             }
         }
         return sorted[sorted.length - 1];
-    }
-
-    @Override
-    public long sizeBytes(int groupCount) {
-        return set.sizeBytes() + weights.sizeBytes();
     }
 }

@@ -87,6 +87,11 @@ public final class GroupedSet {
         return add(group, in.bytes(), from, in.position());
     }
 
+    /** Reads and checks one element, without adding it. */
+    public void skip(StateInput in) {
+        codec.skip(in);
+    }
+
     /** Takes an encoded value. */
     public int add(int group, byte[] bytes, int from, int endExclusive) {
         int length = endExclusive - from;

@@ -37,7 +37,7 @@ public final class DistributionAggregates {
                 define("welchTTest", use -> test(use, new TwoSamples(false)), TAKES_PARAMETERS),
                 define("largestTriangleThreeBuckets", LargestTriangles::bind, TAKES_PARAMETERS).alias("lttb"),
                 define("rankCorr", use -> {
-                    requireNumbers(use, 2);
+                    use.requireNumbers(2);
                     return use.function(NumberType.FLOAT64, () -> new RankCorrelation(use.types()));
                 })));
         for (boolean isOfSample : List.of(false, true)) {
@@ -54,15 +54,6 @@ public final class DistributionAggregates {
         return all;
     }
 
-    private static void requireNumbers(AggregateUse use, int count) {
-        use.requireArguments(count, count);
-        for (DataType type : use.types()) {
-            if (!AggregateUse.isNumeric(type)) {
-                throw use.illegal(type);
-            }
-        }
-    }
-
     private static AggregateFunction summarized(AggregateUse use, DoublesAccumulator.Summary summary, DataType result,
             List<ToDoubleFunction<double[]>> formulas) {
         return use.function(result, () -> new DoublesAccumulator(summary, use.types(), result, formulas));
@@ -71,14 +62,14 @@ public final class DistributionAggregates {
     private static AggregateSignature single(int argumentCount, DoublesAccumulator.Summary summary,
             ToDoubleFunction<double[]> formula) {
         return use -> {
-            requireNumbers(use, argumentCount);
+            use.requireNumbers(argumentCount);
             return summarized(use, summary, NumberType.FLOAT64, List.of(formula));
         };
     }
 
     private static AggregateFunction pair(AggregateUse use, DoublesAccumulator.Summary summary, List<String> names,
             List<ToDoubleFunction<double[]>> formulas) {
-        requireNumbers(use, 2);
+        use.requireNumbers(2);
         return summarized(use, summary, new TupleType(List.of(NumberType.FLOAT64, NumberType.FLOAT64), names),
                 formulas);
     }
@@ -91,17 +82,17 @@ public final class DistributionAggregates {
     }
 
     private static AggregateFunction moment(AggregateUse use, int power, boolean isOfSample) {
-        requireNumbers(use, 1);
+        use.requireNumbers(1);
         NumberType result = use.onlyType() == NumberType.FLOAT32 ? NumberType.FLOAT32 : NumberType.FLOAT64;
         return summarized(use, new PowerSums(power + 1, result.widthBytes()), result,
                 List.of(sums -> PowerSums.standardMoment(sums, isOfSample)));
     }
 
     private static AggregateFunction boundingRatio(AggregateUse use) {
-        requireNumbers(use.withTypes(use.types()
-                .stream()
+        List<DataType> asNumbers = use.types().stream()
                 .map(t -> TimeType.isTime(t) && !(t instanceof DateTime64Type) ? NumberType.FLOAT64 : t)
-                .toList()), 2);
+                .toList();
+        use.withTypes(asNumbers).requireNumbers(2);
         return summarized(use, new OuterPoints(), NumberType.FLOAT64, List.of(OuterPoints::slope));
     }
 
@@ -112,7 +103,7 @@ public final class DistributionAggregates {
             throw new UserException(ErrorCode.PARAMETER_OUT_OF_BOUND,
                     "A histogram has at most " + MAX_BINS + " bins, not " + binCount);
         }
-        requireNumbers(use, 1);
+        use.requireNumbers(1);
         return use.function(new ArrayType(AdaptiveHistogram.BIN),
                 () -> new AdaptiveHistogram(use.onlyType(), (int) binCount));
     }
